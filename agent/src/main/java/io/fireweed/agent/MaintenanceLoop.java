@@ -1,6 +1,7 @@
 package io.fireweed.agent;
 
 import io.fireweed.agent.status.Coverage;
+import io.fireweed.archive.object.EtcdWarning;
 import io.fireweed.archive.settings.MaintenanceSettings;
 import io.fireweed.recovery.maintenance.Maintenance;
 import java.io.IOException;
@@ -60,7 +61,12 @@ final class MaintenanceLoop {
     if (open.filter(one -> one.maintenance().isMemberPaused()).isPresent()) {
       status.notePausedMember();
     }
-    return status.into(coverage);
+    Coverage shown = status.into(coverage);
+    return open.flatMap(one -> one.setup().settings().agent().maintenance().defragment())
+            .isPresent()
+        ? shown.withFindings(
+            shown.warnings().stream().map(EtcdWarning::underMaintenance).toList(), shown.alarms())
+        : shown;
   }
 
   private Duration round() {

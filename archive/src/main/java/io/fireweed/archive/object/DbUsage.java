@@ -17,9 +17,13 @@ import java.util.regex.Pattern;
 /// @param quotaBytes 0 if the member has none, or does not report it
 /// @param asked when the quota was last asked for
 public record DbUsage(long member, long sizeBytes, long usedBytes, long quotaBytes, Instant asked) {
+  /// The last line of the hints about a db that fills up.
+  static final String CAUSE_HINT = "\n      See what fills the db: fireweed usage REPO";
+
   /// What to do about a db that [#isNearlyFull].
   public static final String HINT =
-      "raise --quota-backend-bytes, or discard etcd's old revisions and defragment with Fireweed's etcdctl: etcdctl defrag --cluster --compaction --auto-disalarm --command-timeout 10m";
+      "raise --quota-backend-bytes, or discard etcd's old revisions and defragment with Fireweed's etcdctl: etcdctl defrag --cluster --compaction --auto-disalarm --command-timeout 10m"
+          + CAUSE_HINT;
 
   /// From this share of its quota on, a db is nearly full.
   public static final double WARNING_SHARE = 0.8;

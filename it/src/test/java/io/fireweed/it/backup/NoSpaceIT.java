@@ -50,7 +50,9 @@ class NoSpaceIT {
       prod.await(
           () -> prod.machines.getFirst().read("status", "").out().contains("[nospace-alarm]"));
       assertThat(prod.fireweed("status").requireSuccess().out())
-          .contains("covered", "[nospace-alarm]", "defrag --cluster", "etcdctl alarm disarm");
+          .contains("covered", "[nospace-alarm]", "defrag --cluster", "etcdctl alarm disarm")
+          .contains("fireweed usage file:")
+          .doesNotContain("the agents");
       assertThat(prod.fireweed("status", "-w", "json").requireSuccess().out())
           .contains("\"etcd_warnings\":[{\"kind\":\"nospace\"", "\"alarms\":[]");
       assertThat(prod.fireweed("doctor").requireSuccess().out())
@@ -128,6 +130,7 @@ class NoSpaceIT {
       agent.awaitLog("compaction waits: the recovery plan");
       agent.awaitLog("defragmentation waits: the recovery plan");
       assertThat(agent.log()).doesNotContain("compacted", "defragmenting");
+      prod.await(() -> prod.fireweed("status").out().contains("hint: the agents defragment"));
 
       prod.fireweed("recover", "cancel").requireSuccess();
       agent.awaitLog("the machine timer has saved only up to revision 2 in " + timer.location);

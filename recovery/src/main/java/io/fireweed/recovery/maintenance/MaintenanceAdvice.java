@@ -25,6 +25,7 @@ public record MaintenanceAdvice(List<Head> heads, MaintenanceSettings settings) 
   public List<Finding> warnings() {
     return EtcdWarning.latestIn(heads).stream()
         .filter(warning -> !warning.kind().isAlarm())
+        .map(warning -> settings.defragment().isPresent() ? warning.underMaintenance() : warning)
         .map(EtcdWarning::finding)
         .toList();
   }
@@ -51,6 +52,9 @@ public record MaintenanceAdvice(List<Head> heads, MaintenanceSettings settings) 
         && newest.findFill().filter(fill -> fill.compactRevision() == 0).isPresent()) {
       lines.add(
           "etcd was never compacted, so it keeps every old revision; to let the agents compact it, set maintenance: {compact-after: 1h}");
+    } else if (settings.compactAfter().isEmpty() && sizes.inUse() >= sizes.quota() / 2) {
+      lines.add(
+          "keys and old revisions take half of the quota or more; unless Kubernetes or etcd itself compacts regularly, set maintenance: {compact-after: 1h}");
     }
     if (settings.defragment().filter(rule -> rule.window().isEmpty()).isPresent()
         && newest.notes(Head.VOTER).size() == 1) {
