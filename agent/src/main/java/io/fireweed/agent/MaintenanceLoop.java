@@ -1,7 +1,6 @@
 package io.fireweed.agent;
 
 import io.fireweed.agent.status.Coverage;
-import io.fireweed.archive.object.EtcdWarning;
 import io.fireweed.archive.settings.MaintenanceSettings;
 import io.fireweed.recovery.maintenance.Maintenance;
 import java.io.IOException;
@@ -61,12 +60,7 @@ final class MaintenanceLoop {
     if (open.filter(one -> one.maintenance().isMemberPaused()).isPresent()) {
       status.notePausedMember();
     }
-    Coverage shown = status.into(coverage);
-    return open.flatMap(one -> one.setup().settings().agent().maintenance().defragment())
-            .isPresent()
-        ? shown.withFindings(
-            shown.warnings().stream().map(EtcdWarning::underMaintenance).toList(), shown.alarms())
-        : shown;
+    return status.into(coverage);
   }
 
   private Duration round() {

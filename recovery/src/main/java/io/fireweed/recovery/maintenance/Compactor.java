@@ -1,6 +1,6 @@
 package io.fireweed.recovery.maintenance;
 
-import io.fireweed.archive.catalog.Folder;
+import io.fireweed.archive.object.ObjectName;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
@@ -54,9 +54,11 @@ record Compactor(Duration age, Duration every) {
     return Optional.ofNullable(revisions.floorEntry(time)).map(Map.Entry::getValue).orElse(0L);
   }
 
-  static NavigableMap<Instant, Long> revisionsIn(Folder own) {
+  static NavigableMap<Instant, Long> revisionsIn(List<ObjectName> data) {
     NavigableMap<Instant, Long> revisions = new TreeMap<>();
-    own.data().forEach(name -> revisions.merge(name.time(), name.to(), Math::min));
+    data.stream()
+        .filter(name -> name.timeMillis() != 0)
+        .forEach(name -> revisions.merge(name.time(), name.to(), Math::min));
     return revisions;
   }
 }

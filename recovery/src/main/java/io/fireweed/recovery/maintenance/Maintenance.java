@@ -189,7 +189,8 @@ public final class Maintenance implements Closeable {
         saved.addAll(machines.in(other, cluster, now));
       }
     }
-    return compactor.choose(Compactor.revisionsIn(own), saved, cluster.compactRevision(), now);
+    return compactor.choose(
+        Compactor.revisionsIn(own.data()), saved, cluster.compactRevision(), now);
   }
 
   private boolean disarm(ClusterState cluster) {

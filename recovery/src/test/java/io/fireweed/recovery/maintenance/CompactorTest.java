@@ -2,16 +2,30 @@ package io.fireweed.recovery.maintenance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fireweed.archive.object.ObjectKind;
+import io.fireweed.archive.object.ObjectName;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class CompactorTest {
+  @Test
+  void aSegmentWithoutATimeDoesNotMakeItsRevisionsOld() {
+    assertThat(
+            Compactor.revisionsIn(
+                List.of(
+                    new ObjectName("timed", ObjectKind.SEGMENT, 1, 5, 2, 60_000),
+                    new ObjectName("before a base", ObjectKind.SEGMENT, 5, 9, 3, 0))))
+        .containsExactly(Map.entry(Instant.ofEpochSecond(60), 5L));
+  }
+
   /// Ten revisions were written in each of the first 100 minutes.
   @ParameterizedTest
   @CsvSource({
