@@ -187,6 +187,13 @@ class RecoveryVerbsTest {
   }
 
   @Test
+  void verifyDoesNotCountTheRecordOfABumpAsAKey() throws IOException {
+    Path bumped = Fixtures.copyFile("v35-bump/db", out("bumped"));
+    assertThat(FireweedRun.of("verify", bumped).requireExit(0).out()).contains(", 4 keys, ");
+    assertThat(FireweedRun.of("verify", bumped, "-w", "json").out()).contains("\"keys\":4,");
+  }
+
+  @Test
   void verifyTellsSoundFromDamaged() throws IOException {
     assertThat(FireweedRun.of("verify", snapshot).requireExit(0).out())
         .contains("sha256 ", ", right", "status hash ffa7de51", "hashkv     1823695027", "sound");

@@ -15,7 +15,6 @@ import io.fireweed.cli.fireweed.output.WriteOut;
 import io.fireweed.format.bbolt.Finding;
 import io.fireweed.format.bbolt.TreeCounts;
 import io.fireweed.format.disk.Disk;
-import io.fireweed.format.schema.EtcdRelease;
 import io.fireweed.format.schema.SnapshotImage.Digest;
 import io.fireweed.format.schema.check.SchemaFinding;
 import io.fireweed.format.schema.hash.HashKv;
@@ -160,7 +159,7 @@ public final class VerifyVerb implements Action {
         "content    revision "
             + status.revision()
             + ", "
-            + Humanize.count(status.totalKeys(EtcdRelease.V3_7), "key")
+            + Humanize.count(status.userKeyCount(), "key")
             + ", "
             + Humanize.bytes(status.sizeBytes())
             + ", status hash "
@@ -223,7 +222,7 @@ public final class VerifyVerb implements Action {
             status -> {
               json.name("hash").value(status.unsignedHash());
               json.name("revision").value(status.revision());
-              json.name("keys").value(status.totalKeys(EtcdRelease.V3_7));
+              json.name("keys").value(status.userKeyCount());
               json.name("size").value(status.sizeBytes());
               json.name("version").value(status.storageVersion());
             });
