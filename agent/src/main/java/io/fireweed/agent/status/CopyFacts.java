@@ -4,6 +4,7 @@ import io.fireweed.archive.copy.CopyState;
 import io.fireweed.archive.copy.SourceAlarm;
 import io.fireweed.archive.store.ObjectStore;
 import io.fireweed.format.fault.RefusedException;
+import io.fireweed.format.wire.Bytes;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -42,8 +43,16 @@ public record CopyFacts(Optional<CopyState> state, Optional<SourceAlarm> alarm) 
     alarm.ifPresent(
         raised -> alarms.add(AgentAlarm.of(AgentAlarm.Kind.COPY_SOURCE, raised.finding())));
     for (AgentAlarm other : listed.alarms()) {
-      if (other.kind() != AgentAlarm.Kind.BEHIND || (isRecent && !state.get().awaitsBase())) {
+      if (other.kind() != AgentAlarm.Kind.BEHIND) {
         alarms.add(other);
+      } else if (isRecent && !state.get().awaitsBase()) {
+        alarms.add(
+            new AgentAlarm(
+                other.kind(),
+                other.code(),
+                other.text(),
+                "this is the copy of %s, so correct copy.from if the backups have moved. Otherwise, %s"
+                    .formatted(Bytes.ofUtf8(state.get().source()), other.hint())));
       } else if (!isRecent) {
         alarms.add(
             new AgentAlarm(
