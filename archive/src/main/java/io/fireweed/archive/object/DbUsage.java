@@ -20,9 +20,14 @@ public record DbUsage(long member, long sizeBytes, long usedBytes, long quotaByt
   /// The last line of the hints about a db that fills up.
   static final String CAUSE_HINT = "\n      See what fills the db: fireweed usage REPO";
 
+  /// A defragmentation by hand takes no turn, so it could pause a second member.
+  static final String MAINTENANCE_HINT =
+      "\n      If the agents defragment, read their logs first, and set maintenance: off before you do it by hand";
+
   /// What to do about a db that [#isNearlyFull].
   public static final String HINT =
       "raise --quota-backend-bytes, or discard etcd's old revisions and defragment with Fireweed's etcdctl: etcdctl defrag --cluster --compaction --auto-disalarm --command-timeout 10m"
+          + MAINTENANCE_HINT
           + CAUSE_HINT;
 
   /// From this share of its quota on, a db is nearly full.

@@ -17,6 +17,7 @@ public record EtcdWarning(Kind kind, String text, String hint) {
   /// The whole remedy for a NOSPACE alarm.
   public static final String NOSPACE_HINT =
       "discard etcd's old revisions, defragment and disarm the alarm with Fireweed's etcdctl: etcdctl defrag --cluster --compaction --auto-disalarm --command-timeout 10m\n      If the alarm stays, delete keys and repeat that, or raise --quota-backend-bytes on every member and then run: etcdctl alarm disarm\n      The steps for upstream's etcdctl are under \"NOSPACE alarm\" in docs/restore/runbook.md"
+          + DbUsage.MAINTENANCE_HINT
           + DbUsage.CAUSE_HINT;
 
   private static final String CORRUPT_HINT =
@@ -127,18 +128,6 @@ public record EtcdWarning(Kind kind, String text, String hint) {
                             forecast.full().truncatedTo(ChronoUnit.HOURS)),
                     "delete keys, set maintenance.compact-after if nothing compacts, or raise --quota-backend-bytes"
                         + DbUsage.CAUSE_HINT));
-  }
-
-  /// {@return the warning for a cluster whose agents defragment} A defragmentation by hand takes no
-  /// turn, so it could pause a second member.
-  public EtcdWarning underMaintenance() {
-    return hint.equals(NOSPACE_HINT) || hint.equals(DbUsage.HINT)
-        ? new EtcdWarning(
-            kind,
-            text,
-            "the agents defragment this cluster when that is due, and log what they wait for\n      If you cannot wait, turn maintenance off on every machine, and "
-                + hint)
-        : this;
   }
 
   public Finding finding() {

@@ -51,8 +51,7 @@ class NoSpaceIT {
           () -> prod.machines.getFirst().read("status", "").out().contains("[nospace-alarm]"));
       assertThat(prod.fireweed("status").requireSuccess().out())
           .contains("covered", "[nospace-alarm]", "defrag --cluster", "etcdctl alarm disarm")
-          .contains("fireweed usage file:")
-          .doesNotContain("the agents");
+          .contains("fireweed usage file:", "maintenance: off");
       assertThat(prod.fireweed("status", "-w", "json").requireSuccess().out())
           .contains("\"etcd_warnings\":[{\"kind\":\"nospace\"", "\"alarms\":[]");
       assertThat(prod.fireweed("doctor").requireSuccess().out())
@@ -130,7 +129,6 @@ class NoSpaceIT {
       agent.awaitLog("compaction waits: the recovery plan");
       agent.awaitLog("defragmentation waits: the recovery plan");
       assertThat(agent.log()).doesNotContain("compacted", "defragmenting");
-      prod.await(() -> prod.fireweed("status").out().contains("hint: the agents defragment"));
 
       prod.fireweed("recover", "cancel").requireSuccess();
       agent.awaitLog("the machine timer has saved only up to revision 2 in " + timer.location);

@@ -120,7 +120,10 @@ final class Defragmenter {
 
   private void requireAllowed(ClusterState cluster, MemberState member) throws IOException {
     if (turns.isTaken()) {
-      throw new RefusedException("another defragmentation is under way, or may still begin");
+      throw new RefusedException(
+          "another defragmentation is under way, or may still begin; the turn of a killed agent ends after "
+              + DefragTurns.ABANDONED.toMinutes()
+              + " minutes");
     }
     cluster.requireHealthy();
     if (UNSAFE_RELEASE.matcher(member.version()).matches()) {

@@ -25,7 +25,6 @@ public record MaintenanceAdvice(List<Head> heads, MaintenanceSettings settings) 
   public List<Finding> warnings() {
     return EtcdWarning.latestIn(heads).stream()
         .filter(warning -> !warning.kind().isAlarm())
-        .map(warning -> settings.defragment().isPresent() ? warning.underMaintenance() : warning)
         .map(EtcdWarning::finding)
         .toList();
   }
