@@ -183,7 +183,7 @@ class AgentsIT extends Scenarios {
       if (hasDisk) {
         stopAgents();
         site.write("on-disk");
-        site.all().forEach(Box::kill);
+        site.kill(site.all());
         site.lose(m2);
       } else {
         site.lose(m1, m2, m3);
@@ -358,7 +358,7 @@ class AgentsIT extends Scenarios {
     site.all().forEach(Box::start);
     m2.node("wait --all").ends(0, "warning", "to its spool");
 
-    site.all().forEach(Box::kill);
+    site.kill(site.all());
     site.onEach(site.all(), "recover --directory ignore", 0);
     site.requireRecovered();
   }
@@ -426,7 +426,7 @@ class AgentsIT extends Scenarios {
     spoolAndStartTheOthers(areOldCopies);
     IntStream.range(0, 9).forEach(i -> m2.put("other-" + i));
     m2.noteCommitted();
-    site.all().forEach(Box::kill);
+    site.kill(site.all());
     List<Call> first = List.of(m2.node("recover"), m3.node("recover"));
     Eventually.within(
         Site.PATIENCE,
@@ -446,6 +446,8 @@ class AgentsIT extends Scenarios {
   /// Only a segment has users, so the point has those of the last.
   @Test
   void aUserOnADiskBehindTheTicksIsToldAlsoOnTheFirstMachine() throws IOException {
+    // An election would end the watch, and the next backup would save the user.
+    site.etcdFlags = "--election-timeout 5000";
     begin(m3);
     m2.addUser("late");
     m2.noteCommitted();
@@ -569,7 +571,7 @@ class AgentsIT extends Scenarios {
   /// {@return the directories of `m2` and `m3` with all writes}
   private List<Path> imagesAtTheEnd() {
     m2.noteCommitted();
-    site.all().forEach(Box::kill);
+    site.kill(site.all());
     return List.of(m2.image("later"), m3.image("later"));
   }
 
@@ -651,7 +653,7 @@ class AgentsIT extends Scenarios {
     long revision = site.catalog().folders().getFirst().savedRevision();
     // A member that is killed while it starts may leave its log cut short.
     List.of(m2, m3).forEach(Box::header);
-    List.of(m2, m3).forEach(Box::kill);
+    site.kill(List.of(m2, m3));
     String told = site.onEach(site.all(), "recover --timeout 100s", 4);
     assertThat(told).contains(Code.BACKUPS_MAY_BE_OF_CLONE.tag(), "--at rev:" + revision);
     m1.fireweed("recover cancel").ends(0);
@@ -726,7 +728,7 @@ class AgentsIT extends Scenarios {
     m2.node("wait --timeout 1s --history " + ticking).ends(6, Code.CLUSTER_CONTRADICTS_BACKUPS);
     m1.node("join").ends(4);
 
-    site.all().forEach(Box::kill);
+    site.kill(site.all());
     site.onEach(site.all(), "recover --history " + ticking, 3);
     site.requireRecovered();
   }
@@ -848,7 +850,7 @@ class AgentsIT extends Scenarios {
     site.onEach(List.of(m1, m2), "recover --lost m3 --without m3", 0);
     site.expectLost("spooled");
     site.backup(m1);
-    List.of(m1, m2).forEach(Box::kill);
+    site.kill(List.of(m1, m2));
     m1.fireweed("recover --members " + site.initialCluster(m1)).ends(0);
 
     Call late = m3.node("recover");
@@ -862,7 +864,7 @@ class AgentsIT extends Scenarios {
     restore(site.repository, site.all());
     site.expectLost("spooled");
     site.backup(m1);
-    site.all().forEach(Box::kill);
+    site.kill(site.all());
 
     Call late = m3.node("recover");
     site.onEach(List.of(m1, m2), "recover", 0);

@@ -150,7 +150,7 @@ class NewerEtcdIT {
 
     site.write("newer");
     m1.noteCommitted();
-    site.all().forEach(Box::kill);
+    site.kill(site.all());
     // Without their dbs, every entry of the logs is replayed.
     StringBuilder salvage =
         new StringBuilder("salvage --uncommitted keep -o " + folder.resolve("salvaged.db"));

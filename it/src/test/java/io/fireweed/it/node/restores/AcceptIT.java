@@ -119,7 +119,7 @@ class AcceptIT extends SuccessorScenarios {
     List.of(m2, m3).forEach(Box::start);
     m2.header();
     m1.fireweed("accept --confirm").ends(4, "another quorum answers");
-    List.of(m2, m3).forEach(Box::kill);
+    site.kill(List.of(m2, m3));
     restartTheFirst(Optional.empty());
     m2.fireweed("backup").ends(3);
 

@@ -259,7 +259,24 @@ public final class Site {
     }
   }
 
+  /// Kills members with one signal. If they died in turn, an agent could lose its watch and make
+  /// another backup from those that are left.
+  public void kill(List<Box> killed) {
+    String script =
+        """
+        pids=$(for home; do flock -n "$home/running" true || cat "$home/pid"; done)
+        [ -z "$pids" ] || kill -9 $pids || true
+        """;
+    run(
+        Stream.concat(
+                Stream.of("sh", "-c", script, "sh"),
+                killed.stream().map(box -> box.home.toString()))
+            .toArray());
+    killed.forEach(Box::kill);
+  }
+
   public void lose(Box... lost) {
+    kill(List.of(lost));
     List.of(lost).forEach(Box::wipe);
   }
 
