@@ -60,7 +60,8 @@ class MaintenanceLoadIT {
       }
       Duration took = load.elapsed();
       prod.requireWholeBackups();
-      // The keys that pile up can take the db beyond 80 % of its quota.
+      // The keys that pile up can cause a true warning at 80 %. The limit here is lower, because
+      // only one member is sampled, and only now and then.
       assertThat(prod.posts("warning"))
           .as(prod.logs())
           .isEqualTo(
