@@ -56,6 +56,11 @@
       <artifactId>fireweed-fixtures</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.fireweed</groupId>
+      <artifactId>fireweed-testkit</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
   <profiles>
     <profile>

@@ -2,21 +2,17 @@ package io.fireweed.cli.fireweed;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fireweed.archive.catalog.Catalog;
-import io.fireweed.archive.catalog.Moment;
 import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.object.Label;
 import io.fireweed.archive.object.ObjectKind;
 import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.object.Repository;
-import io.fireweed.archive.point.Scratch;
 import io.fireweed.archive.store.Stores;
-import io.fireweed.archive.timeline.Period;
-import io.fireweed.archive.timeline.Timeline;
 import io.fireweed.fixtures.OwnJvm;
 import io.fireweed.fixtures.ProgramRun;
 import io.fireweed.fixtures.Slow;
-import io.fireweed.host.Progress;
+import io.fireweed.testkit.played.PlayedCluster;
+import io.fireweed.testkit.played.PlayedMachine;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,7 +20,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -165,6 +160,16 @@ class ChangesVerbTest {
         .contains("@rev:5 --namespace shop --overwrite", "began in revisions that are missing");
     assertThat(run.err()).contains("missing: the changes of the revisions 6 to 8: compacted");
     changes("--since=rev:8").requireExit(0);
+    assertThat(changes("-w", "json").requireExit(3).out())
+        .contains("{\"event\":\"gap\",\"first\":6,\"last\":8,\"expired\":false,");
+  }
+
+  @Test
+  void aPutHasItsRevisionKeyAndTimeInJson() throws IOException {
+    etcd.put("k", "v");
+    ShownChange put = ShownChange.of(changes("-w", "json").requireExit(0)).getFirst();
+    assertThat(Stream.of("event", "revision", "key", "time", "time_exact").map(put::text))
+        .containsExactly("put", "6", "k", "2026-12-01T00:01:00Z", "true");
   }
 
   @Test
@@ -206,43 +211,6 @@ class ChangesVerbTest {
     agent.save().witness("differs");
     assertThat(changes().requireExit(3).err()).contains("missing: a witness had other keys");
     changes("--until=rev:6").requireExit(0);
-  }
-
-  @Test
-  void anOwnerIsKnownFromTheBaseAndAnOrphanIsNotItsDependant() throws IOException {
-    String orphan = "/registry/pods/shop/orphan";
-    etcd.object(orphan, WEB);
-    etcd.object(orphan);
-    etcd.delete(WEB);
-    etcd.pass(Duration.ofHours(1)).delete(POD);
-    etcd.delete(orphan);
-    assertThat(deletions())
-        .map(ShownChange::command)
-        .containsExactly(
-            "@rev:7 deployment/web --namespace shop --confirm",
-            "@rev:9 pod/orphan --namespace shop --confirm");
-  }
-
-  @Test
-  void objectsOfOneKindAreNamedWithoutTheirDependants() throws IOException {
-    String api = "/registry/deployments/shop/api";
-    etcd.object(api);
-    List.of(api, WEB, POD).forEach(etcd::delete);
-    assertThat(deletions())
-        .map(change -> change.summary() + " " + change.command())
-        .containsExactly("objects %s 3 6 @rev:6 --key %1$s --key %s --confirm".formatted(api, WEB));
-  }
-
-  @Test
-  void whatWasPutBackAndIsDeletedAgainIsAnotherLine() throws IOException {
-    deleteShop();
-    etcd.object(POD, WEB);
-    etcd.object(WEB);
-    etcd.object(SHOP);
-    etcd.pass(Duration.ofMinutes(1)).delete(POD);
-    assertThat(deletions())
-        .map(ShownChange::summary)
-        .containsExactly("namespace " + SHOP + " 4 5", "object " + POD + " 1 14");
   }
 
   @Test
@@ -302,23 +270,6 @@ class ChangesVerbTest {
   }
 
   @Test
-  void theBeginningOfADeletionIsFoundInAChainThatTheFirstListHasSkipped() throws IOException {
-    long before = etcd.put(SECRET, "k8s:enc:aesgcm:v1:k1:newer");
-    etcd.mark(SHOP);
-    for (int chain = 0; chain < 3; chain++) {
-      etcd.put("other", "value");
-      agent.save();
-      etcd.compact();
-      agent.baseAfterLongChain();
-    }
-    long since = etcd.put("other", "value");
-    List.of(POD, WEB, SECRET, SHOP).forEach(etcd::delete);
-    assertThat(deletions("--since=rev:" + since))
-        .map(ShownChange::command)
-        .containsExactly("@rev:" + before + " --namespace shop --confirm");
-  }
-
-  @Test
   void fewKeysAreNamedAndManyGetAPrefixWithACaution() throws IOException {
     delete(List.of("/few/it's", "/few/b c"));
     delete(IntStream.range(10, 40).mapToObj(i -> "/many/k" + i).toList());
@@ -332,19 +283,6 @@ class ChangesVerbTest {
     assertThat(deletions("--prefix=/many/k39"))
         .map(ShownChange::command)
         .containsExactly("@rev:68 --key /many/k39 --confirm");
-  }
-
-  @Test
-  void aPauseOrALaterWriteEndsABurst() throws IOException {
-    List.of("/a/1", "/a/2", "/a/3", "/a/4").forEach(key -> etcd.put(key, "v"));
-    etcd.delete("/a/1");
-    etcd.pass(Duration.ofSeconds(5)).delete("/a/2");
-    etcd.pass(Duration.ofMillis(5001)).delete("/a/3");
-    etcd.put("/a/4", "newer");
-    etcd.delete("/a/4");
-    assertThat(deletions())
-        .map(ShownChange::summary)
-        .containsExactly("burst /a/1 2 9", "transaction /a/3 1 11", "transaction /a/4 1 13");
   }
 
   @Test
@@ -415,22 +353,6 @@ class ChangesVerbTest {
   }
 
   @Test
-  void ticksThatGaveWayAfterTheListAreReadFromTheirSegment() throws IOException {
-    etcd.put("k", "v");
-    agent.tick();
-    Repository repository = new Repository(Stores.open(repo.root.toString(), Map.of()), Keys.NONE);
-    Catalog stale = Catalog.read(repository, "");
-    etcd.put("k", "w");
-    agent.save();
-    Period all = new Period(new Period.Start.Oldest(), new Moment.Latest(), Optional.empty());
-    try (Scratch scratch = new Scratch(folder);
-        Timeline timeline = Timeline.open(stale, all, scratch, Progress.NONE)) {
-      assertThat(timeline.upTo()).isEqualTo(7);
-      assertThat(timeline.warnings()).isEmpty();
-    }
-  }
-
-  @Test
   void expiredRevisionsAreToldAndNoLoss() throws IOException {
     for (int day = 0; day < 3; day++) {
       etcd.pass(Duration.ofDays(1)).put("k", "v");
@@ -447,7 +369,7 @@ class ChangesVerbTest {
         new Repository(Stores.open(middle.getParent().toString(), Map.of()), Keys.NONE)
             .put(
                 "",
-                Label.of(ObjectKind.EXPIRY, 7, 9, base.serial(), etcd.now)
+                Label.of(ObjectKind.EXPIRY, 7, 9, base.serial(), etcd.now())
                     .with("until", base.serial() + 2));
     assertThat(changes("--since=rev:0").requireExit(0).err())
         .contains("warning: cannot show the changes of the revisions 8 to 9: expired");
@@ -475,10 +397,10 @@ class ChangesVerbTest {
       etcd.delete("/queue/" + i);
       if (i % 50_000 == 0) {
         agent.save();
-        etcd.rows.headMap(etcd.revision).clear();
+        etcd.rows().headMap(etcd.revision()).clear();
       }
     }
-    etcd.delete(etcd.living.subMap("/bulk/", "/bulk0").keySet().toArray(String[]::new));
+    etcd.delete(etcd.living().subMap("/bulk/", "/bulk0").keySet().toArray(String[]::new));
     agent.save();
     Path out = folder.resolve("out");
     List<String> command =

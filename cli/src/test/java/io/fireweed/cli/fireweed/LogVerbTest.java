@@ -2,6 +2,8 @@ package io.fireweed.cli.fireweed;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fireweed.testkit.played.PlayedCluster;
+import io.fireweed.testkit.played.PlayedMachine;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

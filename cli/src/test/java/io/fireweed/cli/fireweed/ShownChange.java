@@ -16,10 +16,6 @@ record ShownChange(String json) {
     return Long.parseLong(text(name));
   }
 
-  boolean is(String event) {
-    return text("event").equals(event);
-  }
-
   /// {@return for a deletion its group, key, count and the revision before}
   String summary() {
     return String.join(" ", text("group"), text("key"), text("deleted"), text("before"));

@@ -3,7 +3,6 @@ package io.fireweed.cli.fireweed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.archive.object.Keys;
-import io.fireweed.cli.fireweed.Visitor.Told;
 import io.fireweed.fixtures.Slow;
 import io.fireweed.format.bbolt.Cursor;
 import io.fireweed.format.bbolt.ReadTx;
@@ -11,6 +10,7 @@ import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.schema.EtcdBucket;
 import io.fireweed.format.schema.SnapshotImage;
 import io.fireweed.format.wire.Bytes;
+import io.fireweed.testkit.page.Told;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;

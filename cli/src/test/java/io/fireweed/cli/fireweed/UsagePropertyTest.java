@@ -3,9 +3,11 @@ package io.fireweed.cli.fireweed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.archive.rows.Row;
-import io.fireweed.cli.fireweed.Visitor.Told;
 import io.fireweed.fixtures.SeededRandom;
 import io.fireweed.format.wire.Bytes;
+import io.fireweed.testkit.page.Told;
+import io.fireweed.testkit.played.PlayedCluster;
+import io.fireweed.testkit.played.PlayedMachine;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -52,7 +54,7 @@ class UsagePropertyTest {
           new PlayedMachine(repo.root, "a", PlayedMachine.Kind.AGENT, etcd.compact());
       List<Long> starts = new ArrayList<>();
       for (int step = 0; step < 5; step++) {
-        long saved = etcd.revision;
+        long saved = etcd.revision();
         starts.add(saved);
         write();
         int choice = random.nextInt(5);
@@ -62,13 +64,13 @@ class UsagePropertyTest {
         }
         switch (choice) {
           case 0 -> {
-            unsaved.addAll(etcd.rows.subMap(saved, false, etcd.compactRevision, true).keySet());
+            unsaved.addAll(etcd.rows().subMap(saved, false, etcd.compactRevision(), true).keySet());
             agent.baseAfterHole();
           }
           case 1, 3 -> agent.base();
           default -> agent.save();
         }
-        starts.add(etcd.revision - 1);
+        starts.add(etcd.revision() - 1);
       }
       write();
       agent.tick();
@@ -82,7 +84,7 @@ class UsagePropertyTest {
         random.ints(1 + random.nextInt(5), 0, 2).forEach(at -> letters.append("/a".charAt(at)));
         String key = letters.toString();
         etcd.pass(Duration.ofSeconds(1));
-        if (etcd.living.containsKey(key) && random.nextBoolean()) {
+        if (etcd.living().containsKey(key) && random.nextBoolean()) {
           etcd.delete(key);
         } else {
           etcd.put(key, "v".repeat(random.nextInt(300)));
@@ -97,7 +99,7 @@ class UsagePropertyTest {
       assertThat(run.err()).doesNotContain("may be wrong");
       Told usage = UsageVerbTest.parse(run);
       assertThat(figures(usage.at("total"))).isEqualTo(model(after, _ -> true));
-      assertThat(usage.each("largest_keys", "key")).containsAll(etcd.living.keySet());
+      assertThat(usage.each("largest_keys", "key")).containsAll(etcd.living().keySet());
       for (String list : List.of("largest_", "busiest_")) {
         for (Told key : usage.all(list + "keys")) {
           assertThat(figures(key)).as("%s", key).isEqualTo(model(after, key.text("key")::equals));
@@ -111,7 +113,7 @@ class UsagePropertyTest {
       assertThat(usage.each("largest_groups", "name"))
           .doesNotHaveDuplicates()
           .containsAll(
-              etcd.living.keySet().stream()
+              etcd.living().keySet().stream()
                   .map(key -> key.substring(0, key.lastIndexOf('/') + 1))
                   .filter(prefix -> prefix.length() > 1)
                   .toList());
@@ -119,12 +121,13 @@ class UsagePropertyTest {
 
     private List<Long> model(long after, Predicate<String> keys) {
       Predicate<Row> selected = row -> keys.test(row.userKey().toUtf8());
-      List<Row> rows = etcd.rows.values().stream().flatMap(List::stream).filter(selected).toList();
-      List<Row> live = living(rows, etcd.revision);
+      List<Row> rows =
+          etcd.rows().values().stream().flatMap(List::stream).filter(selected).toList();
+      List<Row> live = living(rows, etcd.revision());
       List<Row> stored =
           etcd.stored().stream()
               .filter(selected)
-              .filter(row -> !row.isTombstone() || row.main() > etcd.compactRevision)
+              .filter(row -> !row.isTombstone() || row.main() > etcd.compactRevision())
               .toList();
       List<Row> written =
           rows.stream().filter(row -> row.main() > after && !unsaved.contains(row.main())).toList();

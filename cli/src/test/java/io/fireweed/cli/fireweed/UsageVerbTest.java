@@ -2,9 +2,11 @@ package io.fireweed.cli.fireweed;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fireweed.cli.fireweed.Visitor.Told;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.kubernetes.value.PlainJson;
+import io.fireweed.testkit.page.Told;
+import io.fireweed.testkit.played.PlayedCluster;
+import io.fireweed.testkit.played.PlayedMachine;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

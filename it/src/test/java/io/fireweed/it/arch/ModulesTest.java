@@ -112,6 +112,7 @@ class ModulesTest {
                 "net",
                 "server",
                 "restore",
+                "kubernetes",
                 "archive",
                 "host",
                 "storage",

@@ -1,4 +1,4 @@
-package io.fireweed.cli.fireweed;
+package io.fireweed.testkit.played;
 
 import io.fireweed.archive.rows.Row;
 import io.fireweed.archive.rows.RowSource;
@@ -22,24 +22,50 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// The rows that an etcd would write, with the true time of each revision.
-final class PlayedCluster implements RowSource {
-  final NavigableMap<Long, List<Row>> rows = new TreeMap<>();
-  final Map<Long, Instant> times = new HashMap<>();
-  final NavigableMap<String, KeyValue> living = new TreeMap<>();
-  Instant now = Instant.parse("2026-12-01T00:00:00Z");
-  long revision = 1;
-  long compactRevision;
+public final class PlayedCluster implements RowSource {
+  private final NavigableMap<Long, List<Row>> rows = new TreeMap<>();
+  private final Map<Long, Instant> times = new HashMap<>();
+  private final NavigableMap<String, KeyValue> living = new TreeMap<>();
+  private Instant now = Instant.parse("2026-12-01T00:00:00Z");
+  private long revision = 1;
+  private long compactRevision;
 
-  PlayedCluster pass(Duration time) {
+  /// {@return the rows of every revision, also of compacted ones}
+  public NavigableMap<Long, List<Row>> rows() {
+    return rows;
+  }
+
+  /// {@return when each revision was written}
+  public Map<Long, Instant> times() {
+    return times;
+  }
+
+  public NavigableMap<String, KeyValue> living() {
+    return living;
+  }
+
+  public Instant now() {
+    return now;
+  }
+
+  public long revision() {
+    return revision;
+  }
+
+  public long compactRevision() {
+    return compactRevision;
+  }
+
+  public PlayedCluster pass(Duration time) {
     now = now.plus(time);
     return this;
   }
 
-  long put(String key, String value) {
+  public long put(String key, String value) {
     return put(key, value, 0);
   }
 
-  long put(String key, String value, long lease) {
+  public long put(String key, String value, long lease) {
     KeyValue last = living.get(key);
     long next = revision + 1;
     KeyValue row =
@@ -55,12 +81,12 @@ final class PlayedCluster implements RowSource {
   }
 
   /// Puts an object of Kubernetes, whose uid is its key.
-  long object(String key, String... owners) {
+  public long object(String key, String... owners) {
     return put(key, value(key, "", owners));
   }
 
   /// Sets the deletion timestamp of an object.
-  long mark(String key, String... owners) {
+  public long mark(String key, String... owners) {
     return put(key, value(key, ",\"deletionTimestamp\":\"2026-12-01T00:00:00Z\"", owners));
   }
 
@@ -72,7 +98,7 @@ final class PlayedCluster implements RowSource {
             Stream.of(owners).map("{\"uid\":\"%s\"}"::formatted).collect(Collectors.joining(",")));
   }
 
-  long delete(String... keys) {
+  public long delete(String... keys) {
     List<Row> all = new ArrayList<>();
     for (String key : keys) {
       Objects.requireNonNull(living.remove(key), key);
@@ -95,13 +121,13 @@ final class PlayedCluster implements RowSource {
     return revision;
   }
 
-  PlayedCluster compact() {
+  public PlayedCluster compact() {
     compactRevision = revision;
     return this;
   }
 
   /// {@return the rows of its db}
-  List<Row> stored() {
+  public List<Row> stored() {
     Map<Bytes, Row> kept = new HashMap<>();
     rows.headMap(compactRevision, true).values().stream()
         .flatMap(List::stream)

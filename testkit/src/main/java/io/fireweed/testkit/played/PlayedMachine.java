@@ -1,6 +1,4 @@
-package io.fireweed.cli.fireweed;
-
-import static org.assertj.core.api.Assertions.assertThat;
+package io.fireweed.testkit.played;
 
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.HistoryRecord;
@@ -40,19 +38,23 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /// Saves a [PlayedCluster] into a directory, as `docs/internals/repository.md` says.
-final class PlayedMachine {
+public final class PlayedMachine {
   private static final long CLUSTER_ID = 7;
 
-  enum Kind {
+  public enum Kind {
     TIMER,
     AGENT
   }
 
   private final Path root;
+  private final Path scratch;
   private final String name;
   private final Kind kind;
   private final PlayedCluster cluster;
@@ -64,8 +66,10 @@ final class PlayedMachine {
   private long serial;
 
   /// Begins with a base.
-  PlayedMachine(Path root, String name, Kind kind, PlayedCluster cluster) throws IOException {
+  public PlayedMachine(Path root, String name, Kind kind, PlayedCluster cluster)
+      throws IOException {
     this.root = root;
+    this.scratch = Objects.requireNonNull(root.getParent());
     this.name = name;
     this.kind = kind;
     this.cluster = cluster;
@@ -73,15 +77,15 @@ final class PlayedMachine {
     String id = HexFormat.of().toHexDigits((long) name.hashCode());
     this.path = "prod/" + name + "/" + id + "/";
     this.head = Head.begin(id, CLUSTER_ID);
-    boolean _ = repository.initialize(cluster.now);
+    boolean _ = repository.initialize(cluster.now());
     ObjectName _ =
         repository.put(
             path,
             new HistoryRecord(
                     id,
                     CLUSTER_ID,
-                    cluster.revision,
-                    cluster.now,
+                    cluster.revision(),
+                    cluster.now(),
                     "it is the first",
                     Optional.empty(),
                     List.of(),
@@ -96,60 +100,66 @@ final class PlayedMachine {
   }
 
   /// Stores what is new as a segment.
-  PlayedMachine save() throws IOException {
-    if (cluster.revision > head.revision()) {
+  public PlayedMachine save() throws IOException {
+    if (cluster.revision() > head.revision()) {
       NavigableMap<Long, Instant> seen = new TreeMap<>();
-      for (long at = head.revision() + 1; kind == Kind.AGENT && at <= cluster.revision; at++) {
-        seen.put(at, cluster.times.get(at));
+      for (long at = head.revision() + 1; kind == Kind.AGENT && at <= cluster.revision(); at++) {
+        seen.put(at, Objects.requireNonNull(cluster.times().get(at)));
       }
       Label label =
-          Label.of(ObjectKind.SEGMENT, head.revision(), cluster.revision, ++serial, cluster.now);
+          Label.of(
+              ObjectKind.SEGMENT, head.revision(), cluster.revision(), ++serial, cluster.now());
       publish(storeRows(new RevisionTimes(seen).into(label), head.position()));
     }
     return this;
   }
 
-  PlayedMachine base() throws IOException {
+  public PlayedMachine base() throws IOException {
     storeBase(save().head.position());
     return this;
   }
 
   /// Stores a base with the serial that it would have after two days of runs.
-  PlayedMachine baseAfterLongChain() throws IOException {
+  public PlayedMachine baseAfterLongChain() throws IOException {
     save().serial += 5_760;
     return base();
   }
 
   /// Goes on with a base, without what was compacted since its last run.
-  PlayedMachine baseAfterHole() throws IOException {
+  public PlayedMachine baseAfterHole() throws IOException {
     ObjectName _ =
         repository.put(
             path,
-            Label.of(ObjectKind.HOLE, head.revision(), cluster.compactRevision, serial, cluster.now)
+            Label.of(
+                    ObjectKind.HOLE,
+                    head.revision(),
+                    cluster.compactRevision(),
+                    serial,
+                    cluster.now())
                 .with("cause", "compacted before they were saved"));
     storeBase(unlinked());
     return this;
   }
 
   /// Stores the record of a witness, of which only the name is true.
-  PlayedMachine witness(String verdict) throws IOException {
+  public PlayedMachine witness(String verdict) throws IOException {
     Label label =
-        Label.of(ObjectKind.WITNESS, 0, head.revision(), serial, cluster.now)
+        Label.of(ObjectKind.WITNESS, 0, head.revision(), serial, cluster.now())
             .with("link", head.position().link())
             .with("verdict", verdict);
-    StoredObject _ = repository.put(path, label, InputStream.nullInputStream(), root.getParent());
+    StoredObject _ = repository.put(path, label, InputStream.nullInputStream(), scratch);
     return this;
   }
 
-  PlayedMachine tick() throws IOException {
-    if (cluster.revision > ticked.revision()) {
+  public PlayedMachine tick() throws IOException {
+    if (cluster.revision() > ticked.revision()) {
       Label label =
           Label.of(
                   ObjectKind.TICK,
                   ticked.revision(),
-                  cluster.revision,
+                  cluster.revision(),
                   0,
-                  cluster.times.get(cluster.revision))
+                  Objects.requireNonNull(cluster.times().get(cluster.revision())))
               .with("history", head.history())
               .with("tip-before", ticked.tip())
               .with("tip-puts-before", ticked.tipPuts());
@@ -160,8 +170,19 @@ final class PlayedMachine {
     return this;
   }
 
+  /// {@return the files of the repository in whose relative path a regular expression is found}
+  public List<Path> files(String pattern) throws IOException {
+    Pattern wanted = Pattern.compile(pattern);
+    try (Stream<Path> all = Files.walk(root)) {
+      return all.filter(Files::isRegularFile)
+          .filter(file -> wanted.matcher(root.relativize(file).toString()).find())
+          .sorted()
+          .toList();
+    }
+  }
+
   private Position unlinked() throws IOException {
-    return Chain.tip(Keys.NONE, cluster, cluster.revision, () -> cluster.compactRevision)
+    return Chain.tip(Keys.NONE, cluster, cluster.revision(), cluster::compactRevision)
         .withLink(Keys.NONE.digest("base", Bytes.ofUtf8(name + serial)));
   }
 
@@ -169,10 +190,12 @@ final class PlayedMachine {
     Chain chain = new Chain(Keys.NONE, before.revision(), before.link());
     Surroundings around =
         new Surroundings(
-            new TreeMap<>(), List.of(), List.of(), new TreeMap<>(), cluster.compactRevision);
+            new TreeMap<>(), List.of(), List.of(), new TreeMap<>(), cluster.compactRevision());
     ByteArrayOutputStream rows = new ByteArrayOutputStream();
-    while (chain.revision() < cluster.revision) {
-      assertThat(chain.extend(cluster, row -> row.writeTo(rows))).isTrue();
+    while (chain.revision() < cluster.revision()) {
+      if (!chain.extend(cluster, row -> row.writeTo(rows))) {
+        throw new IllegalStateException("no rows after revision " + chain.revision());
+      }
     }
     return store(
         chain
@@ -184,7 +207,7 @@ final class PlayedMachine {
   }
 
   private void storeBase(Position position) throws IOException {
-    Path db = root.resolveSibling("base.db");
+    Path db = scratch.resolve("base.db");
     Bytes digest;
     try (DiskFile file = new LocalDisk().create(db)) {
       BulkWriter writer = new BulkWriter(file, BulkOptions.ETCD);
@@ -197,10 +220,10 @@ final class PlayedMachine {
     Label label =
         Label.of(
                 ObjectKind.BASE,
-                Math.max(1, cluster.compactRevision),
-                cluster.revision,
+                Math.max(1, cluster.compactRevision()),
+                cluster.revision(),
                 ++serial,
-                cluster.now)
+                cluster.now())
             .with("history", head.history())
             .with("version", "3.5.0")
             .with("content", digest)
@@ -219,10 +242,10 @@ final class PlayedMachine {
     } else if (bucket == EtcdBucket.META) {
       writer.add(
           MetaKey.CONSISTENT_INDEX.bytes().segment(),
-          MetaRows.encodeNumber(cluster.revision).segment());
-      Bytes compacted = RevisionKey.put(Revision.of(cluster.compactRevision)).encode();
+          MetaRows.encodeNumber(cluster.revision()).segment());
+      Bytes compacted = RevisionKey.put(Revision.of(cluster.compactRevision())).encode();
       for (String key : List.of("finishedCompactRev", "scheduledCompactRev")) {
-        if (cluster.compactRevision > 0) {
+        if (cluster.compactRevision() > 0) {
           writer.add(Bytes.ofUtf8(key).segment(), compacted.segment());
         }
       }
@@ -231,15 +254,17 @@ final class PlayedMachine {
 
   private Map.Entry<ObjectName, Label> store(Label fields, InputStream body) throws IOException {
     Label label = fields.with("member", 1).with("accounts", "none");
-    return Map.entry(repository.put(path, label, body, root.getParent()).name(), label);
+    return Map.entry(repository.put(path, label, body, scratch).name(), label);
   }
 
   private void publish(Map.Entry<ObjectName, Label> stored) throws IOException {
     head =
         head.after(stored.getKey(), stored.getValue())
-            .seeing(cluster.revision, cluster.revision, "none")
-            .reaching(cluster.now, cluster.now, Duration.ofSeconds(30));
-    repository.store().put("prod/" + name + "/head", head.label(cluster.now, "").encode(Keys.NONE));
+            .seeing(cluster.revision(), cluster.revision(), "none")
+            .reaching(cluster.now(), cluster.now(), Duration.ofSeconds(30));
+    repository
+        .store()
+        .put("prod/" + name + "/head", head.label(cluster.now(), "").encode(Keys.NONE));
     for (ObjectName tick : ticks) {
       repository.store().delete(path + tick);
     }

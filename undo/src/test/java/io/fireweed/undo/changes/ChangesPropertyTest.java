@@ -1,9 +1,17 @@
-package io.fireweed.cli.fireweed;
+package io.fireweed.undo.changes;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.fireweed.archive.catalog.Gap;
+import io.fireweed.archive.catalog.Moment;
+import io.fireweed.archive.timeline.Period;
 import io.fireweed.fixtures.SeededRandom;
 import io.fireweed.fixtures.TestTier;
+import io.fireweed.format.fault.RefusedException;
+import io.fireweed.kubernetes.key.ObjectFilter;
+import io.fireweed.testkit.played.PlayedCluster;
+import io.fireweed.testkit.played.PlayedMachine;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,12 +29,12 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// `fireweed changes` against what a model knows, over seeded histories.
+/// [Changes] against what a model knows, over seeded histories.
 class ChangesPropertyTest {
   @TempDir Path folder;
 
-  private BackedUp newRepository() throws IOException {
-    return new BackedUp(Files.createTempDirectory(folder, "round").resolve("repo"));
+  private Path newRepository() throws IOException {
+    return Files.createTempDirectory(folder, "round").resolve("repo");
   }
 
   @Test
@@ -35,13 +43,13 @@ class ChangesPropertyTest {
   }
 
   private void holdsUnderDamage(Random random) throws IOException {
-    BackedUp repo = newRepository();
+    Path repo = newRepository();
     PlayedCluster cluster = new PlayedCluster();
     cluster.put("first", "x");
     List<PlayedMachine> machines = new ArrayList<>();
     for (String name : List.of("a", "b").subList(0, 1 + random.nextInt(2))) {
       PlayedMachine.Kind kind = PlayedMachine.Kind.values()[random.nextInt(2)];
-      machines.add(new PlayedMachine(repo.root, name, kind, cluster));
+      machines.add(new PlayedMachine(repo, name, kind, cluster));
     }
     for (int i = 0; i < 40; i++) {
       cluster
@@ -62,8 +70,9 @@ class ChangesPropertyTest {
       cluster.pass(Duration.ofSeconds(1)).put("ticked", "v" + i);
       machines.getFirst().tick();
     }
-    long saved = cluster.revision - repo.files("tick-").size();
-    List<Path> victims = new ArrayList<>(repo.files("/a/.*/(segment|tick|base-\\d+-\\d+-(?!1-))"));
+    long saved = cluster.revision() - machines.getFirst().files("tick-").size();
+    List<Path> victims =
+        new ArrayList<>(machines.getFirst().files("/a/.*/(segment|tick|base-\\d+-\\d+-(?!1-))"));
     Collections.shuffle(victims, random);
     int damagedCount = Math.min(victims.size(), random.nextInt(3));
     for (Path victim : victims.subList(0, damagedCount)) {
@@ -73,56 +82,60 @@ class ChangesPropertyTest {
     }
 
     long since = 1 + random.nextInt((int) saved);
-    FireweedRun run = repo.run("changes", "", "--since=rev:" + since, "-w", "json");
-    assertThat(run.exitCode()).as(run.err()).isIn(0, 3, 4);
-    if (run.exitCode() == 4) {
+    Listing listing;
+    try {
+      listing = Listing.of(repo, Listing.after(since), Listing.ALL);
+    } catch (RefusedException refusal) {
       // What shows that two machines saved one cluster was damaged: every reader refuses then.
-      repo.ls("latest").requireExit(4);
+      assertThatThrownBy(() -> Listing.of(repo, new Period.Start.Oldest(), Listing.ALL))
+          .isInstanceOf(RefusedException.class);
+      assertThat(machines).hasSize(2);
+      assertThat(damagedCount).isPositive();
       return;
     }
     long next = since + 1;
     List<Long> missing = new ArrayList<>();
-    for (ShownChange change : ShownChange.of(run)) {
-      if (change.is("gap")) {
-        assertThat(change.number("first")).isEqualTo(next);
+    for (Change change : listing.changes()) {
+      if (change instanceof Change.Missing(Gap gap)) {
+        assertThat(gap.span().first()).isEqualTo(next);
         missing.add(next);
-        next = change.number("last") + 1;
+        next = gap.span().last() + 1;
         continue;
       }
-      assertThat(change.number("revision")).isEqualTo(next);
-      assertThat(change.text("key"))
-          .isEqualTo(cluster.rows.get(next).getFirst().userKey().toUtf8());
-      Instant truth = cluster.times.get(next++);
-      Instant time = Instant.parse(change.text("time"));
+      Change.Put put = (Change.Put) change;
+      assertThat(put.revision()).isEqualTo(next);
+      assertThat(put.key()).isEqualTo(cluster.rows().get(next).getFirst().userKey());
+      Instant truth = cluster.times().get(next++);
+      Instant time = put.seen().findTime().orElseThrow();
       assertThat(time).isAfterOrEqualTo(truth);
-      if (change.text("time_exact").equals("true")) {
+      if (put.seen().isExact()) {
         assertThat(time).isEqualTo(truth);
       }
-      if (!change.text("time_after").equals("null")) {
-        assertThat(Instant.parse(change.text("time_after"))).isBeforeOrEqualTo(truth);
-      }
+      assertThat(put.seen().findEarliest().orElse(truth)).isBeforeOrEqualTo(truth);
     }
-    assertThat(next).isEqualTo(cluster.revision + 1);
-    run.requireExit(missing.isEmpty() ? 0 : 3);
+    assertThat(next).isEqualTo(cluster.revision() + 1);
+    assertThat(listing.isDamaged()).isEqualTo(!missing.isEmpty());
     if (damagedCount == 0) {
       assertThat(missing).isEmpty();
-      requireNothingAfterIsLeftOut(repo, cluster, cluster.times.get(Math.max(2, since)));
+      requireNothingAfterIsLeftOut(repo, cluster, cluster.times().get(Math.max(2, since)));
     } else if (machines.size() > 1) {
       assertThat(missing).allMatch(revision -> revision > saved);
     }
   }
 
-  private static void requireNothingAfterIsLeftOut(
-      BackedUp repo, PlayedCluster cluster, Instant time) {
-    List<ShownChange> shown =
-        ShownChange.of(repo.run("changes", "", "--since=" + time, "-w", "json").requireExit(0));
-    assertThat(shown)
-        .map(change -> change.number("revision"))
+  private static void requireNothingAfterIsLeftOut(Path repo, PlayedCluster cluster, Instant time)
+      throws IOException {
+    Listing listing =
+        Listing.of(repo, new Period.Start.After(new Moment.AtTime(time)), Listing.ALL);
+    List<Change.Put> puts = listing.changes().stream().map(Change.Put.class::cast).toList();
+    assertThat(listing.isDamaged()).isFalse();
+    assertThat(puts)
+        .map(Change.Put::revision)
         .containsAll(
-            cluster.rows.keySet().stream()
-                .filter(one -> cluster.times.get(one).isAfter(time))
+            cluster.rows().keySet().stream()
+                .filter(one -> cluster.times().get(one).isAfter(time))
                 .toList());
-    assertThat(shown).allMatch(change -> Instant.parse(change.text("time")).isAfter(time));
+    assertThat(puts).allMatch(put -> put.seen().findTime().orElseThrow().isAfter(time));
   }
 
   /// Somebody who deletes what belongs together, a revision at a time.
@@ -148,7 +161,7 @@ class ChangesPropertyTest {
   }
 
   private void holdsInterleaved(Random random) throws IOException {
-    BackedUp repo = newRepository();
+    Path repo = newRepository();
     PlayedCluster cluster = new PlayedCluster();
     List<Actor> actors = new ArrayList<>();
     for (int i = 0; i < 8; i++) {
@@ -156,8 +169,8 @@ class ChangesPropertyTest {
     }
     cluster.compact();
     PlayedMachine machine =
-        new PlayedMachine(repo.root, "a", PlayedMachine.Kind.values()[random.nextInt(2)], cluster);
-    long start = cluster.revision;
+        new PlayedMachine(repo, "a", PlayedMachine.Kind.values()[random.nextInt(2)], cluster);
+    long start = cluster.revision();
     for (List<Actor> busy = new ArrayList<>(actors); !busy.isEmpty(); ) {
       cluster.pass(Duration.ofMillis(random.nextInt(10)));
       busy.get(random.nextInt(busy.size())).act();
@@ -183,13 +196,13 @@ class ChangesPropertyTest {
       }
     }
     machine.tick();
-    long since = random.nextLong(start, cluster.revision);
-    FireweedRun run = repo.run("changes", "", "--deleted", "--since=rev:" + since, "-w", "json");
-    assertThat(ShownChange.of(run.requireExit(0)))
+    long since = random.nextLong(start, cluster.revision());
+    assertThat(
+            Listing.of(repo, Listing.after(since), Listing.deletionsOf(ObjectFilter.ALL))
+                .deletions())
         .allSatisfy(
-            change ->
-                assertThat(change.command()).startsWith("@rev:" + change.text("before") + " "))
-        .map(ShownChange::summary)
+            one -> assertThat(Listing.command(one)).startsWith("@rev:" + one.before() + " "))
+        .map(Listing::summary)
         .containsExactlyInAnyOrderElementsOf(
             actors.stream()
                 .filter(actor -> actor.last > since)
