@@ -10,8 +10,6 @@ import io.fireweed.format.wire.Bytes;
 import io.fireweed.recovery.node.MemoryStore;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -24,9 +22,6 @@ class FoundingClaimGoldenTest {
   @Test
   void onlyTheFirstPodGetsTheClaimAndMayTakeItAgain() throws IOException {
     assertThat(take("etcd-0-1a2b3c4d", NOON)).isEmpty();
-    Files.write(
-        Path.of("src/test/resources/pod-1/founder"),
-        repository.store().open("founder").readAllBytes());
     assertThat(take("twin", NOON)).contains(Code.REPOSITORY_IN_USE);
     assertThat(take("etcd-0-1a2b3c4d", NOON.plusSeconds(1))).isEmpty();
   }
