@@ -39,6 +39,19 @@ jobs:
         uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none
+      # A cgroup that holds processes delegates nothing, so those of this container move one level down.
+      - if: inputs.script == '.ci/nightly'
+        name: Delegate a cgroup to the machines of the tests
+        # Without it, only the parts that boot machines fail.
+        continue-on-error: true
+        run: |
+          cd /sys/fs/cgroup
+          mkdir job machines
+          xargs -r -n 1 <cgroup.procs >job/cgroup.procs || :
+          for group in . machines; do
+            echo '+cpu +cpuset +memory +pids' >"$group/cgroup.subtree_control"
+          done
+          echo "MACHINES_CGROUP=$PWD/machines" >>"$GITHUB_ENV"
       - name: ${{ inputs.script }} ${{ inputs.argument }}
         env:
           SCRIPT: ${{ inputs.script }}

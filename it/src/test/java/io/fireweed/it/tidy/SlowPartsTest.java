@@ -50,14 +50,12 @@ class SlowPartsTest {
   }
 
   @Test
-  void theNightlyWorkflowRunsEachPartOnceAndNoneThatNeedsRealNodes() {
+  void theNightlyWorkflowRunsEachPartOnce() {
     String listed = run(".ci/nightly", "--list").requireSuccess().out();
 
     assertThat(listed.replaceAll("[^a-z,-]", "").split(","))
-        .contains("data")
-        .doesNotContain(
-            "agent-unit", "daemonset", "chart", "chart-others", "chart-upkeep", "node-pods")
-        .isSubsetOf(names(tables().getFirst()).toList());
+        .contains("data", "agent-unit", "chart")
+        .containsExactlyElementsOf(names(tables().getFirst()).toList());
   }
 
   @Test
