@@ -19,6 +19,7 @@ import io.grpc.StatusRuntimeException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -33,8 +34,9 @@ import java.util.function.Function;
 /// | patient read or write | as above, and again from the first until the time is over |
 /// | call to one member | never |
 ///
-/// A learner says that it does not answer such calls: then the next one is asked, always. Who
-/// cannot be [reached][Connections#standing] is passed over while others can.
+/// A learner says that it does not answer such calls: then the next one is asked, always. A call
+/// ends at once if only learners can be asked. Who cannot be [reached][Connections#standing] is
+/// passed over while others can.
 ///
 /// Each member is asked at most once a round, except that a token which is not accepted is renewed
 /// and the call repeated once. The member that answered last is asked first next time.
@@ -97,6 +99,7 @@ final class ClusterCalls {
     int index = connections.standing(endpoints, first, options.dialLimit());
     // Connecting, and what a new program loads for that, is not the member's time.
     Deadline deadline = Deadline.after(options.callLimit().toNanos(), TimeUnit.NANOSECONDS);
+    Set<Endpoint> learners = new HashSet<>();
     for (int turn = 0; ; turn++) {
       try {
         A answer =
@@ -106,8 +109,14 @@ final class ClusterCalls {
         firstIndex = endpoints.size() == 1 ? firstIndex : index;
         return answer;
       } catch (StatusRuntimeException e) {
+        if (CallFaults.isLearner(e)) {
+          learners.add(endpoints.get(index));
+        }
         boolean roundEnds = turn % endpoints.size() == endpoints.size() - 1;
-        if (!goesOn.apply(e) || deadline.isExpired() || (roundEnds && !pause(deadline))) {
+        if (!goesOn.apply(e)
+            || learners.containsAll(endpoints)
+            || deadline.isExpired()
+            || (roundEnds && !pause(deadline))) {
           throw CallFaults.of(rpc.name(), endpoints.get(index), e);
         }
         int next =

@@ -1,6 +1,7 @@
 package io.fireweed.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fireweed.api.error.EtcdError;
 import io.fireweed.api.rpc.KVGrpc;
@@ -16,6 +17,7 @@ import io.fireweed.api.rpc.WatchGrpc;
 import io.fireweed.api.rpc.WatchResponse;
 import io.fireweed.fixtures.FreePorts;
 import io.fireweed.fixtures.Slow;
+import io.fireweed.format.fault.Fault;
 import io.grpc.HandlerRegistry;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
@@ -50,6 +52,7 @@ class FailoverTest {
 
   private final List<AutoCloseable> opened = new ArrayList<>();
   private Duration greeting = Duration.ZERO;
+  private Duration callLimit = PATIENCE;
   private Duration dialLimit = Duration.ofSeconds(3);
 
   @AfterEach
@@ -91,6 +94,20 @@ class FailoverTest {
     }
   }
 
+  @ParameterizedTest
+  @EnumSource(names = {"UNAVAILABLE", "FAILED_PRECONDITION"})
+  void aCallAmongLearnersAloneDoesNotWaitForItsLimit(Status.Code code) throws Exception {
+    dialLimit = PATIENCE;
+    callLimit = Duration.ofDays(1);
+    Status refusal = code.toStatus().withDescription(EtcdError.NOT_SUPPORTED_FOR_LEARNER.text());
+    int one = member(FreePorts.one(), refusal);
+    int other = member(FreePorts.one(), refusal);
+    for (EtcdClient client : List.of(client(one, other), client(one, one), client(one))) {
+      assertThatThrownBy(() -> client.ask(Rpc.PUT, PutRequest.getDefaultInstance()))
+          .matches(why -> CallWords.isAbout((Fault) why, EtcdError.NOT_SUPPORTED_FOR_LEARNER));
+    }
+  }
+
   @Test
   void aWatchBesideALearnerWaitsForAVoterThatIsDown() throws Exception {
     dialLimit = PATIENCE;
@@ -116,7 +133,7 @@ class FailoverTest {
     // A first call loads classes, which takes seconds on a busy machine.
     var _ =
         client(member(FreePorts.one(), Status.OK)).ask(Rpc.PUT, PutRequest.getDefaultInstance());
-    Duration callLimit = Duration.ofSeconds(5);
+    callLimit = Duration.ofSeconds(5);
     greeting = callLimit.plusMillis(500);
     int port = member(FreePorts.one(), Status.OK);
     ClientOptions options = ClientOptions.of("127.0.0.1:" + port).withDialLimit(PATIENCE);
@@ -147,7 +164,7 @@ class FailoverTest {
   private EtcdClient client(int... ports) {
     String[] urls = Arrays.stream(ports).mapToObj(p -> "127.0.0.1:" + p).toArray(String[]::new);
     EtcdClient client =
-        EtcdClient.open(ClientOptions.of(urls).withCallLimit(PATIENCE).withDialLimit(dialLimit));
+        EtcdClient.open(ClientOptions.of(urls).withCallLimit(callLimit).withDialLimit(dialLimit));
     opened.add(client);
     return client;
   }

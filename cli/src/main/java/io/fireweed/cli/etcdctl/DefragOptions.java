@@ -1,5 +1,7 @@
 package io.fireweed.cli.etcdctl;
 
+import io.fireweed.api.error.EtcdError;
+import io.fireweed.api.rpc.Member;
 import io.fireweed.api.rpc.RangeRequest;
 import io.fireweed.api.rpc.StatusRequest;
 import io.fireweed.api.rpc.StatusResponse;
@@ -17,6 +19,8 @@ import io.fireweed.format.fault.FailureText;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.host.Waiting;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -32,6 +36,7 @@ final class DefragOptions {
   static final String THRESHOLD = "disalarm-threshold";
   static final String QUOTA = "etcd-storage-quota-bytes";
   private static final String THRESHOLD_DEFAULT = Double.toString(CarefulDefrag.SAFE_SHARE);
+  private static final Duration LEARNER_LIMIT = Duration.ofSeconds(5);
 
   private final Invocation call;
   private final Online online;
@@ -63,26 +68,54 @@ final class DefragOptions {
     return call.isOn(DRY_RUN);
   }
 
-  /// Refuses to begin unless every member answers a linearizable read, and the rule makes sense.
-  void check() {
+  /// Refuses to begin unless every voter answers a linearizable read, and the rule makes sense.
+  ///
+  /// @return the places without the learners, which etcd does not defragment
+  List<Place> requireHealthyVoters() {
     try {
       DefragRule.holds(call.text(RULE), new DbSizes(0, 0, 1).names());
     } catch (RefusedException mistake) {
       throw KeyRange.bad(FailureText.of(mistake));
     }
     threshold();
+    // A learner that is down cannot say what it is.
+    List<Place> learners =
+        call.isOn(LiveDefrag.CLUSTER) ? online.placesOf(Member::getIsLearner) : List.of();
+    List<Place> voters = new ArrayList<>();
     for (Place place : online.places()) {
-      Optional<Fault> failure = at(place).findUnhealthy();
-      if (failure.isPresent()) {
-        throw new CommandFailure(
-            ExitCode.FAILED,
-            "member "
-                + place.text()
-                + " is unhealthy ("
-                + CallWords.of(failure.get())
-                + "), nothing was defragmented");
+      if (!learners.contains(place) && isHealthyVoter(place)) {
+        voters.add(place);
+      } else {
+        online
+            .out()
+            .println(
+                "Left etcd member["
+                    + place.text()
+                    + "] alone: it is a learner, which etcd does not defragment");
       }
     }
+    if (voters.isEmpty()) {
+      throw new CommandFailure(
+          ExitCode.FAILED,
+          "every endpoint is a learner, nothing was defragmented: give a voter with --endpoints");
+    }
+    return voters;
+  }
+
+  /// {@return false for a learner} Any other member that refuses the read ends the command.
+  private boolean isHealthyVoter(Place place) {
+    Optional<Fault> failure = at(place).findUnhealthy();
+    if (failure.isPresent()
+        && !CallWords.isAbout(failure.get(), EtcdError.NOT_SUPPORTED_FOR_LEARNER)) {
+      throw new CommandFailure(
+          ExitCode.FAILED,
+          "member "
+              + place.text()
+              + " is unhealthy ("
+              + CallWords.of(failure.get())
+              + "), nothing was defragmented");
+    }
+    return failure.isEmpty();
   }
 
   /// Compacts the history, if asked to.
@@ -130,15 +163,7 @@ final class DefragOptions {
       online.out().println("Would move the leadership away from " + leader.text());
       return;
     }
-    long target =
-        others.stream()
-            .map(this::status)
-            .filter(status -> !status.getIsLearner())
-            .findFirst()
-            .orElseThrow(
-                () -> new CommandFailure(ExitCode.FAILED, "no member that could lead instead"))
-            .getHeader()
-            .getMemberId();
+    long target = status(others.getFirst()).getHeader().getMemberId();
     try {
       at(leader).handOver(target);
     } catch (Fault e) {
@@ -155,18 +180,51 @@ final class DefragOptions {
   }
 
   /// Disarms alarms about space, if asked to and if all members have enough of it.
-  void disarm() {
+  void disarm(List<Place> voters) {
     if (!call.isOn(AUTO_DISALARM) || isDryRun()) {
       return;
     }
-    Optional<Place> full =
-        online.places().stream().filter(place -> sizes(place).usage() >= threshold()).findFirst();
-    if (full.isPresent()) {
-      online.out().println("Alarms stay: " + full.get().text() + " has too little space");
-      return;
+    List<String> obstacles =
+        online.places().stream()
+            .map(
+                place -> voters.contains(place) ? findLackOfVoter(place) : findLackOfLearner(place))
+            .flatMap(Optional::stream)
+            .toList();
+    if (obstacles.isEmpty()) {
+      new CarefulDefrag(online::ask)
+          .disarm(id -> online.out().println("Disarmed NOSPACE of member " + Long.toHexString(id)));
     }
-    new CarefulDefrag(online::ask)
-        .disarm(id -> online.out().println("Disarmed NOSPACE of member " + Long.toHexString(id)));
+    obstacles.forEach(obstacle -> online.out().println("Alarms stay: " + obstacle));
+  }
+
+  private Optional<String> findLackOfVoter(Place place) {
+    return Optional.of(place.text() + " has too little space")
+        .filter(_ -> sizes(place).usage() >= threshold());
+  }
+
+  /// A full learner would raise the alarm again at the next write. A learner may be down, so it is
+  /// asked once, and not for as long as a defragmentation may take.
+  private Optional<String> findLackOfLearner(Place place) {
+    String lack;
+    try {
+      StatusResponse status =
+          online
+              .client()
+              .askOnce(
+                  place.endpoint(),
+                  Rpc.STATUS,
+                  StatusRequest.getDefaultInstance(),
+                  call.duration(GlobalFlags.DIAL_TIMEOUT).plus(LEARNER_LIMIT));
+      if (DbSizes.of(status, call.number(QUOTA)).usage() < threshold()) {
+        return Optional.empty();
+      }
+      lack = "has too little space";
+    } catch (Fault silent) {
+      lack = "does not report its size (" + CallWords.of(silent) + ")";
+    }
+    return Optional.of(
+        "the learner %s %s. Remove it with etcdctl member remove, repeat this command, and add the learner again with an empty data directory"
+            .formatted(place.text(), lack));
   }
 
   private CarefulDefrag at(Place place) {

@@ -25,6 +25,7 @@ import java.util.List;
 /// A member serves nobody while it rewrites its db, and a leader that is silent for too long is
 /// replaced: when its turn comes, the others are done.
 final class LiveDefrag {
+  static final String CLUSTER = "cluster";
   private static final String DATA_DIR = "data-dir";
 
   private LiveDefrag() {}
@@ -39,9 +40,10 @@ final class LiveDefrag {
         nobody meanwhile: --command-timeout, for each, should be longer than that takes.
 
         With any of the flags of etcd-defrag (move-leader, defrag-rule, compaction, dry-run,
-        wait-between-defrags, auto-disalarm) nothing begins unless all members are healthy, and the
-        first failure ends it. A rule compares dbSize, dbSizeInUse, dbSizeFree, dbQuota (bytes) and
-        dbQuotaUsage (0 to 1), as in --defrag-rule 'dbQuotaUsage > 0.8 && dbSizeFree > 1024*1024'.
+        wait-between-defrags, auto-disalarm) nothing begins unless all voters are healthy, learners
+        are left out, and the first failure ends it. A rule compares dbSize, dbSizeInUse,
+        dbSizeFree, dbQuota (bytes) and dbQuotaUsage (0 to 1), as in
+        --defrag-rule 'dbQuotaUsage > 0.8 && dbSizeFree > 1024*1024'.
         """,
         flags(),
         new Command.Body.Leaf(new ArgumentCount.None(), LiveDefrag::run));
@@ -49,7 +51,7 @@ final class LiveDefrag {
 
   private static List<Flag> flags() {
     List<Flag> flags = new ArrayList<>();
-    flags.add(Flag.onOff("cluster", "use all endpoints from the cluster member list"));
+    flags.add(Flag.onOff(CLUSTER, "use all endpoints from the cluster member list"));
     flags.add(
         Flag.string(DATA_DIR, "", "if given, defragments a data directory not in use by etcd."));
     flags.addAll(DefragOptions.flags());
@@ -61,7 +63,7 @@ final class LiveDefrag {
       return DefragCommand.offline(call);
     }
     try (Online online = Online.open(call)) {
-      if (!call.isOn("cluster")) {
+      if (!call.isOn(CLUSTER)) {
         return defragment(call, online);
       }
       try (Online all = online.toAllMembers()) {
@@ -77,7 +79,7 @@ final class LiveDefrag {
 
   private static ExitCode defragment(Online online) {
     ExitCode code = ExitCode.DONE;
-    for (Place place : leaderLast(online)) {
+    for (Place place : leaderLast(online, online.places())) {
       if (defragment(online, place) != ExitCode.DONE) {
         code = ExitCode.FAILED;
       }
@@ -86,9 +88,9 @@ final class LiveDefrag {
   }
 
   private static ExitCode defragment(DefragOptions careful, Online online) {
-    careful.check();
+    List<Place> voters = careful.requireHealthyVoters();
     careful.compact();
-    List<Place> places = leaderLast(online);
+    List<Place> places = leaderLast(online, voters);
     boolean first = true;
     for (Place place : places) {
       if (!careful.isWanted(place)) {
@@ -105,7 +107,7 @@ final class LiveDefrag {
         return ExitCode.FAILED;
       }
     }
-    careful.disarm();
+    careful.disarm(voters);
     return ExitCode.DONE;
   }
 
@@ -124,11 +126,11 @@ final class LiveDefrag {
   }
 
   /// Who cannot be asked keeps its place: it is told by the attempt.
-  private static List<Place> leaderLast(Online online) {
+  private static List<Place> leaderLast(Online online, List<Place> places) {
     List<Place> followers = new ArrayList<>();
     List<Place> leaders = new ArrayList<>();
-    for (Place place : online.places()) {
-      boolean leads = online.places().size() > 1 && isLeader(online, place);
+    for (Place place : places) {
+      boolean leads = places.size() > 1 && isLeader(online, place);
       (leads ? leaders : followers).add(place);
     }
     followers.addAll(leaders);

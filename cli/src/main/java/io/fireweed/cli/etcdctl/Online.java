@@ -2,6 +2,7 @@ package io.fireweed.cli.etcdctl;
 
 import com.google.protobuf.Message;
 import io.fireweed.api.error.EtcdError;
+import io.fireweed.api.rpc.Member;
 import io.fireweed.api.rpc.MemberListRequest;
 import io.fireweed.cli.command.CommandFailure;
 import io.fireweed.cli.command.ExitCode;
@@ -27,6 +28,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
@@ -186,12 +188,16 @@ final class Online implements AutoCloseable {
 
   /// {@return a connection to every member's first client URL, as the cluster names them}
   Online toAllMembers() {
-    List<Place> members =
-        ask(Rpc.MEMBER_LIST, MemberListRequest.getDefaultInstance()).getMembersList().stream()
-            .flatMap(member -> member.getClientURLsList().stream())
-            .map(url -> new Place(url, Dialling.endpoint(url, false)))
-            .toList();
-    return open(call, format, members, call.duration(GlobalFlags.COMMAND_TIMEOUT));
+    return open(call, format, placesOf(_ -> true), call.duration(GlobalFlags.COMMAND_TIMEOUT));
+  }
+
+  /// {@return the client URLs of some members, as the cluster names them}
+  List<Place> placesOf(Predicate<Member> isMeant) {
+    return ask(Rpc.MEMBER_LIST, MemberListRequest.getDefaultInstance()).getMembersList().stream()
+        .filter(isMeant)
+        .flatMap(member -> member.getClientURLsList().stream())
+        .map(url -> new Place(url, Dialling.endpoint(url, false)))
+        .toList();
   }
 
   List<Place> places() {
