@@ -4,8 +4,11 @@ import io.fireweed.client.defrag.DbSizes;
 import io.fireweed.client.defrag.DefragRule;
 import io.fireweed.format.fault.FailureText;
 import io.fireweed.format.fault.RefusedException;
+import io.fireweed.format.wire.Bytes;
+import java.time.ZoneId;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeSet;
 
 /// The part of the file that makes the [MaintenanceSettings].
 final class MaintenanceSection {
@@ -65,10 +68,21 @@ final class MaintenanceSection {
   }
 
   private static TimeWindow window(Setting setting) {
+    Optional<String> zone = TimeWindow.findUnknownZone(setting.text());
+    if (zone.isPresent()) {
+      throw setting.invalid(
+          "the time zone '%s' is unknown; %s"
+              .formatted(
+                  Bytes.ofUtf8(zone.get()),
+                  Section.findNearest(zone.get(), new TreeSet<>(ZoneId.getAvailableZoneIds()))
+                      .map(known -> "did you mean '" + known + "'?")
+                      .orElse("write one such as Europe/Berlin or UTC")));
+    }
     return TimeWindow.parse(setting.text())
         .orElseThrow(
             () ->
                 setting.mistake(
-                    "a window such as 02:00-04:00 or Sat-Sun 22:00-04:00 Europe/Berlin"));
+                    "a window such as 02:00-04:00 or Sat-Sun 22:00-04:00 Europe/Berlin",
+                    "'" + Bytes.ofUtf8(setting.literal()) + "'"));
   }
 }

@@ -1,6 +1,7 @@
 package io.fireweed.archive.settings;
 
 import io.fireweed.format.fault.RefusedException;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -8,6 +9,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.ToDoubleFunction;
 import java.util.stream.IntStream;
 import org.snakeyaml.engine.v2.nodes.MappingNode;
 import org.snakeyaml.engine.v2.nodes.NodeTuple;
@@ -101,14 +103,19 @@ record Section(Setting whole, Map<String, Setting> values) {
     if (!key.literal().matches("[A-Za-z_.<-]{1,32}")) {
       return key.mistake(expected, "another text");
     }
-    String typed = folded(key.literal());
     String nearest =
-        spellings.entrySet().stream()
-            .filter(known -> likeness(typed, known.getKey()) >= 0.4)
-            .max(Comparator.comparingDouble(known -> likeness(typed, known.getKey())))
-            .map(known -> "; did you mean '" + known.getValue() + "'?")
+        findNearest(key.literal(), spellings.keySet())
+            .map(known -> "; did you mean '" + spellings.get(known) + "'?")
             .orElse("");
     return key.mistake(expected, "'" + key.literal() + "'" + nearest);
+  }
+
+  /// {@return the known word that was most likely meant}
+  static Optional<String> findNearest(String typed, Collection<String> known) {
+    ToDoubleFunction<String> likeness = word -> likeness(folded(typed), folded(word));
+    return known.stream()
+        .filter(word -> likeness.applyAsDouble(word) >= 0.4)
+        .max(Comparator.comparingDouble(likeness));
   }
 
   /// {@return the share of neighbouring letters that two words have in common}

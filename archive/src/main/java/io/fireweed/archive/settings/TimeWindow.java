@@ -24,7 +24,8 @@ import java.util.stream.Stream;
 public record TimeWindow(Set<DayOfWeek> days, int fromMinute, int toMinute, ZoneId zone) {
   private static final int MINUTES_A_DAY = 24 * 60;
   private static final Pattern TEXT =
-      Pattern.compile("([A-Za-z, -]*)(\\d\\d?):([0-5]\\d) *- *(\\d\\d?):([0-5]\\d)(?: +(\\S+))?");
+      Pattern.compile(
+          "([A-Za-z, -]*)(\\d\\d?):([0-5]\\d) *- *(\\d\\d?):([0-5]\\d)(?: +([A-Za-z+-].*))?");
 
   public TimeWindow {
     days = Set.copyOf(days);
@@ -46,6 +47,14 @@ public record TimeWindow(Set<DayOfWeek> days, int fromMinute, int toMinute, Zone
                 findDays(parts.group(1).strip()).map(days -> new TimeWindow(days, from, to, zone)));
   }
 
+  /// {@return the zone as it was typed, if the text has the form of a window and no such zone}
+  static Optional<String> findUnknownZone(String text) {
+    return Optional.of(TEXT.matcher(text.strip()))
+        .filter(Matcher::matches)
+        .map(parts -> parts.group(6))
+        .filter(name -> findZone(name).isEmpty());
+  }
+
   public boolean contains(Instant time) {
     ZonedDateTime local = time.atZone(zone);
     int minute = 60 * local.getHour() + local.getMinute();
@@ -56,8 +65,16 @@ public record TimeWindow(Set<DayOfWeek> days, int fromMinute, int toMinute, Zone
   }
 
   private static Optional<ZoneId> findZone(String name) {
+    if (name.equalsIgnoreCase("UTC")) {
+      return Optional.of(ZoneOffset.UTC);
+    }
     try {
-      return Optional.of(name.equalsIgnoreCase("UTC") ? ZoneOffset.UTC : ZoneId.of(name));
+      return Optional.of(
+          ZoneId.of(
+              ZoneId.getAvailableZoneIds().stream()
+                  .filter(name.replace(' ', '_')::equalsIgnoreCase)
+                  .findFirst()
+                  .orElse(name.toUpperCase(Locale.ROOT))));
     } catch (DateTimeException unknown) {
       return Optional.empty();
     }

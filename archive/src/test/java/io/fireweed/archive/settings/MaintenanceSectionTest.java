@@ -43,6 +43,9 @@ class MaintenanceSectionTest {
     "Fri 22:00-04:00, 01T03:00, false",
     "sat-monday 02:00-04:00, 03T03:00, true",
     "'Sat, Sun 02:00-04:00', 01T03:00, false",
+    "02:00-04:00 europe/BERLIN, 01T01:00, true",
+    "02:00-04:00 America/New York, 01T07:00, true",
+    "02:00-04:00 utc+2, 01T00:00, true",
     "02:00-04:00 Europe/Berlin, 01T01:00, true"
   })
   void aWindowHasDaysHoursAndAZone(String window, String time, boolean isOpen) throws IOException {
@@ -68,11 +71,28 @@ class MaintenanceSectionTest {
         "rule: 0.8",
         "rule: dbSizeFree > 100MB",
         "rule: dbQuotaUsage > 80%",
+        "rule: dbQuotaUsage > 80",
         "every: 5"
       })
   void aMistakeIsRefusedWithItsLine(String setting) {
     assertThatThrownBy(() -> read("{defragment: {" + setting + "}}"))
         .hasMessageContaining("line 3: maintenance.defragment.");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '"',
+      textBlock =
+          """
+      02:00-04:00 Europe/Berlim | the time zone 'Europe/Berlim' is unknown; did you mean 'Europe/Berlin'?
+      02:00-04:00 Tokyo | the time zone 'Tokyo' is unknown; did you mean 'Asia/Tokyo'?
+      2:00-4:00 pm | the time zone 'pm' is unknown; write one such as Europe/Berlin or UTC
+      So 02:00-04:00 | found 'So 02:00-04:00'
+      """)
+  void aWrongWindowIsNamedAsItWasTyped(String window, String words) {
+    assertThatThrownBy(() -> read("{defragment: {window: '" + window + "'}}"))
+        .hasMessageEndingWith(words);
   }
 
   private MaintenanceSettings read(String section) throws IOException {

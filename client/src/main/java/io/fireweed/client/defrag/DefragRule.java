@@ -16,11 +16,21 @@ import java.util.Map;
 /// What holds is 1, what does not is 0; anything but 0 counts as holding.
 public final class DefragRule {
   private static final int DEPTH_MAX = 100;
+  private static final String USAGE = "dbQuotaUsage";
+
+  /// A db can be somewhat beyond its quota, so a share above 1 may still be meant.
+  private static final double LEAST_PERCENTAGE = 2;
 
   private final String text;
   private final Map<String, Double> names;
   private int at;
   private int depth;
+  private int nameCount;
+
+  /// One side of a comparison.
+  ///
+  /// @param isPercentage whether it is a fixed number that is too large for a share
+  private record Side(double value, boolean isUsage, boolean isPercentage) {}
 
   private DefragRule(String text, Map<String, Double> names) {
     this.text = text;
@@ -76,23 +86,43 @@ public final class DefragRule {
   }
 
   private double compare() {
-    double left = sum();
+    Side left = side();
     if (take(">=")) {
-      return number(left >= sum());
+      return number(left.value() >= otherSide(left));
     }
     if (take("<=")) {
-      return number(left <= sum());
+      return number(left.value() <= otherSide(left));
     }
     if (take("==")) {
-      return number(left == sum());
+      return number(left.value() == otherSide(left));
     }
     if (take("!=")) {
-      return number(left != sum());
+      return number(left.value() != otherSide(left));
     }
     if (take(">")) {
-      return number(left > sum());
+      return number(left.value() > otherSide(left));
     }
-    return take("<") ? number(left < sum()) : left;
+    return take("<") ? number(left.value() < otherSide(left)) : left.value();
+  }
+
+  private Side side() {
+    int from = at;
+    int namesBefore = nameCount;
+    double value = sum();
+    return new Side(
+        value,
+        text.substring(from, at).replaceAll("[\\s()]", "").equals(USAGE),
+        nameCount == namesBefore && value >= LEAST_PERCENTAGE);
+  }
+
+  private double otherSide(Side left) {
+    Side right = side();
+    if ((left.isUsage() && right.isPercentage()) || (left.isPercentage() && right.isUsage())) {
+      throw new RefusedException(
+          "bad defrag rule %s: %s is a share from 0 to 1, so write 0.8 for 80 %%"
+              .formatted(text, USAGE));
+    }
+    return right.value();
   }
 
   private double sum() {
@@ -146,6 +176,7 @@ public final class DefragRule {
     }
     Double known = names.get(word);
     if (known != null) {
+      nameCount++;
       return sign * known;
     }
     try {

@@ -24,6 +24,9 @@ class DefragRuleTest {
         "-dbSize < -999",
         "1 + 2 * 3 == 7",
         "dbSize % 3 == 1",
+        "dbQuotaUsage < 1.99",
+        "dbQuotaUsage*100 > 40",
+        "dbQuotaUsage < dbSize/10",
         "dbSize != 5"
       })
   void holds(String rule) {
@@ -42,6 +45,21 @@ class DefragRuleTest {
     assertThatThrownBy(() -> DefragRule.holds(rule, NAMES))
         .isInstanceOf(RefusedException.class)
         .hasMessageStartingWith("bad defrag rule " + rule);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "dbQuotaUsage > 80",
+        "dbQuotaUsage>=2",
+        "80 < dbQuotaUsage",
+        "(dbQuotaUsage) < 8*10",
+        "dbSizeFree > 1000 || dbQuotaUsage > 80"
+      })
+  void aPercentageInPlaceOfAShareIsRefused(String rule) {
+    assertThatThrownBy(() -> DefragRule.holds(rule, NAMES))
+        .isInstanceOf(RefusedException.class)
+        .hasMessageContaining("write 0.8 for 80 %");
   }
 
   @Test
