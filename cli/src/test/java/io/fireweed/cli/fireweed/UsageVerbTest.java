@@ -84,6 +84,21 @@ class UsageVerbTest {
   }
 
   @Test
+  void keysOfOtherProgramsAreNoObjectsWhateverTheirFoldersAreCalled() throws IOException {
+    etcd.put("/myapp/jobs/queue/1", "j".repeat(50_000));
+    etcd.put("/myapp/example.org/pages/index", "p".repeat(50_000));
+    etcd.put("/team/example.org/widgets/shop/a", "w".repeat(30_000));
+    etcd.put("/team/pods/shop/web", "k8s:enc:aescbc:v1:key:" + "e".repeat(20_000));
+    agent.save();
+    assertThat(largest("--by=kind", "--limit=4"))
+        .containsExactly("(other keys)", "widgets.example.org", "pods", "secrets");
+    assertThat(largest("--by=namespace")).doesNotContain("queue");
+    assertThat(largest("--by=kind", "--kind=jobs")).isEmpty();
+    assertThat(largest("--by=kind", "--prefix=/team/ex")).containsExactly("widgets.example.org");
+    assertThat(largest("--by=kind", "--etcd-prefix=/myapp")).contains("jobs");
+  }
+
+  @Test
   void aNamespaceCountsInItself() throws IOException {
     etcd.object("/registry/namespaces/shop");
     etcd.object("/registry/namespaces/store");

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 ///
 /// A key alone does not tell: `/app/events/a/b` may be of any program, and must not be hidden as
 /// noise. So a root counts once an object of a built-in resource was put under it.
-final class SeenRoots {
+public final class SeenRoots {
   private static final int MAX_TENANTS = 100_000;
   private static final List<MemorySegment> BEGINNINGS =
       Stream.of("k8s", "{\"kind\":", "{\"apiVersion\":")
@@ -25,7 +25,7 @@ final class SeenRoots {
   private boolean hasUnusual;
 
   /// {@return what the key of a row says, if it is an object's}
-  Optional<ObjectKey> learn(Bytes key, MemorySegment value) {
+  public Optional<ObjectKey> learn(Bytes key, MemorySegment value) {
     Optional<ObjectKey> object = find(key);
     if (object.isEmpty() && mayBeObject(value)) {
       object = Metadata.findKey(key, Bytes.of(value)).filter(ObjectKey::isBuiltIn);
@@ -37,7 +37,8 @@ final class SeenRoots {
     return object;
   }
 
-  Optional<ObjectKey> find(Bytes key) {
+  /// {@return what a key says, if it has a usual root or one that was seen}
+  public Optional<ObjectKey> find(Bytes key) {
     return hasUnusual
         ? ObjectKey.findUnderAnyRoot(key)
             .filter(name -> tenants.contains(name.tenant()) || name.hasUsualRoot())

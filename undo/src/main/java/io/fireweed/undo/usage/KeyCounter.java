@@ -8,9 +8,12 @@ import io.fireweed.archive.timeline.WriteTime;
 import io.fireweed.format.schema.KeyValueView;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.host.Progress;
+import io.fireweed.kubernetes.key.ObjectKey;
 import io.fireweed.undo.changes.OpenTimeline;
+import io.fireweed.undo.changes.SeenRoots;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
+import java.util.Optional;
 import java.util.function.ObjLongConsumer;
 
 /// Counts the rows of a timeline by key, without looking up what a key held before.
@@ -47,6 +50,7 @@ final class KeyCounter implements RowListener {
   private final SortedCounts keys;
   private final Shortfalls shortfalls;
   private final KeyValueView view = new KeyValueView();
+  private final SeenRoots roots = new SeenRoots();
   private long rowCount;
 
   /// The rows up to this number were replaced by a base, so a key without a later row is gone.
@@ -94,6 +98,7 @@ final class KeyCounter implements RowListener {
       throw new IllegalStateException("revision " + row.main() + " was not checked");
     }
     Bytes key = Bytes.of(view.key());
+    Optional<ObjectKey> _ = roots.learn(key, view.value());
     if (!question.selects(key)) {
       return;
     }
@@ -148,6 +153,13 @@ final class KeyCounter implements RowListener {
     shortfalls.restored(restoration);
   }
 
+  /// {@return what a key says, if an API server was seen under its root or the question names that}
+  Optional<ObjectKey> findObject(Bytes key) {
+    return question.objects().tenant().isEmpty()
+        ? roots.find(key)
+        : ObjectKey.findUnderAnyRoot(key);
+  }
+
   Shortfalls shortfalls() {
     return shortfalls;
   }
@@ -168,7 +180,8 @@ final class KeyCounter implements RowListener {
                   counts[PUTS],
                   counts[DELETES],
                   counts[WRITTEN_BYTES]);
-          if (!amounts.equals(Amounts.NONE)) {
+          if (!amounts.equals(Amounts.NONE)
+              && (question.objects().isAll() || findObject(key).isPresent())) {
             sink.take(new Share(key, amounts));
           }
         });

@@ -7,6 +7,7 @@ import io.fireweed.kubernetes.key.ObjectKey;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.Optional;
+import java.util.function.Function;
 
 /// Adds up keys by their Kubernetes kind, and by their namespace. Each key counts once in both.
 final class ObjectSums {
@@ -14,6 +15,7 @@ final class ObjectSums {
   private static final Bytes OTHER_KEYS = Bytes.ofUtf8("(other keys)");
   private static final String CLUSTER_WIDE = "(cluster-wide)";
 
+  private final Function<Bytes, Optional<ObjectKey>> objects;
   private final int limit;
   private final SortedCounts kinds;
   private final SortedCounts namespaces;
@@ -23,7 +25,11 @@ final class ObjectSums {
   private Bytes kind = OTHER_KEYS;
   private Bytes namespace = OTHER_KEYS;
 
-  ObjectSums(Scratch scratch, int limit, Progress progress) throws IOException {
+  /// @param objects gives what a key says, if it is an object's
+  ObjectSums(
+      Scratch scratch, Function<Bytes, Optional<ObjectKey>> objects, int limit, Progress progress)
+      throws IOException {
+    this.objects = objects;
     this.limit = limit;
     this.kinds =
         new SortedCounts(scratch.fresh("usage-kinds"), MEMORY_BYTES, ObjectSums::join, progress);
@@ -35,7 +41,7 @@ final class ObjectSums {
   void add(Share key) throws IOException {
     Bytes next = stemOf(key.name());
     if (!next.equals(stem)) {
-      Optional<ObjectKey> object = ObjectKey.findLikely(key.name());
+      Optional<ObjectKey> object = objects.apply(key.name());
       stem = object.filter(ObjectKey::isNamespace).isPresent() ? Bytes.EMPTY : next;
       kind = object.map(ObjectSums::kindOf).orElse(OTHER_KEYS);
       namespace = object.map(ObjectSums::namespaceOf).orElse(OTHER_KEYS);

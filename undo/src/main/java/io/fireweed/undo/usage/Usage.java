@@ -55,7 +55,8 @@ public record Usage(
 
     Ranking keys = new Ranking(question.limit(), Amounts::writes);
     PrefixSums prefixes = new PrefixSums(question);
-    ObjectSums objects = new ObjectSums(open.scratch(), question.limit(), progress);
+    ObjectSums objects =
+        new ObjectSums(open.scratch(), counter::findObject, question.limit(), progress);
     counter.drain(
         key -> {
           keys.offer(key);
