@@ -17,7 +17,8 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /// What maintenance changes in a cluster's status. It adds a warning for a task that stays blocked,
-/// and holds back the alarms that a member's pause would cause. Safe for several threads.
+/// says beside NOSPACE that it is at work, and holds back the alarms that a member's pause would
+/// cause. Safe for several threads.
 final class MaintenanceStatus {
   /// Longer than five members need for their turns, and than a stopped machine holds up compaction.
   static final Duration PATIENCE = Duration.ofMinutes(15);
@@ -41,6 +42,7 @@ final class MaintenanceStatus {
   private final Map<String, Long> shownFromNanos = new HashMap<>();
 
   private long excusedUntilNanos;
+  private boolean isAtWork;
 
   private record Blocked(Finding reason, long sinceNanos, boolean isWarning) {}
 
@@ -54,6 +56,7 @@ final class MaintenanceStatus {
   synchronized void note(Maintenance.Outcome outcome) {
     long now = nanoTime.getAsLong();
     Duration patience = outcome.isFull() ? PATIENCE_WHEN_FULL : PATIENCE;
+    isAtWork = true;
     blocked.keySet().retainAll(outcome.obstacles().keySet());
     outcome
         .obstacles()
@@ -69,6 +72,7 @@ final class MaintenanceStatus {
   }
 
   synchronized void clear() {
+    isAtWork = false;
     blocked.clear();
   }
 
@@ -78,6 +82,7 @@ final class MaintenanceStatus {
 
   synchronized Coverage into(Coverage coverage) {
     List<EtcdWarning> warnings = new ArrayList<>(coverage.warnings());
+    warnings.replaceAll(this::withWork);
     blocked.values().stream()
         .filter(Blocked::isWarning)
         .map(Blocked::reason)
@@ -87,6 +92,17 @@ final class MaintenanceStatus {
                     new EtcdWarning(
                         EtcdWarning.Kind.MAINTENANCE, reason.message(), reason.hint())));
     return coverage.withFindings(warnings, shownAlarms(coverage));
+  }
+
+  private EtcdWarning withWork(EtcdWarning warning) {
+    if (!isAtWork || warning.kind() != EtcdWarning.Kind.NOSPACE) {
+      return warning;
+    }
+    boolean isHeldUp = blocked.values().stream().anyMatch(Blocked::isWarning);
+    return new EtcdWarning(
+        warning.kind(),
+        warning.text() + "; maintenance is at work" + (isHeldUp ? ", but is held up" : ""),
+        warning.hint());
   }
 
   /// An alarm that was shown once stays, so that a pause never seems to resolve it.

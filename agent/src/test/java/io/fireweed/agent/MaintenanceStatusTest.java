@@ -39,6 +39,24 @@ class MaintenanceStatusTest {
   }
 
   @Test
+  void theWarningAboutNospaceSaysThatMaintenanceIsAtWork() {
+    EtcdWarning noSpace = new EtcdWarning(EtcdWarning.Kind.NOSPACE, "full", "make room");
+    Coverage full = WELL.withFindings(List.of(noSpace), List.of());
+    assertThat(status.into(full)).isEqualTo(full);
+    status.note(blocked("m1 is next"));
+    assertThat(status.into(full).warnings())
+        .map(EtcdWarning::text)
+        .containsExactly("full; maintenance is at work");
+    nanos += MaintenanceStatus.PATIENCE.toNanos();
+    status.note(blocked("m1 is next"));
+    assertThat(status.into(full).warnings())
+        .map(EtcdWarning::text)
+        .containsExactly("full; maintenance is at work, but is held up", "m1 is next");
+    status.clear();
+    assertThat(status.into(full)).isEqualTo(full);
+  }
+
+  @Test
   void aPauseDelaysOnlyItsOwnAlarmsAndNotForEver() {
     status.notePausedMember();
     assertThat(status.into(LATE).alarms()).containsExactly(HOLE);

@@ -9,6 +9,7 @@ import io.fireweed.cli.fireweed.output.Ages;
 import io.fireweed.cli.fireweed.output.StoredText;
 import io.fireweed.cli.fireweed.output.WriteOut;
 import io.fireweed.cli.print.FindingJson;
+import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Finding;
 import io.fireweed.format.schema.MemberId;
 import io.fireweed.format.text.Humanize;
@@ -18,9 +19,11 @@ import java.io.PrintStream;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.UnaryOperator;
 
 /// Prints a [Coverage]: a few lines and its alarms, or one line of JSON.
@@ -91,15 +94,7 @@ record StatusPrinter(PrintStream out, WriteOut format, InstantSource clock) {
     out.println("drill     " + coverage.drill().map(this::drill).orElse("never drilled"));
     coverage.standby().ifPresent(kept -> out.println("standby   " + mark(kept)));
     coverage.db().ifPresent(db -> out.println("db        " + usage(db)));
-    for (EtcdWarning warning : coverage.warnings()) {
-      // The warning at 80 % was released without a code.
-      String text =
-          warning.kind() == EtcdWarning.Kind.QUOTA
-              ? warning.text()
-              : warning.kind().code().tag(warning.text());
-      out.println("warning   " + StoredText.shown(text));
-      out.println(advice.apply(HINT + warning.hint()));
-    }
+    warnings(coverage.warnings(), advice);
     for (PendingRewind rewind : rewinds) {
       Finding finding = rewind.finding();
       out.println("warning   " + finding.code().tag(finding.message()));
@@ -112,6 +107,28 @@ record StatusPrinter(PrintStream out, WriteOut format, InstantSource clock) {
               + ": "
               + alarm.code().tag(alarm.text()).replaceAll("[\\p{Cc}\\p{Cf}]", " "));
       out.println(advice.apply(HINT + alarm.hint()));
+    }
+  }
+
+  /// The warnings about a db share much of their remedy, so each line of it is printed once. That
+  /// for NOSPACE includes the remedy for a db that is filling up.
+  private void warnings(List<EtcdWarning> warnings, UnaryOperator<String> advice) {
+    boolean isFull = warnings.stream().anyMatch(one -> one.kind() == EtcdWarning.Kind.NOSPACE);
+    Set<String> printed = new HashSet<>();
+    for (EtcdWarning warning : warnings) {
+      // The warning at 80 % was released without a code.
+      String text =
+          warning.kind() == EtcdWarning.Kind.QUOTA
+              ? warning.text()
+              : warning.kind().code().tag(warning.text());
+      out.println("warning   " + StoredText.shown(text));
+      List<String> fresh =
+          isFull && warning.kind().code() == Code.DB_FILLING_UP
+              ? List.of()
+              : warning.hint().lines().map(String::strip).filter(printed::add).toList();
+      if (!fresh.isEmpty()) {
+        out.println(advice.apply(HINT + String.join("\n" + " ".repeat(HINT.length()), fresh)));
+      }
     }
   }
 
