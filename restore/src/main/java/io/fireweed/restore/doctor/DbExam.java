@@ -36,12 +36,14 @@ final class DbExam {
   /// What the log is compared with.
   ///
   /// @param index last raft entry that the db reflects
+  /// @param schema the storage version, which no older release of etcd accepts
   /// @param newer the release that wrote it, if that is newer than all known ones
   record Facts(
       long index,
       OptionalLong term,
       long revision,
       MemberRows members,
+      Optional<EtcdRelease> schema,
       Optional<EtcdRelease> newer) {}
 
   DbExam(Disk disk, Chart chart) {
@@ -199,6 +201,7 @@ final class DbExam {
         meta.termOfIndex(),
         HashKv.currentRevision(tx),
         members,
+        meta.schemaVersion().flatMap(EtcdRelease::of),
         MetaRows.findNewerRelease(tx));
   }
 

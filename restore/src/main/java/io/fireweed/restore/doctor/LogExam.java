@@ -5,6 +5,7 @@ import io.fireweed.format.disk.FileKind;
 import io.fireweed.format.fault.FailureText;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.NewerEtcdException;
+import io.fireweed.format.schema.EtcdRelease;
 import io.fireweed.format.schema.MemberId;
 import io.fireweed.format.schema.MemberRow;
 import io.fireweed.format.snap.SnapName;
@@ -150,8 +151,9 @@ final class LogExam {
         survey.validSnapshots().stream().mapToLong(SnapshotPoint::index).max().orElse(0);
     names(survey, Math.max(fromFile, newestRecord));
     LogPiece log = survey.log();
-    boolean hasGap = log.firstIndex() > fromFile + 1;
-    if (newestRecord > fromFile) {
+    long snapshot = needsSnapFile() ? fromFile : Math.max(fromFile, newestRecord);
+    boolean hasGap = log.firstIndex() > snapshot + 1;
+    if (newestRecord > snapshot) {
       String message =
           "%s: the .snap file of entry %s, which the log names, is missing%s"
               .formatted(
@@ -166,11 +168,19 @@ final class LogExam {
     } else if (hasGap) {
       chart.damage(
           Cause.WAL_GAP,
-          "the log must begin by entry " + (fromFile + 1) + ", but has only " + log,
+          "the log must begin by entry " + (snapshot + 1) + ", but has only " + log,
           chart.salvage());
     }
-    long snapshot = fromFile;
     db.ifPresent(facts -> receivedDb(snapshot, facts));
+  }
+
+  /// From 3.7 on, etcd starts from the snapshot record in its log, and later releases write no
+  /// `.snap` files. Only those releases write a db whose encoding is unknown.
+  private boolean needsSnapFile() {
+    return !chart.has(Cause.UNKNOWN_ENCODING)
+        && db.flatMap(facts -> facts.newer().or(facts::schema))
+            .filter(release -> release.isAtLeast(EtcdRelease.V3_7))
+            .isEmpty();
   }
 
   /// etcd opens the log at the last segment whose name does not begin behind its snapshot.
@@ -219,7 +229,11 @@ final class LogExam {
       return;
     }
     Path received = chart.place().receivedDb(snapshot);
-    String behind = "the db ends with entry " + facts.index() + ", the newest .snap is " + snapshot;
+    String behind =
+        "the db ends with entry "
+            + facts.index()
+            + ", the newest raft snapshot is of entry "
+            + snapshot;
     try {
       if (disk.kind(received) == FileKind.REGULAR) {
         chart.note(

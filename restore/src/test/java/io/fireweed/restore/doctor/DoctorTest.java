@@ -37,6 +37,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class DoctorTest {
   private static final String WAL = "member/wal/0000000000000000-0000000000000000.wal";
@@ -272,6 +274,25 @@ class DoctorTest {
     assertThat(causes(directory)).contains(Cause.SNAP_MISSING);
     Files.delete(snapshots.resolve("0000000000000002-000000000000002a.snap"));
     Files.delete(snapshots.resolve("0000000000000002-0000000000000015.snap"));
+    Files.delete(directory.resolve(WAL));
+    requireDamage(directory, Cause.WAL_GAP);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"3.6.0", "3.7.0", "3.8.0"})
+  void from37OnAMemberStartsFromTheSnapshotRecordOfItsLog(String version) throws IOException {
+    Path directory = member("v34-segments");
+    MemberDir place = MemberDir.of(directory);
+    put(directory, EtcdBucket.META, MetaKey.STORAGE_VERSION.bytes(), Bytes.ofUtf8(version));
+    for (String index : List.of("15", "2a", "3f")) {
+      Files.delete(place.snapDir().resolve("0000000000000002-00000000000000" + index + ".snap"));
+    }
+    assertThat(causes(directory).contains(Cause.SNAP_MISSING)).isEqualTo(version.equals("3.6.0"));
+    if (version.equals("3.7.0")) {
+      put(directory, EtcdBucket.META, MetaKey.CONSISTENT_INDEX.bytes(), MetaRows.encodeNumber(50));
+      requireDamage(directory, Cause.RECEIVED_DB_MISSING);
+    }
+    // In this log, only the first segment has snapshot records.
     Files.delete(directory.resolve(WAL));
     requireDamage(directory, Cause.WAL_GAP);
   }

@@ -41,6 +41,8 @@ class OrdinaryOperationIT {
           Kind.GO_3_5,
           Kind.GO_3_7,
           Kind.GO_3_6,
+          Kind.GO_NEXT,
+          Kind.GO_3_7,
           Kind.OURS,
           Kind.GO_3_5);
 

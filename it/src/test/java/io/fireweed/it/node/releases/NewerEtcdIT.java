@@ -5,11 +5,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.Slow;
 import io.fireweed.format.datadir.MemberDir;
+import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.schema.EtcdRelease;
+import io.fireweed.format.wire.Bytes;
 import io.fireweed.it.backup.RunningAgent;
 import io.fireweed.it.cluster.Kind;
 import io.fireweed.it.node.site.Box;
 import io.fireweed.it.node.site.Site;
+import io.fireweed.restore.doctor.Cause;
+import io.fireweed.restore.doctor.Complaint;
+import io.fireweed.restore.doctor.Doctor;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -190,6 +195,30 @@ class NewerEtcdIT {
     assertThat(site.recover()).contains("for etcd " + next);
     site.requireRecovered();
     site.requireBackupsGoOn();
+  }
+
+  @Test
+  @Slow
+  void aDirectoryOfTheNextReleaseIsSoundWithoutItsFirstLogSegment() throws IOException {
+    Site site = open(Kind.GO_NEXT, 1);
+    site.etcdFlags = "--snapshot-count 10";
+    Box m1 = site.all().getFirst();
+    m1.start();
+    awaitStorageVersion(site);
+    // A segment has 64 MB, and a raft snapshot must follow in the second.
+    for (int i = 0; i < 90; i++) {
+      m1.ask(client -> client.put(Bytes.ofUtf8("large"), Bytes.of(new byte[1_000_000])));
+    }
+    m1.compact();
+    m1.signal("TERM");
+    Eventually.within(Site.PATIENCE, site::lastWords, () -> m1.findPid().isEmpty());
+    Files.delete(m1.walDir().resolve("0000000000000000-0000000000000000.wal"));
+
+    assertThat(Doctor.examine(new LocalDisk(), MemberDir.of(m1.data)).complaints())
+        .allMatch(complaint -> complaint.severity() == Complaint.Severity.NOTE)
+        .noneMatch(complaint -> complaint.cause() == Cause.SNAP_MISSING);
+    m1.start();
+    site.write("later");
   }
 
   private static void awaitStorageVersion(Site site) {
