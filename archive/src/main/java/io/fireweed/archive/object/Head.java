@@ -23,6 +23,9 @@ public final class Head {
   /// The note with the name of the member that last ran on its machine.
   public static final String MEMBER = "member";
 
+  /// The note with the id, in hex, of the member on a machine whose settings name no member.
+  public static final String MEMBER_ID = "member-id";
+
   /// The note with the name of each voter.
   public static final String VOTER = "voter";
 

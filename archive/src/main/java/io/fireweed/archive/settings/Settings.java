@@ -5,6 +5,7 @@ import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.retention.Keep;
 import io.fireweed.client.ClientOptions;
 import io.fireweed.client.Endpoint;
+import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.schema.EtcdRelease;
 import io.fireweed.format.wire.Bytes;
@@ -26,6 +27,8 @@ import java.util.stream.Stream;
 /// @param environment for the store: that of the process, and what the file adds
 /// @param machineId absent for that of systemd
 /// @param workDir absent for the usual place
+/// @param member absent if the section has only directories, which are not enough to control etcd
+/// @param memberDir the directories of this machine's member, by which maintenance knows it
 /// @param kubeadm the folder whose manifests tell the member; there is none while they cannot be
 ///     read
 public record Settings(
@@ -39,6 +42,7 @@ public record Settings(
     Schedule schedule,
     Optional<Keep> keep,
     Optional<Member> member,
+    Optional<MemberDir> memberDir,
     Optional<Path> kubeadm,
     FileSelection files,
     AgentSettings agent) {
@@ -67,6 +71,7 @@ public record Settings(
                 schedule,
                 keep,
                 member,
+                memberDir,
                 kubeadm,
                 files,
                 agent));
@@ -128,6 +133,17 @@ public record Settings(
     public Member {
       pods = List.copyOf(pods);
     }
+
+    public MemberDir place() {
+      return placeOf(dataDir, walDir);
+    }
+  }
+
+  static MemberDir placeOf(Path dataDir, Optional<Path> walDir) {
+    Path data = dataDir.toAbsolutePath().normalize();
+    return walDir
+        .map(wal -> MemberDir.of(data, wal.toAbsolutePath().normalize()))
+        .orElse(MemberDir.of(data));
   }
 
   /// A pod of a StatefulSet, whose member has the same name.

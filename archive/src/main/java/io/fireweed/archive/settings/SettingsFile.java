@@ -6,6 +6,7 @@ import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.retention.Keep;
 import io.fireweed.archive.store.Stores;
 import io.fireweed.client.ClientOptions;
+import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.peers.PeerUrl;
 import io.fireweed.format.schema.EtcdRelease;
@@ -110,10 +111,15 @@ public final class SettingsFile {
     Optional<Path> kubeadm = top.find("kubeadm").map(SettingsFile::kubeadm);
     Optional<ControlPlane> plane = kubeadm.flatMap(reader::find);
     Optional<Settings.Clients> clients = clients(top);
+    Optional<Section> section = top.find("member").map(SettingsFile::memberOf);
     Optional<Settings.Member> member =
         plane
             .map(found -> withClients(found.member(), clients))
-            .or(() -> top.find("member").map(part -> member(part, clients)));
+            .or(
+                () ->
+                    section
+                        .filter(part -> clients.isPresent() || !hasOnlyDirectories(part))
+                        .map(part -> member(part, clients)));
     Optional<Section> backup = top.find("backup").map(SettingsFile::backupOf);
     Optional<Setting> encryption = top.find("encryption");
     List<String> places = locations(top);
@@ -134,6 +140,7 @@ public final class SettingsFile {
         schedule(backup, places.size()),
         top.find("keep").map(SettingsFile::keep),
         member,
+        member.map(Settings.Member::place).or(() -> section.map(SettingsFile::directories)),
         kubeadm,
         files(top, member, plane.map(ControlPlane::files)),
         AgentSections.read(top, backup));
@@ -323,8 +330,16 @@ public final class SettingsFile {
     return new Keep(counts[0], counts[1], counts[2], counts[3], counts[4], counts[5]);
   }
 
-  private static Settings.Member member(Setting setting, Optional<Settings.Clients> clients) {
-    Section member = memberOf(setting);
+  private static boolean hasOnlyDirectories(Section member) {
+    return Set.of("data-dir", "wal-dir").containsAll(member.values().keySet());
+  }
+
+  private static MemberDir directories(Section member) {
+    return Settings.placeOf(
+        member.require("data-dir").path(), member.find("wal-dir").map(Setting::path));
+  }
+
+  private static Settings.Member member(Section member, Optional<Settings.Clients> clients) {
     return new Settings.Member(
         member.require("name").text(),
         member.require("data-dir").path(),

@@ -7,6 +7,7 @@ import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.retention.Keep;
 import io.fireweed.client.ClientOptions;
 import io.fireweed.client.UserLogin;
+import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.schema.EtcdRelease;
 import io.fireweed.format.wire.Bytes;
@@ -155,6 +156,9 @@ class SettingsFileTest {
       machine-id: ../a | letters, digits
       machine-id: ${UNSET} | variable UNSET
       member: {name: a} | 'data-dir'
+      member: {wal-dir: /w} | 'data-dir'
+      member: {data-dir: /d, start: up, stop: down} | 'name'
+      member: {data-dir: /d, founder: m} | 'name'
       rclone-conf: gone.conf | gone.conf, found no such file
       `  user: root` | one password
       `  password: hunter2` | 'user'
@@ -281,6 +285,19 @@ class SettingsFileTest {
     assertThat(page.hosts()).containsExactly("a", "b", "c");
     assertThat(page.tls().orElseThrow().key()).isEqualTo(folder.resolve("k"));
     assertThat(page.showsSecrets()).isTrue();
+  }
+
+  @Test
+  void directoriesAloneDescribeNoMemberThatCanBeControlled() throws IOException {
+    MemberDir place = MemberDir.of(folder.resolve("db"), Path.of("/log"));
+    Settings unnamed = read(LEAST + "member: {dataDir: ./db/, wal-dir: /log}");
+    assertThat(unnamed.member()).isEmpty();
+    assertThat(unnamed.memberDir()).contains(place);
+    Settings named = read(LEAST + "member: {name: m, data-dir: db, wal-dir: /log}");
+    assertThat(named.member()).isPresent();
+    assertThat(named.memberDir()).contains(place);
+    assertThatThrownBy(() -> read(LEAST + "member: {data-dir: db}\nclients: {start: a, stop: b}"))
+        .hasMessageContaining("'name' is missing");
   }
 
   @Test

@@ -5,8 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fireweed.api.rpc.AlarmRequest;
 import io.fireweed.api.rpc.AlarmType;
 import io.fireweed.api.rpc.MaintenanceGrpc;
+import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.ObjectKind;
+import io.fireweed.fixtures.EtcdPrograms;
 import io.fireweed.fixtures.FreePorts;
+import io.fireweed.fixtures.ProgramRun;
 import io.fireweed.fixtures.Slow;
 import io.fireweed.it.cluster.Kind;
 import io.fireweed.it.cluster.Member;
@@ -17,6 +20,7 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
@@ -109,6 +113,33 @@ class NoSpaceIT {
   }
 
   @Test
+  void aDataDirectoryIsEnoughForMaintenanceAndForNothingElse() throws IOException {
+    Kind kind = EtcdPrograms.find("3.7").isPresent() ? Kind.GO_3_7 : Kind.GO_3_5;
+    try (WatchedSite prod = new WatchedSite(folder, kind, 3, QUOTA_BYTES, EVERY, RARE_COMMITS)) {
+      for (Saver machine : prod.machines) {
+        machine.settings = machine.settings.replaceFirst("name: \\w+, (.*), start:.*}", "$1}");
+      }
+      fill(prod);
+      prod.backUp("maintenance: {compact-after: 1s}");
+      Saver first = prod.machines.getFirst();
+      assertThat(first.head().notes("member-id"))
+          .containsExactly(Long.toHexString(prod.site.id(0)));
+      assertThat(first.head().notes(Head.MEMBER)).isEmpty();
+      for (String verb : List.of("recover", "restore", "join", "start", "stop")) {
+        ProgramRun refused = prod.fireweed("node", verb);
+        assertThat(refused.exitCode()).as("%s", refused).isEqualTo(2);
+        assertThat(refused.err()).contains("serves only maintenance");
+      }
+      assertThat(prod.fireweed("node", "guard").requireSuccess().err()).isEmpty();
+
+      prod.startAgents();
+      // The members rest between their turns, so the first shows that the agents know each other.
+      prod.await(() -> prod.logs().contains("defragmented "));
+      assertThat(prod.posts("alarm")).isEmpty();
+    }
+  }
+
+  @Test
   void maintenanceWaitsForAnOpenRecoveryAndForAMachineInTheSecondRepository() throws IOException {
     try (WatchedSite prod =
         new WatchedSite(folder, Kind.GO_3_4, 1, QUOTA_BYTES, EVERY, RARE_COMMITS)) {
@@ -129,6 +160,7 @@ class NoSpaceIT {
       agent.awaitLog("compaction waits: the recovery plan");
       agent.awaitLog("defragmentation waits: the recovery plan");
       assertThat(agent.log()).doesNotContain("compacted", "defragmenting");
+      prod.await(() -> prod.fireweed("status").out().contains("maintenance is at work"));
 
       prod.fireweed("recover", "cancel").requireSuccess();
       agent.awaitLog("the machine timer has saved only up to revision 2 in " + timer.location);

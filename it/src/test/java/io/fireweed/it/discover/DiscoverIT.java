@@ -235,7 +235,10 @@ class DiscoverIT {
 
     assertThat(machine.run(INIT + " -w json").out())
         .contains("backup-only", "\"cluster\":\"" + program);
-    assertThat(configuration()).contains("cert: " + tls + "client.crt").doesNotContain("member:");
+    assertThat(configuration())
+        .contains("cert: " + tls + "client.crt", "member:\n  data-dir: " + server + "db/etcd\n")
+        .doesNotContain("node1-5f3a9c1e");
+    refuses("fireweed node recover", 2, "serves only maintenance");
     machine.run(etcdctl + "del /shop/a");
     machine.run("fireweed put-back /mnt/backup/etcd@latest --prefix /shop/ --confirm" + KIT);
     assertThat(machine.run(etcdctl + "get /shop/a").out()).contains("hello");
@@ -290,7 +293,10 @@ class DiscoverIT {
     String preview = INIT + " --dry-run --data-dir /var/lib/volume";
 
     refuses(INIT + commands, 4, "--data-dir");
-    assertThat(machine.run(preview).out()).doesNotContain("member:");
+    assertThat(machine.run(INIT + " --dry-run").out()).doesNotContain("member:");
+    assertThat(machine.run(preview).out())
+        .contains("member:\n  data-dir: /var/lib/volume\n")
+        .doesNotContain("start:");
     assertThat(machine.run(preview + commands).out())
         .contains("data-dir: /var/lib/volume", "start: 'echo ${UP}'");
     assertThat(

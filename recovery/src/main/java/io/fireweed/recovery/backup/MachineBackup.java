@@ -11,8 +11,10 @@ import io.fireweed.archive.settings.Settings;
 import io.fireweed.archive.store.ObjectStore;
 import io.fireweed.archive.store.Persistence;
 import io.fireweed.archive.store.Stores;
+import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.RefusedException;
+import io.fireweed.recovery.machine.DiskDirectories;
 import io.fireweed.recovery.machine.Machine;
 import io.fireweed.recovery.settings.SettingAlarms;
 import io.fireweed.recovery.settings.SettingsCheck;
@@ -89,7 +91,7 @@ public record MachineBackup(
     return new MachineCheck() {
       @Override
       public Head inspect(Head before, MemberListing seen) throws IOException {
-        Head head = inspection.inspect(before, seen);
+        Head head = inspection.inspect(before, seen).withNotes(Head.MEMBER_ID, unnamedMember(seen));
         SettingAlarms.withPending(head).forEach(mistakes);
         return head;
       }
@@ -99,6 +101,17 @@ public record MachineBackup(
         return settingsCheck.findStopped(seen);
       }
     };
+  }
+
+  /// {@return the id in the log, if the settings give only the directories of a member}
+  private List<String> unnamedMember(MemberListing seen) throws IOException {
+    if (settings.member().isPresent() || settings.memberDir().isEmpty()) {
+      return List.of();
+    }
+    return new DiskDirectories(new LocalDisk(), settings.memberDir().get())
+        .findIdentity().filter(own -> own.clusterId() == seen.clusterId()).stream()
+            .map(own -> Long.toHexString(own.nodeId()))
+            .toList();
   }
 
   public Machine machine(Settings.Member member) {

@@ -17,7 +17,8 @@ import java.util.TreeMap;
 ///
 /// @param usualName of the cluster, unless the operator or the repository has another
 /// @param place where the member's log can be read
-/// @param member the YAML that describes the member; empty for [Recovery#BY_OTHER_TOOL]
+/// @param member the YAML that describes the member; for [Recovery#BY_OTHER_TOOL], at most its
+///     directories
 /// @param access the YAML below `cluster`, without the name
 /// @param mayWait the prefixes for `backup.may-wait`
 public record ConfigurationDraft(

@@ -92,6 +92,7 @@ public final class Discovery {
         etcd.readablePlace(),
         commands
             .map(both -> memberYaml(access.name(), etcd.place().orElseThrow(), both))
+            .or(() -> etcd.place().map(Discovery::memberYaml))
             .orElse(""),
         endpointsYaml(access)
             + (hasTwin ? "" : "  learn-members: on\n")
@@ -295,10 +296,23 @@ public final class Discovery {
   private static String memberYaml(String name, MemberDir place, Overrides.Commands commands) {
     return "member:\n"
         + line("  name", name)
-        + line("  data-dir", place.dataDir())
-        + findSeparateWal(place).map(wal -> line("  wal-dir", wal)).orElse("")
+        + directoriesYaml(place)
         + commandLine("  start", commands.start())
         + commandLine("  stop", commands.stop());
+  }
+
+  private static String memberYaml(MemberDir place) {
+    return """
+        # Without a name, start and stop, this section serves only maintenance.
+        # Fireweed 0.3.0 does not accept that.
+        member:
+        """
+        + directoriesYaml(place);
+  }
+
+  private static String directoriesYaml(MemberDir place) {
+    return line("  data-dir", place.dataDir())
+        + findSeparateWal(place).map(wal -> line("  wal-dir", wal)).orElse("");
   }
 
   private String endpointsYaml(Access access) {

@@ -63,11 +63,7 @@ public record Machine(
   }
 
   public MemberDir place() {
-    Path data = member.dataDir().toAbsolutePath().normalize();
-    return member
-        .walDir()
-        .map(wal -> MemberDir.of(data, wal.toAbsolutePath().normalize()))
-        .orElse(MemberDir.of(data));
+    return member.place();
   }
 
   /// {@return the path of a work file} Its name includes a hash of the data directory, because

@@ -18,8 +18,6 @@ import java.io.IOException;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.stream.Collectors;
 
 /// What the backups and this machine's disk must show before maintenance changes the cluster.
 ///
@@ -31,7 +29,7 @@ record Preconditions(MachineBackup backup, Repository first, InstantSource clock
   /// The log in the data directory says whose disk this is; a name could be a mistake.
   @Override
   public boolean runs(ClusterState cluster, ClusterState.MemberState member) throws IOException {
-    return backup.settings().member().isPresent()
+    return backup.settings().memberDir().isPresent()
         && new DiskDirectories(new LocalDisk(), place())
             .findIdentity()
             .filter(own -> own.clusterId() == cluster.clusterId() && own.nodeId() == member.id())
@@ -103,27 +101,35 @@ record Preconditions(MachineBackup backup, Repository first, InstantSource clock
 
   /// An agent that writes to another place would not see this one's claim.
   private static void requireShared(Catalog catalog, ClusterState cluster) {
-    Set<String> seen =
+    List<Head> heads =
         catalog.folders().stream()
             .flatMap(folder -> folder.head().stream())
             .filter(head -> head.clusterId() == cluster.clusterId())
-            .flatMap(head -> head.notes(Head.MEMBER).stream())
-            .collect(Collectors.toSet());
+            .toList();
     List<String> missing =
         cluster.voters().stream()
+            .filter(
+                voter ->
+                    heads.stream()
+                        .noneMatch(head -> isFromMachineOf(head, voter.id(), voter.name())))
             .map(ClusterState.MemberState::name)
-            .filter(name -> !seen.contains(name))
             .sorted()
             .toList();
     if (!missing.isEmpty() && !cluster.isAlone()) {
       throw new RefusedException(
           "the agents take turns through the repository, which has no backup from "
               + String.join(", ", missing),
-          "run an agent with the section member and the same repository beside every voter");
+          "run an agent with member.data-dir and the same repository beside every voter");
     }
   }
 
+  /// A machine whose settings have no name notes the id, since k3s draws a new name at each reset.
+  static boolean isFromMachineOf(Head head, long id, String name) {
+    return head.notes(Head.MEMBER_ID).contains(Long.toHexString(id))
+        || head.notes(Head.MEMBER).contains(name);
+  }
+
   private MemberDir place() {
-    return backup.machine(backup.settings().member().orElseThrow()).place();
+    return backup.settings().memberDir().orElseThrow();
   }
 }

@@ -200,6 +200,7 @@ class LibraryRoundTripIT {
             Optional.empty(),
             Optional.empty(),
             Optional.empty(),
+            Optional.empty(),
             FileSelection.NONE,
             AgentSettings.USUAL);
     MachineBackup backup = new MachineBackup(settings, cluster, "a", Map.of(), _ -> {});

@@ -173,6 +173,7 @@ public final class SaveVerb {
           Optional.empty(),
           Optional.empty(),
           Optional.empty(),
+          Optional.empty(),
           FileSelection.NONE,
           AgentSettings.USUAL);
     } catch (RefusedException mistake) {

@@ -202,7 +202,9 @@ public final class NodeVerbs {
     return new Machine(
         MachineFlag.id(call, settings),
         clusters.getFirst(),
-        KubeadmSettings.requireManifest(settings).member().orElseThrow(() -> incomplete(call)),
+        KubeadmSettings.requireManifest(settings)
+            .member()
+            .orElseThrow(() -> incomplete(call, settings)),
         ThisMachine.workDir(settings),
         call.terminal().environment(),
         settings.agent().standby());
@@ -210,21 +212,25 @@ public final class NodeVerbs {
 
   /// {@return this machine, if its member can be stopped and started}
   static Machine controlledMachine(Invocation call) throws IOException {
-    Machine machine = machine(call, Configuration.read(call));
+    Settings settings = Configuration.read(call);
+    Machine machine = machine(call, settings);
     Settings.Member member = machine.member();
     if (member.kubeadm().isEmpty()
         && !machine.isPod()
         && (member.start().isEmpty() || member.stop().isEmpty())) {
-      throw incomplete(call);
+      throw incomplete(call, settings);
     }
     return machine;
   }
 
-  private static CommandFailure incomplete(Invocation call) {
+  private static CommandFailure incomplete(Invocation call, Settings settings) {
     return new CommandFailure(
         ExitCode.USAGE,
         call.text(Configuration.FLAG)
-            + ": this command needs the section member: with name, data-dir, start and stop");
+            + ": this command needs the section member: with name, data-dir, start and stop"
+            + (settings.member().isEmpty() && settings.memberDir().isPresent()
+                ? ". A data directory alone serves only maintenance\nhint: if another program starts etcd, restore with its command, from a snapshot: fireweed extract REPO@latest --output snapshot.db\n      To check the backups, run: fireweed status -c FILE"
+                : ""));
   }
 
   static Waiter waiter(Invocation call) {

@@ -53,7 +53,7 @@ record InitCheck(Invocation call, Settings settings, String cluster) {
     if (items.isEmpty()) {
       json.name("verdict").value("backup-only").name("checks").beginArray().end();
       err.println(
-          "verdict  ready for backups, undo and extract; node recover would need the section member:");
+          "verdict  ready for backups, undo and extract; node recover would need member.name, member.start and member.stop");
     } else if (isWaiting) {
       ReadinessVerb.addChecks(json.name("verdict").value("waiting"), items);
       ReadinessVerb.printChecks(shown, err);
