@@ -122,6 +122,7 @@ class UsageVerbTest {
     agent.base();
     Told total = usage().at("total");
     assertThat(total.number("puts")).isZero();
+    assertThat(total.number("deletes")).isOne();
     assertThat(total.number("old_bytes")).isZero();
     assertThat(total.number("growth_bytes")).isEqualTo(-165);
     assertThat(usage("--until=rev:7").number("total", "old_bytes")).isEqualTo(165);

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Random content through the writer and back, at every page size.
 ///
-/// A failure names its seed; `./dev quick format BulkWriterPropertyTest` repeats it, since the
+/// A failure names its seed; `./dev test format BulkWriterPropertyTest` repeats it, since the
 /// seeds are fixed. `-Dseed=N` adds another one.
 class BulkWriterPropertyTest {
   private static final int ROUNDS = 12;

@@ -25,7 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Random logs with overwritten tails, cuts and received snapshots, whole and damaged, against a
-/// list in memory. One seed alone: `./dev quick format WalHistoryPropertyTest -Dseed=N`.
+/// list in memory. One seed alone: `./dev test format WalHistoryPropertyTest -Dseed=N`.
 class WalHistoryPropertyTest {
   private static final WalMetadata METADATA = new WalMetadata(7, 8);
   private static final int SEEDS = TestTier.rounds(10, 40);

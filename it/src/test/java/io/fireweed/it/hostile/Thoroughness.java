@@ -24,7 +24,7 @@ final class Thoroughness {
 
   /// {@return how to repeat the draw, for failure messages}
   static String repeat(Class<?> test) {
-    return "repeat: ./dev quick it " + test.getSimpleName() + " -Dseed=" + SEED;
+    return "repeat: ./dev test it " + test.getSimpleName() + " -Dseed=" + SEED;
   }
 
   /// Prints a figure for the track record.

@@ -48,7 +48,7 @@ class ReferencePagesTest {
       Files.writeString(page, generated);
     }
     assertThat(page)
-        .as("regenerate it: ./dev quick it ReferencePagesTest -Dmanual.rewrite=true")
+        .as("regenerate it: ./dev test it ReferencePagesTest -Dmanual.rewrite=true")
         .hasContent(generated);
   }
 

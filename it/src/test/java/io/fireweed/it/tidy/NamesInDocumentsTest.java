@@ -57,7 +57,7 @@ class NamesInDocumentsTest {
     assertThat(all("\\./dev ([a-z-]+)", pages))
         .isNotEmpty()
         .isSubsetOf(all("(?m)^  ([a-z-]+)\\)", text("dev")));
-    assertThat(all("(?:`|quick )([a-z]+ \\w+(?:Test|IT))\\b", pages))
+    assertThat(all("(?:`|dev test )([a-z]+ \\w+(?:Test|IT))\\b", pages))
         .isNotEmpty()
         .allMatch(test -> has(test.split(" ", 2)[0] + "/", test.split(" ", 2)[1]));
   }

@@ -58,7 +58,7 @@ class LessorPropertyTest {
   @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
   void endsWhatIsOverAndNothingElse(long given) {
     long seed = Long.getLong("seed", given);
-    String repeat = "./dev quick server LessorPropertyTest -Dseed=" + seed;
+    String repeat = "./dev test server LessorPropertyTest -Dseed=" + seed;
     Random random = new Random(seed);
     for (int step = 0; step < STEPS; step++) {
       act(random);

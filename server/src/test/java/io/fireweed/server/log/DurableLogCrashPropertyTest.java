@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /// A crash before any write, synchronization, rename or deletion in the life of a log: what was
 /// promised is there, what was not is there wholly or not, and the log goes on.
-/// One seed alone: `./dev quick server DurableLogCrashPropertyTest -Dseed=N`.
+/// One seed alone: `./dev test server DurableLogCrashPropertyTest -Dseed=N`.
 class DurableLogCrashPropertyTest {
   private static final int SEEDS = TestTier.rounds(1, 60);
   private static final int STEPS = 30;

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 /// The native index against a sorted map on the heap.
 ///
-/// Repeat a failure: `./dev quick storage KeyIndexPropertyTest` with the seed it prints.
+/// Repeat a failure: `./dev test storage KeyIndexPropertyTest` with the seed it prints.
 class KeyIndexPropertyTest {
   private static final int STEPS = 60_000;
 

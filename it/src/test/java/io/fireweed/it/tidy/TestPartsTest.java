@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/// No test falls between the parts of the slow tier.
-class SlowPartsTest {
+/// No test falls between the parts of the gate or of the slow tier, and none is in two.
+class TestPartsTest {
   private static final List<String> CLASSES =
       ProjectFiles.withExtension("java").stream()
           .map(ProjectFiles::name)
@@ -20,18 +20,35 @@ class SlowPartsTest {
           .toList();
 
   @Test
-  void everyTestClassIsInExactlyOnePart() {
-    assertThat(names(tables().getFirst()).flatMap(SlowPartsTest::classesOf))
+  void everyTestClassIsInExactlyOneSlowPart() {
+    assertThat(names(tables().getFirst()).flatMap(TestPartsTest::classesOf))
         .isNotEmpty()
-        .containsExactlyInAnyOrderElementsOf(
-            CLASSES.stream().filter(name -> name.matches(".*(Test|IT)")).toList());
+        .containsExactlyInAnyOrderElementsOf(testClasses());
+  }
+
+  @Test
+  void theGateRunsEveryTestClassExactlyOnce() {
+    assertThat(names(gateTable())).containsExactly("test", "modules", "rules", "forked");
+    assertThat(names(gateTable()).flatMap(TestPartsTest::gateClassesOf))
+        .containsExactlyInAnyOrderElementsOf(testClasses());
+  }
+
+  @Test
+  void theFirstTierHasEveryModuleAndEveryReleasedFormat() {
+    List<String> first = gateClassesOf("test").toList();
+
+    assertThat(first.stream().map(TestPartsTest::moduleOf))
+        .containsAll(testClasses().stream().map(TestPartsTest::moduleOf).distinct().toList());
+    assertThat(first)
+        .containsAll(testClasses().stream().filter(name -> name.endsWith("GoldenTest")).toList());
   }
 
   @Test
   void whatAPartNamesExistsAndNoOtherPartOfItsTableNamesIt() {
-    for (String table : tables()) {
+    for (String table : Stream.concat(tables().stream(), Stream.of(gateTable())).toList()) {
       assertThat(table.lines().flatMap(line -> Stream.of(line.split(" +")).skip(1)))
           .doesNotHaveDuplicates()
+          .map(place -> place.replace(".*IT", ""))
           .allMatch(
               place ->
                   CLASSES.stream()
@@ -62,7 +79,23 @@ class SlowPartsTest {
   void anUnknownPartIsRefusedWithTheNamesOfAll() {
     ProgramRun run = run("dev", "parts", "nothing");
     assertThat(run.exitCode()).isEqualTo(2);
-    assertThat(run.err()).contains(tables().stream().flatMap(SlowPartsTest::names).toList());
+    assertThat(run.err()).contains(tables().stream().flatMap(TestPartsTest::names).toList());
+  }
+
+  private static List<String> testClasses() {
+    return CLASSES.stream().filter(name -> name.matches(".*(Test|IT)")).toList();
+  }
+
+  private static String moduleOf(String className) {
+    return className.split("\\.")[2];
+  }
+
+  private static String gateTable() {
+    return run("dev", "parts", "--gate").requireSuccess().out();
+  }
+
+  private static Stream<String> gateClassesOf(String part) {
+    return run("dev", "parts", "--gate", part).requireSuccess().out().lines();
   }
 
   private static Stream<String> classesOf(String part) {

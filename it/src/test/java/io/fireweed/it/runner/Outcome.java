@@ -1,4 +1,4 @@
-package io.fireweed.it.slow;
+package io.fireweed.it.runner;
 
 /// How one test has ended.
 ///

@@ -1,4 +1,4 @@
-package io.fireweed.it.slow;
+package io.fireweed.it.runner;
 
 import java.io.IOException;
 import java.nio.file.Files;

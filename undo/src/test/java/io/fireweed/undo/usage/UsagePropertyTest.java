@@ -1,13 +1,23 @@
-package io.fireweed.cli.fireweed;
+package io.fireweed.undo.usage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fireweed.archive.catalog.Moment;
+import io.fireweed.archive.object.Keys;
+import io.fireweed.archive.object.Repository;
+import io.fireweed.archive.point.Scratch;
 import io.fireweed.archive.rows.Row;
+import io.fireweed.archive.store.Stores;
+import io.fireweed.archive.timeline.Period;
+import io.fireweed.archive.timeline.Timeline;
 import io.fireweed.fixtures.SeededRandom;
 import io.fireweed.format.wire.Bytes;
-import io.fireweed.testkit.page.Told;
+import io.fireweed.host.Progress;
+import io.fireweed.kubernetes.key.ObjectFilter;
+import io.fireweed.restore.repository.OpenRepository;
 import io.fireweed.testkit.played.PlayedCluster;
 import io.fireweed.testkit.played.PlayedMachine;
+import io.fireweed.undo.changes.OpenTimeline;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,18 +26,24 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Every figure of `fireweed usage` is that of a model, across compactions, bases, holes and ticks.
+/// Every figure of [Usage] is that of a model, across compactions, bases, holes and ticks.
 class UsagePropertyTest {
-  private static final List<String> FIELDS =
-      List.of(
-          "keys", "live_bytes", "old_bytes", "growth_bytes", "puts", "deletes", "written_bytes");
+  private static final UsageQuestion EVERYTHING =
+      new UsageQuestion(
+          List.of(),
+          ObjectFilter.ALL,
+          (byte) '/',
+          UsageQuestion.MAX_DEPTH,
+          UsageQuestion.MAX_LIMIT);
 
   @TempDir Path folder;
 
@@ -40,18 +56,17 @@ class UsagePropertyTest {
   private static final class Round {
     private final PlayedCluster etcd = new PlayedCluster();
     private final Set<Long> unsaved = new TreeSet<>();
-    private final BackedUp repo;
+    private final Path repo;
     private final Random random;
 
     Round(Path folder, Random random) {
-      this.repo = new BackedUp(folder.resolve("repo"));
+      this.repo = folder.resolve("repo");
       this.random = random;
     }
 
     void run() throws IOException {
       write();
-      PlayedMachine agent =
-          new PlayedMachine(repo.root, "a", PlayedMachine.Kind.AGENT, etcd.compact());
+      PlayedMachine agent = new PlayedMachine(repo, "a", PlayedMachine.Kind.AGENT, etcd.compact());
       List<Long> starts = new ArrayList<>();
       for (int step = 0; step < 5; step++) {
         long saved = etcd.revision();
@@ -92,25 +107,28 @@ class UsagePropertyTest {
       }
     }
 
-    private void compare(long after) {
-      FireweedRun run =
-          repo.run("usage", "", "--since=rev:" + after, "--limit=1000", "-w", "json")
-              .requireExit(unsaved.stream().anyMatch(revision -> revision > after) ? 3 : 0);
-      assertThat(run.err()).doesNotContain("may be wrong");
-      Told usage = UsageVerbTest.parse(run);
-      assertThat(figures(usage.at("total"))).isEqualTo(model(after, _ -> true));
-      assertThat(usage.each("largest_keys", "key")).containsAll(etcd.living().keySet());
-      for (String list : List.of("largest_", "busiest_")) {
-        for (Told key : usage.all(list + "keys")) {
-          assertThat(figures(key)).as("%s", key).isEqualTo(model(after, key.text("key")::equals));
-        }
-        for (Told group : usage.all(list + "groups")) {
-          assertThat(figures(group))
-              .as("%s", group)
-              .isEqualTo(model(after, key -> isIn(group.text("name"), key)));
-        }
+    private void compare(long after) throws IOException {
+      Usage usage = measure(after);
+      assertThat(usage.losses().isEmpty())
+          .isEqualTo(unsaved.stream().noneMatch(revision -> revision > after));
+      assertThat(usage.warnings()).noneMatch(text -> text.contains("may be wrong"));
+      assertThat(usage.total()).isEqualTo(model(after, _ -> true));
+      assertThat(usage.keys().largest())
+          .map(key -> key.name().toUtf8())
+          .containsAll(etcd.living().keySet());
+      for (Share key : all(usage.keys())) {
+        assertThat(key.amounts())
+            .as("%s", key)
+            .isEqualTo(model(after, key.name().toUtf8()::equals));
       }
-      assertThat(usage.each("largest_groups", "name"))
+      Leaders groups = usage.by(Breakdown.PREFIX);
+      for (Share group : all(groups)) {
+        assertThat(group.amounts())
+            .as("%s", group)
+            .isEqualTo(model(after, key -> isIn(group.name().toUtf8(), key)));
+      }
+      assertThat(groups.largest())
+          .map(group -> group.name().toUtf8())
           .doesNotHaveDuplicates()
           .containsAll(
               etcd.living().keySet().stream()
@@ -119,7 +137,24 @@ class UsagePropertyTest {
                   .toList());
     }
 
-    private List<Long> model(long after, Predicate<String> keys) {
+    private Usage measure(long after) throws IOException {
+      OpenRepository repository =
+          new OpenRepository(
+              new Repository(Stores.open(repo.toString(), Map.of()), Keys.NONE), Optional.empty());
+      Scratch scratch = new Scratch(repo.getParent());
+      Period period =
+          new Period(
+              new Period.Start.After(new Moment.AtRevision(after)),
+              new Moment.Latest(),
+              Optional.empty());
+      Timeline timeline =
+          Timeline.open(repository.recentCatalogOfOne(), period, scratch, Progress.NONE);
+      try (OpenTimeline open = new OpenTimeline(repository, scratch, timeline, _ -> {})) {
+        return Usage.measure(open, EVERYTHING, (_, _) -> {}, Progress.NONE);
+      }
+    }
+
+    private Amounts model(long after, Predicate<String> keys) {
       Predicate<Row> selected = row -> keys.test(row.userKey().toUtf8());
       List<Row> rows =
           etcd.rows().values().stream().flatMap(List::stream).filter(selected).toList();
@@ -132,8 +167,8 @@ class UsagePropertyTest {
       List<Row> written =
           rows.stream().filter(row -> row.main() > after && !unsaved.contains(row.main())).toList();
       long deletes = written.stream().filter(Row::isTombstone).count();
-      return List.of(
-          (long) live.size(),
+      return new Amounts(
+          live.size(),
           bytes(live),
           bytes(stored) - bytes(live),
           bytes(live) - bytes(living(rows, after)),
@@ -159,7 +194,7 @@ class UsagePropertyTest {
     return rows.stream().mapToLong(row -> row.key().byteSize() + row.value().byteSize()).sum();
   }
 
-  private static List<Long> figures(Told share) {
-    return FIELDS.stream().map(field -> share.number(field)).toList();
+  private static List<Share> all(Leaders leaders) {
+    return Stream.concat(leaders.largest().stream(), leaders.busiest().stream()).toList();
   }
 }

@@ -1,4 +1,4 @@
-package io.fireweed.it.slow;
+package io.fireweed.it.runner;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;

@@ -1,4 +1,4 @@
-package io.fireweed.it.slow;
+package io.fireweed.it.runner;
 
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -8,46 +8,83 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.junit.platform.engine.TestExecutionResult;
 import org.junit.platform.engine.UniqueId;
 import org.junit.platform.launcher.TestExecutionListener;
 import org.junit.platform.launcher.TestIdentifier;
+import org.junit.platform.launcher.TestPlan;
 import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
 import org.junit.platform.launcher.core.LauncherFactory;
 
-/// Runs several tests at a time, also of one class.
+/// Runs several tests at a time.
 ///
 /// A class whose tests share something says `@Execution(SAME_THREAD)`. A test that needs the
-/// processors for itself says `@Isolated`.
+/// processors or the JVM for itself says `@Isolated`.
 public final class SideBySide implements TestExecutionListener {
   private static final String PARALLEL = "junit.jupiter.execution.parallel.";
+  private static final String TIME_LIMIT = "junit.jupiter.execution.timeout.default";
 
   private final Consumer<ClassReport> finished;
   private final Map<String, List<Outcome>> outcomes = new HashMap<>();
   private final Map<String, Long> beganNanos = new HashMap<>();
+  private final List<String> troubles = new ArrayList<>();
+  private TestPlan plan;
 
   private SideBySide(Consumer<ClassReport> finished) {
     this.finished = finished;
   }
 
+  /// Runs the tests of one class side by side too.
+  ///
   /// @param finished is told of each class as soon as its last test has ended
   public static void run(
+      LauncherDiscoveryRequestBuilder tests, int jobs, Consumer<ClassReport> finished) {
+    execute(
+        tests
+            .configurationParameter(PARALLEL + "mode.default", "concurrent")
+            .configurationParameter(TIME_LIMIT, "30 m"),
+        jobs,
+        finished);
+  }
+
+  /// Runs classes side by side, and the tests of each in turn.
+  static void runClasses(
+      LauncherDiscoveryRequestBuilder tests, int jobs, Consumer<ClassReport> finished) {
+    execute(
+        tests
+            .configurationParameter(PARALLEL + "mode.default", "same_thread")
+            .configurationParameter(TIME_LIMIT, "10 m"),
+        jobs,
+        finished);
+  }
+
+  private static void execute(
       LauncherDiscoveryRequestBuilder tests, int jobs, Consumer<ClassReport> finished) {
     Map<String, String> settings =
         Map.of(
             PARALLEL + "enabled", "true",
-            PARALLEL + "mode.default", "concurrent",
+            PARALLEL + "mode.classes.default", "concurrent",
             PARALLEL + "config.executor-service", "worker_thread_pool",
             PARALLEL + "config.strategy", "fixed",
             PARALLEL + "config.fixed.parallelism", Integer.toString(jobs));
-    LauncherFactory.create()
-        .execute(
-            tests
-                .configurationParameters(settings)
-                .configurationParameter("junit.jupiter.execution.timeout.default", "30 m")
-                .build(),
-            new SideBySide(finished));
+    SideBySide listener = new SideBySide(finished);
+    LauncherFactory.create().execute(tests.configurationParameters(settings).build(), listener);
+    listener.requireNoneLost();
+  }
+
+  /// JUnit throws neither what has failed outside any class, nor what a listener has thrown.
+  private synchronized void requireNoneLost() {
+    if (!troubles.isEmpty()) {
+      throw new IllegalStateException(
+          "tests have not run, or their results are lost:\n" + String.join("\n", troubles));
+    }
+  }
+
+  @Override
+  public synchronized void testPlanExecutionStarted(TestPlan started) {
+    plan = started;
   }
 
   @Override
@@ -58,7 +95,10 @@ public final class SideBySide implements TestExecutionListener {
   @Override
   public synchronized void executionSkipped(TestIdentifier test, String reason) {
     executionStarted(test);
-    ended(test, Outcome.Result.SKIPPED, reason);
+    Set<TestIdentifier> inside = plan.getChildren(test);
+    inside.forEach(child -> executionSkipped(child, reason));
+    // The tests of a class that is skipped count, and not the class itself.
+    ended(test, inside.isEmpty() ? Outcome.Result.SKIPPED : Outcome.Result.PASSED, reason);
   }
 
   @Override
@@ -72,10 +112,13 @@ public final class SideBySide implements TestExecutionListener {
     }
   }
 
-  /// A class or a parameterized method is an outcome only if it fails or is skipped as a whole.
+  /// A class or a parameterized method is an outcome only if it did not come to its tests.
   private void ended(TestIdentifier test, Outcome.Result result, String detail) {
     Optional<String> className = findClass(test);
     if (className.isEmpty()) {
+      if (result == Outcome.Result.FAILED) {
+        troubles.add(detail);
+      }
       return;
     }
     List<Outcome> ofClass = outcomes.computeIfAbsent(className.get(), _ -> new ArrayList<>());
@@ -87,7 +130,11 @@ public final class SideBySide implements TestExecutionListener {
     }
     if (path.size() == 2) {
       Duration took = Duration.ofNanos(System.nanoTime() - beganNanos.get(className.get()));
-      finished.accept(new ClassReport(className.get(), took, ofClass));
+      try {
+        finished.accept(new ClassReport(className.get(), took, ofClass));
+      } catch (RuntimeException failure) {
+        troubles.add(trace(failure));
+      }
     }
   }
 
