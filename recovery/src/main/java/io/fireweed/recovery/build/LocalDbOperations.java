@@ -31,6 +31,7 @@ import io.fireweed.format.schema.ClusterId;
 import io.fireweed.format.schema.EtcdRelease;
 import io.fireweed.format.schema.Revision;
 import io.fireweed.format.schema.hash.HashKv;
+import io.fireweed.format.schema.hash.RowChecksum;
 import io.fireweed.format.wal.RestoreRelease;
 import io.fireweed.format.wal.WalMetadata;
 import io.fireweed.format.wal.WalWriter;
@@ -66,6 +67,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 
 /// The [DbOperations] on the real files of this machine.
@@ -378,7 +380,15 @@ public record LocalDbOperations(
     return new Staged(
         stage,
         point.contents().status().unsignedHash(),
-        hashAtStart(point, restore, verdict.startRevision(), stage));
+        hashAtStart(point, restore, verdict.startRevision(), stage),
+        usersAndLeasesIn(stage.db()));
+  }
+
+  private long usersAndLeasesIn(Path db) throws IOException {
+    try (DbFile file = DbFile.open(disk, db);
+        ReadTx tx = file.read()) {
+      return Integer.toUnsignedLong(RowChecksum.ofUsersAndLeases(tx));
+    }
   }
 
   /// A point holds only live rows, so the bump adds just one row to its HashKV. The db is hashed
@@ -400,13 +410,14 @@ public record LocalDbOperations(
   }
 
   @Override
-  public void requireUnchanged(Verdict verdict, long hash) throws IOException {
+  public void requireUnchanged(Verdict verdict, long hash, OptionalLong usersAndLeases)
+      throws IOException {
     Path db = directories.place().db();
     if (!disk.exists(db) || hasRun(verdict)) {
       return;
     }
     // A service manager may have started the member meanwhile.
-    if (!isIntact(db, hash) && !hasRun(verdict)) {
+    if (!isIntact(db, hash, usersAndLeases) && !hasRun(verdict)) {
       throw new CorruptException(
           Code.DATA_DIR_DAMAGED,
           db
@@ -415,10 +426,12 @@ public record LocalDbOperations(
     }
   }
 
-  private boolean isIntact(Path db, long hash) throws IOException {
+  private boolean isIntact(Path db, long hash, OptionalLong usersAndLeases) throws IOException {
     try (DbFile file = DbFile.open(disk, db);
         ReadTx tx = file.readDamaged(file.current())) {
-      return Checker.check(tx).isClean() && HashKv.computeCurrent(tx).unsignedHash() == hash;
+      return Checker.check(tx).isClean()
+          && HashKv.computeCurrent(tx).unsignedHash() == hash
+          && (usersAndLeases.isEmpty() || usersAndLeases.getAsLong() == usersAndLeasesIn(db));
     } catch (CorruptException unreadable) {
       return false;
     }

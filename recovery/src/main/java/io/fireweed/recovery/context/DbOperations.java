@@ -19,6 +19,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /// The work on dbs and logs that the decisions of a recovery ask for.
 public interface DbOperations {
@@ -26,7 +27,8 @@ public interface DbOperations {
   ///
   /// @param content the hash of the point
   /// @param hash its HashKV when it starts
-  record Staged(MemberDir place, long content, long hash) {}
+  /// @param usersAndLeases the checksum of what HashKV does not cover
+  record Staged(MemberDir place, long content, long hash, long usersAndLeases) {}
 
   /// A state that is to have all writes of this machine's directories.
   interface Later extends Closeable {
@@ -97,8 +99,11 @@ public interface DbOperations {
   /// {@return the directories as the cluster's first members have them, for any member}
   Staged stage(Plan plan, Verdict verdict, NewCluster cluster, NewMember member) throws IOException;
 
-  /// Checks the pages and the HashKV of a member that was built, and has not run yet.
-  default void requireUnchanged(Verdict verdict, long hash) throws IOException {}
+  /// Checks the pages, keys, users and leases of a member that was built, and has not run yet.
+  ///
+  /// @param usersAndLeases nothing if 0.3.0 or an earlier release has built the member
+  default void requireUnchanged(Verdict verdict, long hash, OptionalLong usersAndLeases)
+      throws IOException {}
 
   /// {@return directories with nothing but a member's ids}
   MemberDir stageEmpty(WalMetadata identity) throws IOException;

@@ -43,6 +43,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.stream.Stream;
 
 /// The second half of a recovery on one machine: builds the member, starts it, and waits until it
@@ -50,6 +51,8 @@ import java.util.stream.Stream;
 final class BuildPhase {
   /// After a wait of this length, the new db is checked once more before the member starts.
   private static final Duration LONG_WAIT = Duration.ofMinutes(1);
+
+  private static final String USERS_AND_LEASES = "users-and-leases";
 
   private final Node node;
   private final Machine machine;
@@ -534,7 +537,8 @@ final class BuildPhase {
                 .with("machine", machine.id())
                 .with("cluster-id", cluster.id().value())
                 .with("content", stage.content())
-                .with("hash", stage.hash()));
+                .with("hash", stage.hash())
+                .with(USERS_AND_LEASES, stage.usersAndLeases()));
     if (!recorded.text("build").equals(build)) {
       return false;
     }
@@ -575,12 +579,18 @@ final class BuildPhase {
       node.waiter().pause("for a quorum of " + ListText.of(verdict.voters()) + " to be built");
     }
     if (staged.isPresent() && node.now().isAfter(began.plus(LONG_WAIT))) {
-      dbOperations.requireUnchanged(verdict, staged.get().hash());
+      dbOperations.requireUnchanged(
+          verdict, staged.get().hash(), OptionalLong.of(staged.get().usersAndLeases()));
     } else if (staged.isEmpty() && !plan.has(Step.IN, machine.name())) {
       // An earlier call has built the member, and may have refused to start it.
       Optional<Label> built = plan.find(Step.BUILT, machine.name());
       if (built.isPresent()) {
-        dbOperations.requireUnchanged(verdict, built.get().number("hash"));
+        dbOperations.requireUnchanged(
+            verdict,
+            built.get().number("hash"),
+            built.get().find(USERS_AND_LEASES).isPresent()
+                ? OptionalLong.of(built.get().number(USERS_AND_LEASES))
+                : OptionalLong.empty());
       }
     }
   }

@@ -153,7 +153,7 @@ record ModelWorkshop(Node node, ModelMachine machine) implements DbOperations {
         Optional.of(
             new RecoveryMark(plan.id(), node.machine().name(), machine.id, plan.expected()));
     long hash = Integer.toUnsignedLong(writes.hashCode());
-    return new Staged(put(folder), hash, hash);
+    return new Staged(put(folder), hash, hash, 0);
   }
 
   @Override

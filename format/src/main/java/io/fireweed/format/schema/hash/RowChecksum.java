@@ -4,9 +4,12 @@ import io.fireweed.format.bbolt.Bucket;
 import io.fireweed.format.bbolt.Cursor;
 import io.fireweed.format.bbolt.LeafPage;
 import io.fireweed.format.bbolt.ReadTx;
+import io.fireweed.format.schema.AuthKey;
 import io.fireweed.format.schema.EtcdBucket;
 import io.fireweed.format.schema.RevisionKey;
 import io.fireweed.format.wire.Bytes;
+import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /// The CRC-32C of the rows of `key` as they lie in a db, whether they live or not. Two dbs with the
@@ -36,8 +39,28 @@ public final class RowChecksum {
     return hasher.value();
   }
 
+  /// {@return the CRC-32C of the users, roles, leases and the switch of authentication in a sound
+  /// db} It leaves out what etcd writes when it merely starts, such as the first auth revision.
+  public static int ofUsersAndLeases(ReadTx tx) {
+    RowHasher hasher = new RowHasher();
+    for (EtcdBucket name :
+        List.of(EtcdBucket.AUTH_USERS, EtcdBucket.AUTH_ROLES, EtcdBucket.LEASE)) {
+      Optional<Bucket> bucket = tx.findBucket(name.bytes());
+      hasher.feed(name.bytes());
+      bucket.ifPresent(rows -> feedRows(hasher, rows, 1));
+    }
+    tx.findBucket(EtcdBucket.AUTH.bytes())
+        .flatMap(auth -> auth.find(AuthKey.ENABLED.bytes()))
+        .ifPresent(hasher::feed);
+    return hasher.value();
+  }
+
   private static void feedBucket(RowHasher hasher, Bucket bucket, int depth) {
     hasher.feed(Bytes.ofLong(bucket.header().sequence()));
+    feedRows(hasher, bucket, depth);
+  }
+
+  private static void feedRows(RowHasher hasher, Bucket bucket, int depth) {
     bucket.forEachLeaf(
         page -> {
           for (int i = 0; i < page.count(); i++) {

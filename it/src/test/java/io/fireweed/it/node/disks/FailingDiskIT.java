@@ -15,11 +15,13 @@ import io.fireweed.it.node.site.Call;
 import io.fireweed.it.node.site.Scenarios;
 import io.fireweed.it.node.site.Site;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -31,12 +33,21 @@ import org.junit.jupiter.api.Test;
 @Slow
 class FailingDiskIT extends Scenarios {
   private static final String KEY = "about-to-be-damaged";
+  private static final String USER = "user-in-danger";
+
+  /// The eight bytes of this id read as a word, and so are found in a db as the other two are.
+  private static final String LEASE = "alease42";
+
+  private static final long LEASE_ID =
+      ByteBuffer.wrap(LEASE.getBytes(StandardCharsets.US_ASCII)).getLong();
 
   @Test
   void aPointThatChangesBeforeAllHaveReportedLeavesTheOldDirectory() throws IOException {
     site.size = 2;
     site.begin();
     m1.put(KEY);
+    m1.addUser(USER);
+    m1.ask(client -> client.grantLease(LEASE_ID, Duration.ofHours(1)));
     site.write("later");
     site.backup();
     site.all().forEach(Box::kill);
@@ -62,6 +73,11 @@ class FailingDiskIT extends Scenarios {
 
     second.ends(3, Code.DATA_DIR_DAMAGED, "was not started");
     m2.node("recover").ends(3, Code.DATA_DIR_DAMAGED, "was not started");
+    for (String word : List.of(USER, LEASE)) {
+      Files.write(m2.db(), intact);
+      damage(m2.db(), word);
+      m2.node("recover").ends(3, Code.DATA_DIR_DAMAGED, "was not started");
+    }
     assertThat(m2.findPid()).isEmpty();
 
     Files.write(m2.db(), intact);
@@ -111,9 +127,13 @@ class FailingDiskIT extends Scenarios {
   }
 
   private static void damage(Path db) throws IOException {
+    damage(db, KEY);
+  }
+
+  private static void damage(Path db, String word) throws IOException {
     String bytes = Files.readString(db, StandardCharsets.ISO_8859_1);
-    assertThat(bytes.contains(KEY)).isTrue();
+    assertThat(bytes.contains(word)).isTrue();
     Files.writeString(
-        db, bytes.replace(KEY, KEY.toUpperCase(Locale.ROOT)), StandardCharsets.ISO_8859_1);
+        db, bytes.replace(word, word.toUpperCase(Locale.ROOT)), StandardCharsets.ISO_8859_1);
   }
 }
