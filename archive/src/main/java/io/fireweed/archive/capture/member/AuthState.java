@@ -20,6 +20,8 @@ import io.fireweed.client.Rpc;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.format.wire.ProtoWriter;
+import java.io.IOException;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 
@@ -35,23 +37,36 @@ public final class AuthState {
   /// Each user and role costs a call that goes through the log.
   private static final int MAX_DETAILED = 16;
 
+  /// Finds the status file of the last backup under this cluster's name.
+  public interface LastHead {
+    Optional<Head> find() throws IOException;
+  }
+
   private AuthState() {}
 
   /// {@return whether every member understands AuthStatus}
   ///
   /// A member that was just added, or is down, has not told its release. But no member of 3.4 can
-  /// be in a cluster of version 3.5, and a cluster has that version once all members have had it.
-  ///
-  /// @param last the head of the last run, if the cluster goes on from it
+  /// be in a cluster of version 3.5, or beside a member of 3.6. A restored cluster has no version
+  /// until all members have answered, and the backups from before the restore then decide.
   public static boolean mayAskStatus(
-      LiveCluster cluster, AnsweringMember member, Surroundings around, Optional<Head> last) {
-    if (!around.versions().values().stream().allMatch(AuthState::hasAuthStatus)) {
+      LiveCluster cluster, AnsweringMember member, Surroundings around, LastHead last)
+      throws IOException {
+    Collection<String> versions = around.versions().values();
+    if (!versions.stream().allMatch(AuthState::hasAuthStatus)) {
       return false;
     }
-    return around.versions().size() == around.members().size()
-        || ClusterVersion.find(member.endpoint(), cluster.options().tls())
-            .map(version -> version.isAtLeast(3, 5))
-            .orElseGet(() -> last.flatMap(Head::findAuthRevision).isPresent());
+    if (versions.size() == around.members().size()
+        || versions.stream().anyMatch(version -> !version.startsWith("3.5."))) {
+      return true;
+    }
+    // A new cluster has the version 3.0 until its leader knows the releases of all members.
+    Optional<ClusterVersion> decided =
+        ClusterVersion.find(member.endpoint(), cluster.options().tls())
+            .filter(version -> version.isAtLeast(3, 1));
+    return decided.isPresent()
+        ? decided.get().isAtLeast(3, 5)
+        : last.find().flatMap(Head::findAuthRevision).isPresent();
   }
 
   public static String fromLists(LiveCluster cluster, AnsweringMember member, Keys keys) {

@@ -31,6 +31,7 @@ import io.fireweed.host.Room;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
@@ -126,7 +127,10 @@ public final class ObservedCluster {
     this.surroundings = SurroundingsQuery.take(cluster, now, known);
     this.hasAuthStatus =
         AuthState.mayAskStatus(
-            cluster, member, surroundings, firstHead.filter(_ -> continuesHead()));
+            cluster,
+            member,
+            surroundings,
+            () -> firstHead.isPresent() ? firstHead : findNewestHead(run));
     String accounts = accountsNow();
     // Without users there is no password, and the first shows in the lists.
     Optional<Long> counted =
@@ -356,6 +360,13 @@ public final class ObservedCluster {
   /// {@return whether the head may know of a later moment than this}
   public boolean isOutdated() {
     return run.observationCount() > ordinal;
+  }
+
+  /// {@return the head that any machine has written last}
+  private static Optional<Head> findNewestHead(BackupRun run) throws IOException {
+    return run.readCatalog().folders().stream()
+        .flatMap(folder -> folder.head().stream())
+        .max(Comparator.comparing(Head::reached));
   }
 
   public String accountsNow() {
