@@ -81,6 +81,16 @@ public final class ClusterGenerations {
     return new GenerationChooser(this).choose(moment, history);
   }
 
+  /// {@return the history, or nothing if it belongs to the only current generation} Without a
+  /// history, [#choose] gives that whole generation.
+  public Optional<String> unlessOfTheOnlyCluster(String history) throws IOException {
+    List<ClusterGeneration> current = current();
+    boolean isOfIt =
+        current.size() == 1
+            && current.getFirst().folders().stream().anyMatch(one -> one.id().equals(history));
+    return isOfIt ? Optional.empty() : Optional.of(history);
+  }
+
   /// {@return whether a restored or accepted cluster has replaced the folder's cluster}
   public boolean isReplaced(Folder folder) {
     return replacements.isReplaced(folder);

@@ -82,6 +82,7 @@ final class HistoryGrouping {
     return generations;
   }
 
+  /// {@return the generation that a named history stands for, with that history first}
   ClusterGeneration around(Folder first) throws IOException {
     List<Folder> kin = new ArrayList<>();
     for (Folder folder : folders) {
@@ -99,7 +100,28 @@ final class HistoryGrouping {
         generation.add(folder);
       }
     }
-    return group(generation).getFirst();
+    return withFoldersPassingItsEnd(group(generation).getFirst(), generation);
+  }
+
+  /// {@return a generation with the candidates that have saved less than it, but whose ticks or
+  /// heads go beyond its last base or segment}
+  ///
+  /// Agents that start together have first bases with no revision in common, and only one of them
+  /// writes ticks. Those ticks replace no row of the generation, and a reader compares their rows
+  /// with the generation's before it uses them.
+  private ClusterGeneration withFoldersPassingItsEnd(
+      ClusterGeneration linked, List<Folder> candidates) throws IOException {
+    List<Folder> all = new ArrayList<>(linked.folders());
+    long end = all.stream().mapToLong(Folder::savedRevision).max().orElseThrow();
+    for (Folder folder : candidates) {
+      if (folder.savedRevision() <= end
+          && end < folder.lastRevision()
+          && all.stream().noneMatch(folder::isSameAs)
+          && fitsAll(folder, all)) {
+        all.add(folder);
+      }
+    }
+    return generationOf(all);
   }
 
   /// Merges generations that are apart only because their rows cannot be decrypted.

@@ -47,11 +47,11 @@ record NewerHistoryCheck(
   /// {@return whether a folder outside the generation has newer writes, and does not conflict with
   /// the generation}
   ///
-  /// `--history` selects only the folders that are known to continue the named history, and none of
-  /// them if two clusters continue it.
+  /// `--history` leaves out a folder with a later base that nothing links to the named history, and
+  /// all folders that continue that history if they hold two clusters.
   private boolean goesFurther(Folder other) throws IOException {
     if (other.lastRevision() <= generation.lastRevision()
-        || !other.reached().isAfter(generation.reached())
+        || !isNewer(other)
         || other.findNewest().isEmpty()
         || foreignPaths.contains(other.path())
         || generation.folders().stream().anyMatch(own -> own.path().equals(other.path()))) {
@@ -61,6 +61,13 @@ record NewerHistoryCheck(
     ClusterGenerations together =
         new ClusterGenerations(new Catalog(catalog.repository(), all, List.of()));
     return together.current().size() == 1 && together.replaced().isEmpty();
+  }
+
+  /// {@return whether a folder was written to after the generation's last run} A tick comes after
+  /// the time in its folder's head, so that time says nothing about a folder that ends in ticks.
+  private boolean isNewer(Folder other) {
+    return other.reached().isAfter(generation.reached())
+        || other.lastRevision() > other.knownRevision();
   }
 
   private boolean isNamed() {

@@ -63,6 +63,10 @@ final class ModelMachine {
   boolean hasNewRecipient;
 
   private Optional<ModelWatch> watch = Optional.empty();
+
+  /// What it has found in the repository for its next history, if that was listed earlier.
+  private Optional<Catalog> listed = Optional.empty();
+
   private final ModelSite site;
   private final Repository repository;
 
@@ -118,6 +122,12 @@ final class ModelMachine {
   ModelMachine asAgent() throws IOException {
     isAgent = true;
     return save();
+  }
+
+  /// {@return this machine, whose next history knows nothing of what was stored after a listing}
+  ModelMachine havingListed(Catalog catalog) {
+    listed = Optional.of(catalog);
+    return this;
   }
 
   boolean isWatching() {
@@ -193,7 +203,9 @@ final class ModelMachine {
   }
 
   private void begin() throws IOException {
-    HistoryRecord record = lineage(Catalog.read(repository, "prod/"));
+    HistoryRecord record =
+        lineage(listed.isPresent() ? listed.get() : Catalog.read(repository, "prod/"));
+    listed = Optional.empty();
     head = Optional.of(Head.begin(record.id(), cluster.id));
     ObjectName _ = repository.put(path(), record.label());
     site.records.put(path(), record);

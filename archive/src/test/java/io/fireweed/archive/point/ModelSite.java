@@ -200,6 +200,12 @@ final class ModelSite implements AutoCloseable {
     return latest.getFirst();
   }
 
+  /// Builds the newest point as a plan does that was opened for a history without `--history`.
+  Answer recover(String history) throws IOException {
+    return restore(
+        new Moment.Latest(), new ClusterGenerations(catalog()).unlessOfTheOnlyCluster(history));
+  }
+
   /// Chooses as [PointBuilder] does, and reads what is chosen.
   Answer restore(Moment moment, Optional<String> history) throws IOException {
     return restore(catalog(), moment, history);

@@ -2,6 +2,7 @@ package io.fireweed.archive.point;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.ClusterGeneration;
 import io.fireweed.archive.catalog.ClusterGenerations;
 import io.fireweed.archive.catalog.Folder;
@@ -29,6 +30,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -42,7 +44,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Timers and agents, clones, wipes, restores, returns, wrong clocks, changed users, expiry, rules
-/// of the bucket, lost files and late ticks, against four promises:
+/// of the bucket, lost files and late ticks, against five promises:
 ///
 /// 1. No point is the state of another line, or of a later time than the names allow; and none that
 ///    is called whole has users who were gone by then.
@@ -51,6 +53,8 @@ import org.junit.jupiter.api.io.TempDir;
 /// 3. If `points --max-age` is content, `restore @latest` lacks nothing; and it is content with
 ///    sound, fresh backups.
 /// 4. A list without the old chains gives the same answers as a full one.
+/// 5. A recovery to the newest point reaches `@latest`. The newest point of any history of that
+///    cluster reaches it too, or has a loss.
 ///
 /// The model saves in place of `fireweed backup`, and its bases have no db. That expiry keeps a
 /// refusal is not checked after a wrong clock, or if lost files caused the refusal. Without the
@@ -77,11 +81,23 @@ class RepositoryModelPropertyTest {
     FREQUENT
   }
 
+  /// Whether the agents of a new or restored cluster see each other's first backups.
+  private enum Starts {
+    IN_TURN,
+    TOGETHER
+  }
+
   @TempDir Path folder;
 
   @Test
   void noPointIsOfAnotherLineAndMonitoringKnowsIt() {
-    SeededRandom.check(TestTier.rounds(10, 2_000), random -> play(random, folder));
+    SeededRandom.check(TestTier.rounds(7, 1_500), random -> play(random, folder));
+  }
+
+  @Test
+  void agentsThatStartTogetherKeepThesePromises() {
+    SeededRandom.check(
+        TestTier.rounds(3, 500), random -> play(random, folder, Bases.RARE, Starts.TOGETHER));
   }
 
   @Test
@@ -129,8 +145,13 @@ class RepositoryModelPropertyTest {
   }
 
   private static void play(Random random, Path below, Bases bases) throws IOException {
+    play(random, below, bases, Starts.IN_TURN);
+  }
+
+  private static void play(Random random, Path below, Bases bases, Starts starts)
+      throws IOException {
     Path scratch = Files.createTempDirectory(below, "seed");
-    Story story = new Story(random, scratch, bases);
+    Story story = new Story(random, scratch, bases, starts);
     try (ModelSite _ = story.site) {
       story.tell();
     } catch (Error | Exception failure) {
@@ -147,6 +168,7 @@ class RepositoryModelPropertyTest {
     private final boolean renews;
     private final boolean hasAgents;
     private final Bases bases;
+    private final Starts starts;
 
     /// Ticks that are on their way to the store.
     private final SequencedMap<String, Bytes> delayed = new LinkedHashMap<>();
@@ -155,22 +177,36 @@ class RepositoryModelPropertyTest {
     private final List<Moment.AtTime> times = new ArrayList<>();
     private final List<String> log = new ArrayList<>();
     private final List<ModelCluster> replaced = new ArrayList<>();
+
+    /// The histories that a plan would have named at some moment so far.
+    private final Set<String> planned = new HashSet<>();
+
     private int judgedChangeCount;
     private boolean hadWrongClock;
 
-    Story(Random random, Path scratch, Bases bases) throws IOException {
+    Story(Random random, Path scratch, Bases bases, Starts starts) throws IOException {
       this.bases = bases;
+      this.starts = starts;
       this.random = new Random(random.nextLong());
       this.site = new ModelSite(scratch, oneIn(20) ? Secrecy.ENCRYPTED : Secrecy.PLAIN);
       if (!oneIn(5)) {
         Stream.of(Trouble.values()).filter(_ -> oneIn(2)).forEach(troubles::add);
       }
       this.renews = oneIn(troubles.isEmpty() ? 2 : 4);
-      this.hasAgents = !oneIn(3);
+      this.hasAgents = !oneIn(3) || starts == Starts.TOGETHER;
     }
 
     void tell() throws IOException {
-      join(site.write(new ModelCluster(1), random.nextInt(3)));
+      ModelCluster first = site.write(new ModelCluster(1), random.nextInt(3));
+      if (starts == Starts.TOGETHER) {
+        for (int left = 2 + random.nextInt(2); left > 0; left--) {
+          machines.add(site.machine("m" + site.fresh(), first));
+          machines.getLast().isAgent = true;
+        }
+        startTogether();
+      } else {
+        join(first);
+      }
       // Most faults of a clone show only while little else has happened.
       if (troubles.contains(Trouble.CLONES)) {
         trouble(Trouble.CLONES, machines.getFirst());
@@ -193,6 +229,21 @@ class RepositoryModelPropertyTest {
         }
         judgeSomePoint();
       }
+    }
+
+    /// All machines list the repository before any has stored its first base. Clients write
+    /// meanwhile, and one agent then stores ticks.
+    private void startTogether() throws IOException {
+      Catalog before = site.catalog();
+      for (ModelMachine machine : machines) {
+        site.write(machine.cluster, random.nextInt(4));
+        save(machine.havingListed(before), Run.USUAL);
+        judgeLatest();
+      }
+      ModelMachine ticking = pick(machines);
+      site.write(ticking.cluster, 1 + random.nextInt(4));
+      tick(ticking);
+      judgeLatest();
     }
 
     private void act(ModelMachine machine) throws IOException {
@@ -511,7 +562,11 @@ class RepositoryModelPropertyTest {
         replaced.add(machines.getFirst().cluster);
         machines.forEach(machine -> machine.cluster = made);
         site.pass(Duration.ofSeconds(10));
-        save(pick(machines), Run.USUAL);
+        if (starts == Starts.TOGETHER) {
+          startTogether();
+        } else {
+          save(pick(machines), Run.USUAL);
+        }
       }
     }
 
@@ -583,6 +638,7 @@ class RepositoryModelPropertyTest {
       if (latest instanceof Answer.Point point) {
         site.saved.keySet().forEach(other -> requireNoRival(point, other));
         requireNoRivalTicks(point);
+        requireRecoveriesReach(point);
       }
       if (site.points().problems().isEmpty()) {
         assertThat(isWhole(latest))
@@ -597,6 +653,26 @@ class RepositoryModelPropertyTest {
         assertThat(isWhole(latest))
             .as("the monitor is content, and a restore gives %s", told(latest))
             .isTrue();
+      }
+    }
+
+    private void requireRecoveriesReach(Answer.Point latest) throws IOException {
+      planned.add(latest.chain().folder().id());
+      List<Folder> folders = latest.generation().folders();
+      for (Folder folder : folders.size() > 1 ? folders : List.<Folder>of()) {
+        if (planned.contains(folder.id())) {
+          assertThat(told(site.recover(folder.id())))
+              .as("a plan that was opened for %s", folder.path())
+              .isEqualTo(told(latest));
+        }
+        if (folder.lastRevision() < latest.revision()
+            && site.restore(new Moment.Latest(), Optional.of(folder.id()))
+                instanceof Answer.Point named
+            && isWhole(named)) {
+          assertThat(named.revision())
+              .as("%s gives %s, and @latest %s", folder.path(), told(named), told(latest))
+              .isGreaterThanOrEqualTo(latest.revision());
+        }
       }
     }
 

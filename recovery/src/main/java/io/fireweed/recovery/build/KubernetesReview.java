@@ -48,9 +48,10 @@ record KubernetesReview(
     Backups backups = dbOperations.backups();
     long revision = verdict.offer().revision();
     Set<Encryption> used = dbOperations.planDb().encryptions(plan, verdict);
+    ClusterGenerations generations = new ClusterGenerations(backups.catalog());
     ClusterGeneration line =
-        new ClusterGenerations(backups.catalog())
-            .choose(new Moment.AtRevision(revision), Optional.of(plan.opening().history()));
+        generations.choose(
+            new Moment.AtRevision(revision), plan.opening().findHistoryToName(generations));
     List<String> warnings =
         new ArrayList<>(
             new SecretKeys(folder, MachineFiles.all(backups.catalog(), line), revision)

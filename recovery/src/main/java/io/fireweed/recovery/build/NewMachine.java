@@ -88,9 +88,13 @@ public record NewMachine(
   public boolean restoreFiles(Instant now) throws IOException {
     Plans plans = new Plans(catalog.repository(), catalog.clusters().getFirst());
     Optional<Opening> open = plans.findOpen(now).map(Plan::opening);
+    ClusterGenerations generations = new ClusterGenerations(catalog);
     ClusterGeneration line =
-        new ClusterGenerations(catalog)
-            .choose(new Moment.Latest(), history.or(() -> open.map(Opening::history)));
+        generations.choose(
+            new Moment.Latest(),
+            history.isEmpty() && open.isPresent()
+                ? open.get().findHistoryToName(generations)
+                : history);
     Map<String, FileSet> byMember = new TreeMap<>();
     for (MachineFiles machine : MachineFiles.all(catalog, line)) {
       FileSet set = machine.read(machine.newest());

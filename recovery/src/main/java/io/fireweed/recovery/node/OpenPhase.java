@@ -78,6 +78,9 @@ public record OpenPhase(BackupView backups, Plans plans) {
             plans.nextNumber(),
             now,
             point.history(),
+            moment instanceof Moment.Latest && history.isEmpty()
+                ? Opening.Scope.WHOLE_CLUSTER
+                : Opening.Scope.NAMED_HISTORY,
             moment instanceof Moment.Latest
                 ? Optional.empty()
                 : Optional.of(

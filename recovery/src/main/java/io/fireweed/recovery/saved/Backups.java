@@ -22,6 +22,7 @@ import io.fireweed.archive.point.StandbyPoint;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.FailureText;
+import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.schema.EtcdVersion;
 import io.fireweed.format.schema.Revision;
 import io.fireweed.host.Progress;
@@ -211,8 +212,23 @@ public final class Backups implements BackupView {
   public BuiltPoint build(Opening opening) throws IOException {
     Moment moment = opening.at().<Moment>map(Moment.AtRevision::new).orElse(new Moment.Latest());
     catalog = catalog.reaching(moment);
-    ClusterGeneration line =
-        new ClusterGenerations(catalog).choose(moment, Optional.of(opening.history()));
+    Optional<String> history = opening.findHistoryToName(new ClusterGenerations(catalog));
+    if (history.isEmpty()) {
+      try {
+        return build(opening, moment, history);
+      } catch (RefusedException refusal) {
+        // Rows of another cluster may have arrived since the plan was opened for this one.
+        if (!refusal.code().equals(Optional.of(Code.SEVERAL_HISTORIES))) {
+          throw refusal;
+        }
+      }
+    }
+    return build(opening, moment, Optional.of(opening.history()));
+  }
+
+  private BuiltPoint build(Opening opening, Moment moment, Optional<String> history)
+      throws IOException {
+    ClusterGeneration line = new ClusterGenerations(catalog).choose(moment, history);
     Optional<Pin> pin = opening.rewind().flatMap(rewind -> findPin(opening, rewind, line));
     Optional<BuiltPoint> kept =
         findUnused()
@@ -226,8 +242,7 @@ public final class Backups implements BackupView {
                             .data()
                             .collect(Collectors.toSet())
                             .equals(line.data().collect(Collectors.toSet())));
-    BuiltPoint point =
-        kept.isPresent() ? kept.get() : build(catalog, moment, Optional.of(opening.history()), pin);
+    BuiltPoint point = kept.isPresent() ? kept.get() : build(catalog, moment, history, pin);
     return point.lacking(opening.rewind().map(Rewind::losses).orElse(List.of()));
   }
 

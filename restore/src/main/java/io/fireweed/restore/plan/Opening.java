@@ -1,11 +1,13 @@
 package io.fireweed.restore.plan;
 
+import io.fireweed.archive.catalog.ClusterGenerations;
 import io.fireweed.archive.object.Label;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.peers.InitialCluster;
 import io.fireweed.format.peers.NewCluster;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.restore.locks.DroppedLocks;
+import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,12 +15,14 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /// What a plan is about.
 ///
 /// @param id random; the token of the new cluster
 /// @param number counts the plans of a cluster, whatever clocks do
 /// @param history of the repository, which is brought back
+/// @param scope which other histories count beside that one
 /// @param rewind the point to go back to; nothing for the newest that anybody has
 /// @param oldClusters the ids of those that must not run again
 /// @param oldVoters of which no quorum may live
@@ -32,6 +36,7 @@ public record Opening(
     long number,
     Instant time,
     String history,
+    Scope scope,
     Optional<Rewind> rewind,
     List<Long> oldClusters,
     List<Peer> oldVoters,
@@ -43,6 +48,16 @@ public record Opening(
     Optional<SeenRestores> sawRestores) {
   private static final String FORMER = "@old";
   private static final String AS_THEY_WERE = "as-they-were";
+  private static final String WHOLE_CLUSTER = "whole-cluster";
+
+  /// Which backups the newest point is built from.
+  public enum Scope {
+    /// Those that `--history` selects. The operator has named a history, or 0.3.0 or an earlier
+    /// release has opened the plan.
+    NAMED_HISTORY,
+    /// Those that `@latest` uses, as long as they are of the cluster of the plan's history.
+    WHOLE_CLUSTER
+  }
 
   /// Where the members come from.
   public enum Choice {
@@ -73,6 +88,7 @@ public record Opening(
         label.number("number"),
         label.time("opened"),
         label.text("history"),
+        label.all("scope").contains(WHOLE_CLUSTER) ? Scope.WHOLE_CLUSTER : Scope.NAMED_HISTORY,
         Rewind.find(label),
         label.all("old-cluster").stream().map(id -> Long.parseUnsignedLong(id, 16)).toList(),
         label.all("old").stream().map(Peer::parse).toList(),
@@ -86,6 +102,7 @@ public record Opening(
 
   Label label() {
     return terms()
+        .withAll("scope", scope == Scope.WHOLE_CLUSTER ? List.of(WHOLE_CLUSTER) : List.of())
         .withAll(SeenRestores.FIELD, sawRestores.map(SeenRestores::text).stream().toList());
   }
 
@@ -110,6 +127,13 @@ public record Opening(
         .withAll("founder", founder.stream().toList());
   }
 
+  /// {@return the history to name when the plan's point is read; nothing to read it as `@latest`}
+  public Optional<String> findHistoryToName(ClusterGenerations generations) throws IOException {
+    return scope == Scope.WHOLE_CLUSTER
+        ? generations.unlessOfTheOnlyCluster(history)
+        : Optional.of(history);
+  }
+
   /// {@return the revision to go back to}
   public Optional<Long> at() {
     return rewind.map(Rewind::revision);
@@ -128,6 +152,7 @@ public record Opening(
         number,
         time,
         history,
+        scope,
         Optional.of(rewind.orElseThrow().dropping(locks)),
         oldClusters,
         oldVoters,
@@ -149,6 +174,7 @@ public record Opening(
         number,
         time,
         history,
+        scope,
         rewind,
         oldClusters,
         voters,
@@ -158,6 +184,21 @@ public record Opening(
         choice,
         founder,
         sawRestores);
+  }
+
+  /// {@return the old learners, with their client URLs and without ids} A plan does not say which
+  /// URL is whose, so each gets all URLs unless each has exactly one.
+  public List<Peer> learners() {
+    boolean hasOneEach = oldLearners.size() == learnerUrls.size();
+    return IntStream.range(0, oldLearners.size())
+        .mapToObj(
+            i ->
+                new Peer(
+                    oldLearners.get(i),
+                    0,
+                    List.of(),
+                    hasOneEach ? List.of(learnerUrls.get(i)) : learnerUrls))
+        .toList();
   }
 
   public Optional<Peer> findVoter(String name) {

@@ -453,7 +453,7 @@ public final class Plan {
 
   /// {@return the backups that it restores}
   public ClusterGeneration lineIn(Catalog catalog) throws IOException {
-    return new ClusterGenerations(catalog)
-        .choose(new Moment.Latest(), Optional.of(opening().history()));
+    ClusterGenerations generations = new ClusterGenerations(catalog);
+    return generations.choose(new Moment.Latest(), opening().findHistoryToName(generations));
   }
 }

@@ -240,7 +240,7 @@ class AgentsIT extends Scenarios {
     site.requireRecovered();
   }
 
-  private static Predicate<Coverage> keeps(Predicate<Coverage.Mark> standby) {
+  static Predicate<Coverage> keeps(Predicate<Coverage.Mark> standby) {
     return coverage -> coverage.standby().filter(standby).isPresent();
   }
 

@@ -18,6 +18,7 @@ import io.fireweed.it.node.site.Site;
 import io.fireweed.recovery.guard.Guard;
 import io.fireweed.recovery.machine.Machine;
 import io.fireweed.restore.plan.ConditionalWrite;
+import io.fireweed.restore.plan.Opening;
 import io.fireweed.restore.plan.Peer;
 import io.fireweed.restore.plan.Plan;
 import io.fireweed.restore.plan.Plans;
@@ -60,6 +61,7 @@ class PlanFilesGoldenTest {
   @Test
   void theReportsGiveThePointThatWasFixed() throws IOException {
     assertThat(plan.state(then)).isEqualTo(Plan.State.FINISHED);
+    assertThat(plan.opening().scope()).isEqualTo(Opening.Scope.NAMED_HISTORY);
     assertThat(Peer.names(plan.opening().oldVoters())).containsExactlyInAnyOrder("m1", "m2", "m3");
     Verdict verdict = plan.confirmVerdict();
     assertThat(verdict)

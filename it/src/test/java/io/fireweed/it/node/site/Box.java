@@ -243,7 +243,11 @@ public final class Box {
   }
 
   private Call call(String words, Call.Work work) {
-    Call call = site.callOnOwnClock(name + ": " + words, work);
+    boolean isPlainRecovery =
+        words.startsWith("node recover") && !words.matches(".* (--history|--plan|-c) .*");
+    Call call =
+        site.callOnOwnClock(
+            name + ": " + words, isPlainRecovery ? NewestPoint.around(site, this, work) : work);
     calls.add(call);
     return call;
   }

@@ -1,0 +1,32 @@
+package io.fireweed.it.node.plans;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fireweed.archive.object.Keys;
+import io.fireweed.archive.object.Repository;
+import io.fireweed.archive.store.ObjectStore;
+import io.fireweed.archive.store.Stores;
+import io.fireweed.restore.plan.Opening;
+import io.fireweed.restore.plan.Plan;
+import io.fireweed.restore.plan.Plans;
+import io.fireweed.restore.plan.Step;
+import java.nio.file.Path;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+/// A plan with the fields `scope` and `users-and-leases`, which every later release must read.
+/// `SimultaneousAgentsIT` has recorded it, and it is never written anew.
+class PlanScopeGoldenTest {
+  @Test
+  void thePlanIsAboutTheWholeClusterAndItsPointIsConfirmed() throws Exception {
+    Path recorded = Path.of(getClass().getResource("/plan-1-scope").toURI());
+    try (ObjectStore store = Stores.open("file:" + recorded, Map.of())) {
+      Plan plan = new Plans(new Repository(store, Keys.NONE), "prod").all().getFirst();
+
+      assertThat(plan.opening().scope()).isEqualTo(Opening.Scope.WHOLE_CLUSTER);
+      assertThat(plan.state(plan.opening().time())).isEqualTo(Plan.State.FINISHED);
+      assertThat(plan.confirmVerdict().offer().revision()).isEqualTo(17);
+      assertThat(plan.find(Step.BUILT, "m1").orElseThrow().number("users-and-leases")).isPositive();
+    }
+  }
+}
