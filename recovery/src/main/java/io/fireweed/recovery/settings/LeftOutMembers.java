@@ -37,7 +37,8 @@ public record LeftOutMembers(SortedMap<String, String> namesByUrl) {
     List<Peer> unjoined() throws IOException;
   }
 
-  /// {@return the members of recovered clusters that never came in}
+  /// {@return the members of recovered clusters that never came in, and the learners of the
+  /// clusters before them}
   public static List<Peer> unjoined(List<Plan> plans) throws IOException {
     List<Peer> unjoined = new ArrayList<>();
     for (Plan plan : plans) {
@@ -46,6 +47,9 @@ public record LeftOutMembers(SortedMap<String, String> namesByUrl) {
         // Members that the operator has given have no client URLs.
         Stream.concat(plan.opening().members().stream(), plan.opening().oldVoters().stream())
             .filter(member -> names.contains(member.name()) && !plan.has(Step.IN, member.name()))
+            .forEach(unjoined::add);
+        plan.opening().learners().stream()
+            .filter(learner -> !names.contains(learner.name()))
             .forEach(unjoined::add);
       }
     }

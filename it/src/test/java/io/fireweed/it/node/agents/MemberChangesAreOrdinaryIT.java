@@ -139,6 +139,31 @@ class MemberChangesAreOrdinaryIT extends Scenarios {
   }
 
   @Test
+  void theLearnerOfARecoveredClusterIsAMemberThatWasLeftOut() throws IOException {
+    site.size = 1;
+    m1.start();
+    m1.header();
+    m1.etcdctl("member add m2 --learner --peer-urls " + m2.peerUrl).requireSuccess();
+    m2.founding = Optional.of(List.of(m1, m2));
+    m1.listed = m2.founding;
+    m2.listed = m2.founding;
+    site.etcdFlags = "--initial-cluster-state existing";
+    m2.start();
+    m2.ask(client -> client.status(m2.endpoint()));
+    site.write("base", List.of(m1));
+    site.backup(m1);
+    site.lose(m1, m2);
+    site.onEach(List.of(m1, m2), "recover --timeout 1m", 0);
+
+    assertThat(m1.fireweed("backup").ends(0, Code.MEMBER_LEFT_OUT, "m2 was left out").text())
+        .doesNotContain(Code.WRONG_SETTING.tag());
+
+    m2.node("join --peer-urls " + m2.peerUrl).ends(0);
+    List.of(m1, m2).forEach(site::backup);
+    m1.fireweed("status").ends(0);
+  }
+
+  @Test
   void aLearnerHasStartedOnceItHasCaughtUp() {
     site.size = 1;
     site.begin();
