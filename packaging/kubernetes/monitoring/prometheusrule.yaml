@@ -158,6 +158,12 @@ spec:
           annotations:
             summary: "The source of the copy in {{ $labels.repository }} has lost or changed backups"
             description: "Run fireweed status on the machine that copies. The copy has kept its files."
+        - alert: FireweedCopyLargeExpiry
+          expr: max by (cluster, repository) (fireweed_etcd_warning{kind="copy_expiry"}) == 1
+          labels: {severity: warning}
+          annotations:
+            summary: "Most backups of {{ $labels.cluster }} have expired in one day, and the copy will follow"
+            description: "fireweed status on the machine that copies gives the day, and the command that brings them back."
         - alert: FireweedDeleteBurst
           expr: max by (cluster) (increase(fireweed_delete_bursts_total[15m])) > 0
           labels: {severity: warning}

@@ -3,10 +3,11 @@ package io.fireweed.agent;
 import io.fireweed.agent.status.AgentAlarm;
 import io.fireweed.agent.status.CopyFacts;
 import io.fireweed.agent.status.Coverage;
+import io.fireweed.agent.status.RepositoryFacts;
 import io.fireweed.archive.copy.Bandwidth;
 import io.fireweed.archive.copy.Copier;
 import io.fireweed.archive.copy.CopyRetention;
-import io.fireweed.archive.copy.CopyState;
+import io.fireweed.archive.copy.KnownCopy;
 import io.fireweed.archive.copy.LockExtension;
 import io.fireweed.archive.copy.Route;
 import io.fireweed.archive.settings.CopySettings;
@@ -40,12 +41,15 @@ final class CopyLoops {
   private final InstantSource clock;
   private final Consumer<String> log;
   private final BooleanSupplier isWell;
+  private final KnownCopy known;
   private final Copier copier;
   private final Bandwidth bandwidth = new Bandwidth(() -> settings().bytesPerSecond());
   private final Loop comparing;
+  private final Loop following;
   private final List<Loop> loops;
   private volatile boolean hasTriedComparison;
-  private volatile CopyFacts facts = CopyFacts.NONE;
+  private volatile boolean hasLooked;
+  private volatile CopyFacts facts = new CopyFacts.None();
 
   private interface Job {
     /// {@return the pause before the next round}
@@ -59,13 +63,11 @@ final class CopyLoops {
     this.clock = clock;
     this.log = log;
     this.isWell = isWell;
-    this.copier = new Copier(clock);
+    this.known = CopyFacts.knownCopy(setups.get().settings());
+    this.copier = new Copier(clock, known);
     this.comparing = new Loop("comparing the copy", this::compare);
-    this.loops =
-        List.of(
-            comparing,
-            new Loop("copying", this::follow),
-            new Loop("extending locks", this::extendLocks));
+    this.following = new Loop("copying", this::follow);
+    this.loops = List.of(comparing, following, new Loop("extending locks", this::extendLocks));
   }
 
   void start() {
@@ -88,6 +90,13 @@ final class CopyLoops {
   }
 
   Coverage into(Coverage listed) {
+    // The listing alone would call a copy with an alarm covered, and one that is gone new.
+    if (!hasLooked && following.failing.findLasting(Duration.ZERO).isEmpty()) {
+      return RepositoryFacts.nothing(listed.cluster(), listed.repository());
+    }
+    if (isOutOfReach(facts)) {
+      return facts.over(listed, clock.instant());
+    }
     return facts
         .over(listed, clock.instant())
         .with(
@@ -102,17 +111,39 @@ final class CopyLoops {
                 .toList());
   }
 
+  /// {@return whether the facts themselves say why every loop fails}
+  private static boolean isOutOfReach(CopyFacts facts) {
+    return switch (facts) {
+      case CopyFacts.Gone _, CopyFacts.Unreadable _ -> true;
+      case CopyFacts.None _, CopyFacts.Found _ -> false;
+    };
+  }
+
+  private void look(ObjectStore copy) throws IOException {
+    CopyFacts before = facts;
+    facts = CopyFacts.read(copy, known, settings().keep());
+    hasLooked = true;
+    if (facts instanceof CopyFacts.Found) {
+      known.remember();
+      if (isOutOfReach(before)) {
+        loops.forEach(loop -> loop.worker.wake());
+      }
+    }
+  }
+
   private Duration follow(ObjectStore copy) throws IOException {
-    facts = CopyFacts.read(copy);
+    look(copy);
     // After a start there may be much to catch up on, which two loops would copy twice.
-    if (hasTriedComparison && facts.state().flatMap(CopyState::level).isPresent()) {
+    if (hasTriedComparison
+        && facts instanceof CopyFacts.Found found
+        && found.state().level().isPresent()) {
       try (ObjectStore source = openSource()) {
         if (copier.follow(route(source, copy))
             && comparing.failing.findLasting(Duration.ZERO).isEmpty()) {
           comparing.worker.wake();
         }
       }
-      facts = CopyFacts.read(copy);
+      look(copy);
     }
     return settings().every();
   }
@@ -121,8 +152,7 @@ final class CopyLoops {
     try (ObjectStore source = openSource()) {
       Route route = route(source, copy);
       copier.compare(route, Progress.NONE).notes().forEach(note -> log.accept("note: " + note));
-
-      facts = CopyFacts.read(copy);
+      look(copy);
       long deletedCount =
           isWell.getAsBoolean()
               ? CopyRetention.apply(route, settings().keep(), clock.instant())
@@ -138,7 +168,7 @@ final class CopyLoops {
 
   /// It needs no source, since the locks matter most when the source is gone.
   private Duration extendLocks(ObjectStore copy) throws IOException {
-    if (facts.state().isEmpty()) {
+    if (!(facts instanceof CopyFacts.Found)) {
       return settings().every();
     }
     long count = LockExtension.apply(copy, clock.instant());

@@ -16,7 +16,12 @@ public final class AlarmWatch {
   /// later. So the end of that alarm is announced only when it has lasted this long.
   private static final Duration CAUGHT_UP = Duration.ofMinutes(1);
 
+  /// `copy_source` stays until it is acknowledged, so it is announced again when the source loses
+  /// more. A deletion that goes on would otherwise be announced twice a minute.
+  private static final Duration BETWEEN_LOSSES = Duration.ofMinutes(15);
+
   private Instant lastBehind = Instant.EPOCH;
+  private Instant lastLoss = Instant.EPOCH;
   private final Map<AgentAlarm.Kind, AgentAlarm> raised = new EnumMap<>(AgentAlarm.Kind.class);
 
   /// {@return an event for each alarm that has begun or ended since the last call}
@@ -45,6 +50,10 @@ public final class AlarmWatch {
           continue;
         }
       }
+      if (kind == AgentAlarm.Kind.COPY_SOURCE && alarm != null && isFurtherLoss(alarm, now)) {
+        raised.remove(kind);
+        lastLoss = now;
+      }
       AgentAlarm before = alarm == null ? raised.remove(kind) : raised.putIfAbsent(kind, alarm);
       if (alarm != null && before == null) {
         events.add(
@@ -71,5 +80,12 @@ public final class AlarmWatch {
       }
     }
     return events;
+  }
+
+  private boolean isFurtherLoss(AgentAlarm alarm, Instant now) {
+    AgentAlarm announced = raised.get(alarm.kind());
+    return announced == null
+        || (!announced.text().equals(alarm.text())
+            && Duration.between(lastLoss, now).abs().compareTo(BETWEEN_LOSSES) >= 0);
   }
 }

@@ -94,13 +94,24 @@ public record Coverage(
         otherAlarms);
   }
 
-  /// {@return this as the coverage of a protected copy, with other alarms} A copy lags, so it does
-  /// not warn about etcd.
-  Coverage asCopy(Optional<Instant> level, List<AgentAlarm> all) {
+  /// {@return whether this is a protected copy that has only backups from before a restore}
+  public boolean awaitsRestoredCluster() {
+    return copied.isPresent() && stored.isEmpty() && complete.isPresent();
+  }
+
+  /// {@return this as the coverage of a protected copy, with other findings} A copy lags, so it
+  /// does not warn about etcd.
+  ///
+  /// @param current the stored revision, unless the cluster has been restored since
+  Coverage asCopy(
+      Optional<Instant> level,
+      Optional<Mark> current,
+      List<EtcdWarning> own,
+      List<AgentAlarm> all) {
     return new Coverage(
         cluster,
         repository,
-        stored,
+        current,
         complete,
         proven,
         base,
@@ -112,7 +123,7 @@ public record Coverage(
         capture,
         standby,
         db,
-        List.of(),
+        own,
         all);
   }
 

@@ -89,6 +89,10 @@ final class Admission {
     }
   }
 
+  void note(SourceProblem problem) {
+    problems.add(problem);
+  }
+
   void note(SourceProblem.Kind kind, String path, Bytes content) {
     problems.add(new SourceProblem(kind, path, Sha256Trailer.of(content.segment()).toHex()));
   }

@@ -49,6 +49,11 @@ record CopierFolder(ObjectStore store) {
         label);
   }
 
+  /// {@return the time of the newest record in a folder}
+  Optional<Instant> findLastTime(String folder) throws IOException {
+    return list(folder).reversed().stream().findFirst().map(Dated::time);
+  }
+
   /// {@return the records that were added to a folder, the oldest first}
   List<Dated> list(String folder) throws IOException {
     return store.list(folder).stream()

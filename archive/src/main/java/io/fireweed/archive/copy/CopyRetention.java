@@ -16,8 +16,11 @@ import io.fireweed.host.Progress;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -56,6 +59,29 @@ public final class CopyRetention {
     return new CopyRetention(route, keep, now).run();
   }
 
+  /// Lets the time of these files begin anew, so that the date which an operator is told holds.
+  static void postpone(CopierFolder records, List<String> paths, Instant now) throws IOException {
+    Optional<Instant> lastRun = records.findLastTime(GONE);
+    if (lastRun.isPresent() && !paths.isEmpty()) {
+      DatedKeys known = DatedKeys.read(records, GONE);
+      paths.stream()
+          .filter(path -> known.find(path).isPresent())
+          .forEach(path -> known.put(path, now));
+      known.write(records, GONE, lastRun.get());
+    }
+  }
+
+  /// {@return the day from which the copy deletes a file that the source has lacked since a time}
+  ///
+  /// @param keep empty if the caller does not know it
+  static String describeDue(Instant since, Optional<Duration> keep) {
+    return keep.map(time -> day(since.plus(time))).orElse(day(since) + " plus copy.keep");
+  }
+
+  private static String day(Instant time) {
+    return LocalDate.ofInstant(time, ZoneOffset.UTC).toString();
+  }
+
   private long run() throws IOException {
     if (hasAlarm()
         || records.list(GONE).stream()
@@ -67,7 +93,7 @@ public final class CopyRetention {
     noteGone(
         file -> {
           switch (file.role()) {
-            case OBJECT -> clusters.add(file.path().substring(0, file.path().indexOf('/') + 1));
+            case OBJECT -> clusters.add(file.cluster() + "/");
             case SURVIVOR, PLAN, PIN, ACCEPTANCE -> others.add(file.path());
             case FLAG -> {
               if (file.path().endsWith(Catalog.SPLIT)) {

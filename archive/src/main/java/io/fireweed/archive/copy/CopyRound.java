@@ -4,8 +4,10 @@ import io.fireweed.archive.catalog.Span;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.ObjectKind;
 import io.fireweed.archive.object.ObjectName;
+import io.fireweed.archive.object.RestoreRecord;
 import io.fireweed.archive.store.ObjectStore.Entry;
 import io.fireweed.format.fault.CorruptException;
+import io.fireweed.format.fault.UnsupportedException;
 import io.fireweed.format.text.Humanize;
 import io.fireweed.format.wire.Bytes;
 import java.io.IOException;
@@ -15,6 +17,7 @@ import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -23,6 +26,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BinaryOperator;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -36,6 +40,9 @@ final class CopyRound {
 
   /// How many old objects a comparison reads. A listing hides a change that keeps the size.
   private static final int SAMPLE_COUNT = 16;
+
+  /// After this time, a copy without backups of a restored cluster has long had an alarm.
+  private static final Duration RECENT_RESTORE = Duration.ofDays(1);
 
   enum Purpose {
     FIRST_COPY,
@@ -343,6 +350,43 @@ final class CopyRound {
   /// {@return the objects whose sizes differ} A comparison finds out which store has the damage.
   List<SourceProblem> resized() {
     return List.copyOf(resized);
+  }
+
+  FileList sourceFiles() {
+    return source;
+  }
+
+  /// {@return what the copy had before this round}
+  FileList copiedFiles() {
+    return copy;
+  }
+
+  /// {@return by cluster, the time of its last restore, if the source has a recent record of one}
+  Map<String, Instant> recentRestores() throws IOException {
+    Map<String, Instant> restores = new HashMap<>();
+    for (Entry entry : source.entries()) {
+      if (entry.name().contains("/restore-")) {
+        RepositoryFile file = RepositoryFile.of(entry);
+        if (file.is(ObjectKind.RESTORE)
+            && !file.name().time().isAfter(time)
+            && file.name().time().plus(RECENT_RESTORE).isAfter(time)
+            && hasMadeCluster(file)) {
+          restores.merge(
+              file.cluster(), file.name().time(), BinaryOperator.maxBy(Comparator.naturalOrder()));
+        }
+      }
+    }
+    return restores;
+  }
+
+  private boolean hasMadeCluster(RepositoryFile restore) throws IOException {
+    try {
+      return RepositoryFile.findContent(route.source(), restore.path())
+          .filter(content -> !RestoreRecord.of(restore.decode(content)).isExtract())
+          .isPresent();
+    } catch (CorruptException | UnsupportedException reportedByAdmission) {
+      return false;
+    }
   }
 
   Instant time() {

@@ -37,7 +37,7 @@ import java.util.stream.Stream;
 /// Pins, plans, acceptances and flags are the operator's to remove. A forged excuse only spares the
 /// alarm: [CopyRetention] keeps the file for the same time.
 final class Losses {
-  private static final Duration RETIRED = Duration.ofDays(7);
+  static final Duration RETIRED = Duration.ofDays(7);
 
   /// Machines delete a day after their expiry record. The other half is left for wrong clocks.
   private static final Duration YOUNGEST_RECORD = Duration.ofHours(12);

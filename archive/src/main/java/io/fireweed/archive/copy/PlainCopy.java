@@ -100,7 +100,7 @@ public final class PlainCopy {
         store(label.getKey(), content.get());
       }
     }
-    return report(foreign);
+    return report(foreign, LeftOutWrites.describe(source, undo.keySet()));
   }
 
   private FileList requireDestinationFor(Bytes mark) throws IOException {
@@ -174,15 +174,14 @@ public final class PlainCopy {
     }
   }
 
-  private CopyReport report(List<String> foreign) {
+  private CopyReport report(List<String> foreign, List<String> leftOut) {
     problems.addAll(transfer.problems());
-    List<String> notes =
-        foreign.isEmpty()
-            ? List.of()
-            : List.of(
-                "left out %s that Fireweed has not written there, such as %s"
-                    .formatted(
-                        Humanize.count(foreign.size(), "file"), Bytes.ofUtf8(foreign.getFirst())));
+    List<String> notes = new ArrayList<>(leftOut);
+    if (!foreign.isEmpty()) {
+      notes.add(
+          "left out %s that Fireweed has not written there, such as %s"
+              .formatted(Humanize.count(foreign.size(), "file"), Bytes.ofUtf8(foreign.getFirst())));
+    }
     return transfer.report(
         notes,
         problems.stream()

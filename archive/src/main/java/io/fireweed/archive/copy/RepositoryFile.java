@@ -91,6 +91,11 @@ record RepositoryFile(Entry entry, Role role, Optional<ObjectName> object) {
     return above(path());
   }
 
+  /// {@return the name of the cluster, for a file in a cluster's folder}
+  String cluster() {
+    return path().substring(0, path().indexOf('/'));
+  }
+
   ObjectName name() {
     return object.orElseThrow();
   }

@@ -45,6 +45,10 @@ public record Route(
     return mark;
   }
 
+  Route withSource(ObjectStore other) {
+    return new Route(other, destination, scratch, bandwidth);
+  }
+
   RefusedException destinationInUse(String reason) {
     return new RefusedException(
         Code.REPOSITORY_IN_USE,

@@ -29,6 +29,8 @@ public record EtcdWarning(Kind kind, String text, String hint) {
     CORRUPT(Code.CORRUPT_ALARM),
     QUOTA(Code.DB_FILLING_UP),
     QUOTA_FORECAST(Code.DB_FILLING_UP),
+    /// The one kind that is not about etcd, but about the source of a protected copy.
+    COPY_EXPIRY(Code.LARGE_EXPIRY),
     MAINTENANCE(Code.MAINTENANCE_BLOCKED);
 
     private final Code code;

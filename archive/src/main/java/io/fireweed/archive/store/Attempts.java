@@ -199,6 +199,7 @@ final class Attempts {
                     fault.hint().orElse("check the location"));
     // Without the library's text, which may quote a signed request.
     located.setStackTrace(cause.getStackTrace());
+    StoreErrors.noteAnswer(setback, located);
     return located;
   }
 }

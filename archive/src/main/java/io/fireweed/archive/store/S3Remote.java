@@ -116,9 +116,11 @@ final class S3Remote implements Remote {
         protection.refuseWrites();
         return false;
       }
-      if (e.statusCode() == 501
-          || code(e).equals("InvalidRequest")
-          || (e.statusCode() == 404 && !code(e).equals("NoSuchBucket"))) {
+      // The first request reports a missing bucket, as it does for a location without a lock.
+      if (StoreErrors.namesNoBucket(code(e))) {
+        return false;
+      }
+      if (e.statusCode() == 501 || e.statusCode() == 404 || code(e).equals("InvalidRequest")) {
         return true;
       }
       throw e;

@@ -60,7 +60,27 @@ final class StoreErrors {
     }
   }
 
+  /// The cause of a fault for which the store has said that it has no such bucket.
+  private static final class NoBucketException extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+  }
+
   private StoreErrors() {}
+
+  /// Lets [#isBucketMissing] recognize a fault, if that is what the store has answered.
+  static void noteAnswer(Setback setback, Fault fault) {
+    if (setback.answer().filter(answer -> namesNoBucket(answer.code())).isPresent()) {
+      fault.initCause(new NoBucketException());
+    }
+  }
+
+  static boolean namesNoBucket(String code) {
+    return code.equals("NoSuchBucket") || code.equals("ContainerNotFound");
+  }
+
+  static boolean isBucketMissing(Fault fault) {
+    return fault.getCause() instanceof NoBucketException;
+  }
 
   /// {@return whether nothing has answered, or something that is no store}
   static boolean isWithoutStoresAnswer(Setback setback) {

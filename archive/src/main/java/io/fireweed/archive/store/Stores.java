@@ -83,6 +83,11 @@ public final class Stores {
     return place + (ended ? "" : "/") + name + location.substring(place.length());
   }
 
+  /// {@return whether a request has failed because the bucket or container does not exist}
+  public static boolean isBucketMissing(RefusedException refused) {
+    return StoreErrors.isBucketMissing(refused);
+  }
+
   /// {@return whether two locations are spellings of one}
   public static boolean isSame(String location, String other) {
     return usual(location).equals(usual(other));

@@ -7,13 +7,18 @@ import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.Moment;
 import io.fireweed.archive.catalog.Pin;
 import io.fireweed.archive.catalog.Pins;
+import io.fireweed.archive.copy.Copier;
+import io.fireweed.archive.copy.CopyState;
+import io.fireweed.archive.copy.KnownCopy;
 import io.fireweed.archive.copy.PlainCopy;
 import io.fireweed.archive.copy.SourceAlarm;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.object.Label;
 import io.fireweed.archive.object.ObjectKind;
+import io.fireweed.archive.retention.Keep;
 import io.fireweed.fixtures.SeededRandom;
+import io.fireweed.fixtures.Slow;
 import io.fireweed.fixtures.TestTier;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.host.Progress;
@@ -23,6 +28,8 @@ import java.io.InputStream;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -35,6 +42,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -49,7 +57,7 @@ class CopierPropertyTest {
 
   /// What somebody with a machine's keys may do, and the words of the alarm, if it shows.
   enum Change {
-    EMPTIED("is gone"),
+    EMPTIED("gone"),
     SEGMENT_DELETED("is gone"),
     HEAD_DELETED("head is gone"),
     OVERWRITTEN("overwritten"),
@@ -61,9 +69,9 @@ class CopierPropertyTest {
     SECOND_HISTORY_RECORD("second record"),
     MALFORMED_RESTORE("damaged"),
     EMPTIED_CLUSTER("contradicts"),
-    EXPIRY_OF_EVERYTHING("is gone"),
+    EXPIRY_OF_EVERYTHING("the only snapshot is gone"),
     FLOOD_OF_BASES(""),
-    EXPIRY_AT_ONCE("is gone"),
+    EXPIRY_AT_ONCE("1 of 2 snapshots is gone"),
     RESTORE(""),
     HOLE(""),
     PIN_PLAN_ACCEPTANCE_AND_FLAGS(""),
@@ -126,6 +134,7 @@ class CopierPropertyTest {
             assertThat(scene.copier.follow(scene.route)).isFalse();
             assertThat(scene.copy.store.names("")).containsAll(site.store.names("^(?!.*/tick-)"));
             scene.requireNoAlarm();
+            assertThat(scene.expiries()).isEmpty();
             deletedCount += scene.expireCopy();
             site.store.names("^(?!.*/tick-)").forEach(name -> lastInSource.put(name, site.now));
             lastInSource.values().removeIf(time -> time.plus(CopyScene.KEEP).isBefore(site.now));
@@ -390,6 +399,287 @@ class CopierPropertyTest {
       site.store.put(segment, scene.copy.store.content(segment));
       scene.requireNoAlarm();
     }
+  }
+
+  @Test
+  void theAlarmCountsSnapshotsAndIsShort() throws IOException {
+    for (int i = 0; i < 4; i++) {
+      scene.startChain(a);
+    }
+    scene.requireNoAlarm();
+    site.expireNow();
+    assertThat(scene.compare()).contains("4 of 5 snapshots are gone").hasSizeLessThan(200);
+  }
+
+  @Test
+  void theAlarmHasTheTimeOfTheLatestLossAndRemembersTheFirst() {
+    SeededRandom.check(
+        TestTier.rounds(3, 30),
+        random -> {
+          begin();
+          Map<String, Bytes> taken = CopyScene.files(site);
+          boolean isUnmounted = random.nextBoolean();
+          if (!isUnmounted) {
+            taken.keySet().retainAll(List.of(site.store.names("/segment-").getFirst()));
+          }
+          taken.keySet().forEach(site.store::delete);
+          scene.follow();
+          Instant first = scene.alarm().time();
+          if (isUnmounted) {
+            taken.forEach(site.store::put);
+          }
+          for (int step = random.nextInt(1, 4); step > 0; step--) {
+            site.pass(Duration.ofMinutes(isUnmounted ? random.nextInt(1, 9) : 1500));
+            scene.advance(a);
+            scene.follow();
+            if (random.nextBoolean()) {
+              scene.restart();
+              scene.compare();
+            }
+            assertThat(scene.alarm().time()).isEqualTo(first);
+          }
+          site.pass(Duration.ofMinutes(1));
+          make(Change.EMPTIED);
+          Instant later = site.now;
+          scene.follow();
+          site.pass(DAY);
+          assertThat(scene.compare()).contains("noticed at " + later, "snapshot", first.toString());
+          ModelSite fresh = scene.emptySite();
+          assertThat(
+                  PlainCopy.before(
+                          scene.alarm().time(), scene.route(scene.copy, fresh), Progress.NONE)
+                      .notes())
+              .isEmpty();
+          ModelScene.requireWhole(scene.latest(fresh), a.cluster.revision);
+        });
+  }
+
+  @Test
+  void aLossThatGoesOnKeepsTheTimeOfItsBeginning() throws IOException {
+    scene.startChain(a);
+    scene.requireNoAlarm();
+    Instant first = site.now;
+    for (String base : site.store.names("/base-")) {
+      site.store.delete(base);
+      scene.follow();
+      site.pass(Duration.ofMinutes(10));
+    }
+    assertThat(scene.alarm().time()).isEqualTo(first);
+    assertThat(scene.alarm().text()).isEqualTo("2 of 2 snapshots are gone");
+  }
+
+  @Test
+  void anAlarmOfAnEarlierReleaseKeepsItsTimeUntilMoreIsLost() throws IOException {
+    make(Change.SEGMENT_DELETED);
+    scene.follow();
+    Instant first = scene.alarm().time();
+    scene.copy.store.names("^.copier/reported/").forEach(scene.copy.store::delete);
+    site.pass(DAY);
+    scene.compare();
+    assertThat(scene.alarm().time()).isEqualTo(first);
+    site.store.names("/base-").forEach(site.store::delete);
+    assertThat(scene.copier.follow(scene.route)).isTrue();
+    assertThat(scene.alarm().time()).isEqualTo(site.now);
+  }
+
+  @Test
+  void aCopyBeforeATimeSaysWhichWritesItLeavesOut() throws IOException {
+    long revision = a.cluster.revision;
+    ModelMachine b = site.machine("b", a.cluster).save();
+    scene.requireNoAlarm();
+    Instant time = site.mark().time();
+    site.write(a.cluster, 82);
+    a.save();
+    b.save();
+    scene.requireNoAlarm();
+    assertThat(
+            PlainCopy.before(time, scene.route(scene.copy, scene.emptySite()), Progress.NONE)
+                .notes())
+        .singleElement()
+        .asString()
+        .contains("82 writes", "ends at revision " + revision, "revision " + (revision + 82));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "^[^.]"})
+  void anAgentNeverBeginsACopyWhereItHasHadOne(String deleted) throws IOException {
+    Step restart =
+        () ->
+            scene.copier =
+                new Copier(() -> site.now, new KnownCopy(folder, "s3://vault?lock=a", "source"));
+    restart.run();
+    scene.requireNoAlarm();
+    scene.copy.store.names(deleted).forEach(scene.copy.store::delete);
+    List<String> left = scene.copy.store.names("");
+    for (int start = 0; start < 2; start++) {
+      assertThatThrownBy(scene::compare).hasMessageContaining("is gone, or was emptied");
+      assertThatThrownBy(scene::follow).hasMessageContaining("is gone, or was emptied");
+      restart.run();
+    }
+    assertThat(scene.copy.store.names("")).isEqualTo(left);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "s3://vault?endpoint=a, true",
+    "s3://vault?lock=compliance&endpoint=a&profile=b, true",
+    "s3://vault?endpoint=b, false",
+    "s3://vault/new?endpoint=a, false"
+  })
+  void aCopyIsKnownByItsPlaceAndServer(String location, boolean isKnown) throws IOException {
+    new KnownCopy(folder, "s3://vault?endpoint=a&lock=governance", "source").remember();
+    assertThat(
+            new KnownCopy(folder, location, "source")
+                .isGone(scene.emptySite().store, Optional.empty()))
+        .isEqualTo(isKnown);
+  }
+
+  @Slow
+  @Test
+  void aSteadyKeepNeverWarnsHoweverRarelyTheCopierLooks() {
+    SeededRandom.check(
+        TestTier.rounds(1, 12),
+        random -> {
+          begin();
+          List<ModelMachine> machines = List.of(a, site.machine("b", a.cluster).save());
+          Keep keep = new Keep(random.nextInt(1, 4), 0, random.nextInt(3), random.nextInt(2), 0, 0);
+          int hours = random.nextInt(4, 13);
+          int rarity = random.nextInt(1, 8);
+          for (int step = 0; step < 20; step++) {
+            site.pass(Duration.ofMinutes(60L * hours + random.nextInt(-30, 30)));
+            scene.advance(a);
+            for (ModelMachine machine : machines) {
+              machine.save().save(ModelMachine.Run.WITH_BASE);
+            }
+            scene.expireSource(keep);
+            if (random.nextInt(rarity) == 0) {
+              scene.requireNoAlarm();
+              assertThat(scene.expiries()).as("%s, every %d hours", keep, hours).isEmpty();
+              scene.expireCopy();
+            }
+          }
+        });
+  }
+
+  /// What an operator does about the warning of a large expiry.
+  enum Reaction {
+    NONE,
+    ACKNOWLEDGES,
+    BRINGS_BACK
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aWrongScriptWarnsOnceWithTheDayOnWhichTheCopyFollows(Reaction reaction) throws IOException {
+    long first = a.cluster.revision;
+    takeSnapshots(4, DAY);
+    List<String> bases = site.store.names("/base-");
+    expireOnTwoDays(1);
+    assertThat(scene.expiries()).hasSize(1);
+    Instant due = site.now.plus(CopyScene.KEEP);
+    assertThat(scene.expiries().getFirst().finding("vault", CopyScene.KEEP).printed())
+        .contains(
+            "4 of 5 snapshots",
+            "from " + LocalDate.ofInstant(due, ZoneOffset.UTC) + " on",
+            "fireweed copy vault source --everything");
+    switch (reaction) {
+      case NONE -> {}
+      case ACKNOWLEDGES -> scene.copier.acknowledge(scene.route, Progress.NONE);
+      case BRINGS_BACK ->
+          assertThat(PlainCopy.ofEverything(scene.route(scene.copy, site), Progress.NONE).problem())
+              .isEmpty();
+    }
+    for (int day = 0; day < 6; day++) {
+      scene.restart();
+      scene.requireNoAlarm();
+      boolean isKept = scene.copy.store.names("/base-").equals(bases);
+      assertThat(isKept || !site.now.isBefore(due)).isTrue();
+      assertThat(scene.expiries()).hasSize(isKept && reaction == Reaction.NONE ? 1 : 0);
+      scene.expireCopy();
+      site.pass(DAY);
+    }
+    assertThat(scene.copy.store.names("/base-")).hasSize(reaction == Reaction.BRINGS_BACK ? 5 : 1);
+    if (reaction == Reaction.BRINGS_BACK) {
+      scene.expireSource(new Keep(5, 0, 0, 0, 0, 0));
+      assertThat(
+              ModelScene.point(site.restore(new Moment.AtRevision(first), Optional.empty()))
+                  .revision())
+          .isEqualTo(first);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"2, 1, false", "3, 1, true", "7, 5, false", "7, 4, true"})
+  void anExpiryIsLargeFromThreeSnapshotsAndOverHalfOfTheTime(int further, int kept, boolean isLarge)
+      throws IOException {
+    takeSnapshots(further, DAY);
+    expireOnTwoDays(kept);
+    assertThat(scene.expiries()).hasSize(isLarge ? 1 : 0);
+  }
+
+  @Test
+  void anExpiryIsNotLargeWhileAnotherMachineCoversTheTime() throws IOException {
+    ModelMachine b = site.machine("b", a.cluster).save();
+    for (int day = 0; day < 4; day++) {
+      site.pass(DAY);
+      scene.advance(b);
+      a.save().save(ModelMachine.Run.WITH_BASE);
+    }
+    expireOnTwoDays(1);
+    assertThat(site.store.names("^prod/a/.*/base-")).hasSize(1);
+    assertThat(scene.expiries()).isEmpty();
+  }
+
+  private void takeSnapshots(int count, Duration pause) throws IOException {
+    for (int i = 0; i < count; i++) {
+      site.pass(pause);
+      scene.startChain(a);
+    }
+    scene.requireNoAlarm();
+  }
+
+  private void expireOnTwoDays(int last) throws IOException {
+    site.expire(last, change -> change);
+    scene.requireNoAlarm();
+    site.pass(DAY);
+    site.expire(last, change -> change);
+    scene.requireNoAlarm();
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"EXPIRY_AT_ONCE", "EMPTIED"})
+  void whatIsAcknowledgedAsLostStaysUntilTheDayThatIsGiven(Change change) throws IOException {
+    takeSnapshots(1, DAY);
+    expireOnTwoDays(1);
+    scene.expireCopy();
+    site.pass(CopyScene.KEEP.minus(DAY));
+    takeSnapshots(1, Duration.ZERO);
+    make(change);
+    scene.compare();
+    List<String> lost = new ArrayList<>(scene.copy.store.names("/(base|segment)-"));
+    if (change == Change.EXPIRY_AT_ONCE) {
+      // The first chain has expired in the ordinary way.
+      lost = scene.copy.store.names("/base-").subList(1, 3);
+    }
+    Instant due = site.now.plus(CopyScene.KEEP);
+    assertThat(scene.copier.acknowledge(scene.route, CopyScene.KEEP, Progress.NONE).notes())
+        .anyMatch(
+            note -> note.contains("From " + LocalDate.ofInstant(due, ZoneOffset.UTC) + " on"));
+    for (int day = 0; day < CopyScene.KEEP.toDays(); day++) {
+      scene.requireNoAlarm();
+      scene.expireCopy();
+      assertThat(scene.copy.store.names("")).containsAll(lost);
+      site.pass(DAY);
+    }
+  }
+
+  @Test
+  void theCopyKnowsOfARestoreBeforeItHasBackupsOfTheNewCluster() throws IOException {
+    site.pass(Duration.ofSeconds(5));
+    site.restored(ModelScene.point(site.latest()), 1000);
+    scene.follow();
+    assertThat(CopyState.find(scene.copy.store).orElseThrow().restores())
+        .isEqualTo(Map.of("prod", site.now));
   }
 
   @Test

@@ -2,12 +2,18 @@ package io.fireweed.archive.point;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fireweed.archive.catalog.Catalog;
+import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.catalog.Moment;
 import io.fireweed.archive.copy.Bandwidth;
 import io.fireweed.archive.copy.Copier;
 import io.fireweed.archive.copy.CopyRetention;
+import io.fireweed.archive.copy.LargeExpiry;
 import io.fireweed.archive.copy.Route;
+import io.fireweed.archive.copy.SourceAlarm;
 import io.fireweed.archive.object.Repository;
+import io.fireweed.archive.retention.Expiry;
+import io.fireweed.archive.retention.Keep;
 import io.fireweed.archive.store.ObjectStore;
 import io.fireweed.format.fault.Finding;
 import io.fireweed.format.fault.UnavailableException;
@@ -94,8 +100,31 @@ final class CopyScene implements AutoCloseable {
     return copier.compare(route, Progress.NONE).problem().map(Finding::message).orElse("");
   }
 
+  /// One round of the agent, with the comparison that it may ask for.
+  void follow() throws IOException {
+    if (copier.follow(route)) {
+      compare();
+    }
+  }
+
+  SourceAlarm alarm() throws IOException {
+    return SourceAlarm.find(copy.store).orElseThrow();
+  }
+
   void requireNoAlarm() throws IOException {
     assertThat(compare()).isEmpty();
+  }
+
+  List<LargeExpiry> expiries() throws IOException {
+    return LargeExpiry.openIn(copy.store);
+  }
+
+  void expireSource(Keep keep) throws IOException {
+    Catalog catalog = Catalog.read(site.writing, "");
+    Expiry expiry = new Expiry(catalog, site.now);
+    for (Folder folder : catalog.folders()) {
+      expiry.apply(expiry.plan(folder, keep));
+    }
   }
 
   long expireCopy() throws IOException {

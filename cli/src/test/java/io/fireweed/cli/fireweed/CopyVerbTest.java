@@ -6,6 +6,11 @@ import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.object.Repository;
 import io.fireweed.archive.store.ObjectStore;
 import io.fireweed.archive.store.Stores;
+import io.fireweed.fixtures.Cloud;
+import io.fireweed.fixtures.FaultyProxy;
+import io.fireweed.fixtures.Slow;
+import io.fireweed.fixtures.StoreServer;
+import io.fireweed.format.fault.Code;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -74,9 +79,82 @@ class CopyVerbTest {
     assertThat(run("copy -c ~/copy.yaml").requireExit(2).err()).contains("copy.yaml: line ");
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"copy", "copy/repository"})
+  void aCopyThatIsGoneOrEmptiedIsReportedAndOnlyInitBeginsItAnew(String taken) throws IOException {
+    begin();
+    configure("copy: {from: source}");
+    run("init ~/copy --copy-from ~/source -c ~/copy.yaml").requireExit(0);
+    Files.move(folder.resolve(taken), folder.resolve("away"));
+
+    assertThat(run("status -c ~/copy.yaml").requireExit(3, Code.BACKUPS_NOT_FOUND).out())
+        .contains("1 alarm", "alarm     copy: ", "is gone, or was emptied", "--copy-from")
+        .doesNotContain("start the agent");
+    assertThat(run("copy -c ~/copy.yaml").requireExit(5).err()).contains("is gone, or was emptied");
+    assertThat(folder.resolve(taken)).doesNotExist();
+
+    run("init ~/copy --copy-from ~/source -c ~/copy.yaml").requireExit(0);
+    run("copy -c ~/copy.yaml").requireExit(0);
+  }
+
+  @Slow
+  @Test
+  void aDeletedBucketRaisesTheAlarmAndAMistypedOneDoesNot() throws IOException {
+    begin();
+    try (StoreServer server = StoreServer.standIn(folder.resolve("server"), Cloud.B2);
+        FaultyProxy proxy = new FaultyProxy(server.port())) {
+      Map<String, String> shell = server.environment();
+      String bucket = server.location("etcd", proxy.port());
+      Path vault = folder.resolve("vault");
+      FireweedRun.with(shell, "copy", folder.resolve("source"), bucket, "--everything")
+          .requireExit(0);
+      String mistyped = bucket.replace(StoreServer.BUCKET, "bakcups");
+      FireweedRun.with(shell, "copy", mistyped, vault).requireExit(4, Code.STORAGE_MISCONFIGURED);
+      FireweedRun.with(shell, "copy", bucket, vault).requireExit(0);
+      FireweedRun.with(shell, "copy", mistyped, vault, "--acknowledge").requireExit(4);
+
+      proxy.treat(_ -> new FaultyProxy.Fail(403, "AccessDenied"));
+      FireweedRun.with(shell, "copy", bucket, vault).requireExit(4, Code.STORAGE_MISCONFIGURED);
+      assertThat(vault.resolve(".copier/alarm")).doesNotExist();
+      proxy.treat(_ -> new FaultyProxy.Fail(404, "NoSuchBucket"));
+      for (String source : List.of(bucket, bucket + "&lock=compliance&lock-days=9")) {
+        assertThat(
+                FireweedRun.with(shell, "copy", source, vault)
+                    .requireExit(3, Code.SOURCE_CHANGED)
+                    .err())
+            .contains("the bucket does not exist");
+      }
+    }
+  }
+
+  @Slow
+  @Test
+  void refusedAccessToTheRecordsOfACopyIsAnAlarm() throws IOException {
+    begin();
+    try (StoreServer server = StoreServer.standIn(folder.resolve("server"), Cloud.B2);
+        FaultyProxy proxy = new FaultyProxy(server.port())) {
+      String vault = server.location("vault", proxy.port());
+      FireweedRun.with(server.environment(), "copy", folder.resolve("source"), vault)
+          .requireExit(0);
+      configure("copy: {from: source}");
+      Path file = folder.resolve("copy.yaml");
+      Files.writeString(
+          file, Files.readString(file).replace("repository: copy", "repository: '" + vault + "'"));
+      proxy.treat(
+          request ->
+              request.target().contains(".copier")
+                  ? new FaultyProxy.Fail(403, "AccessDenied")
+                  : new FaultyProxy.Pass());
+      assertThat(FireweedRun.with(server.environment(), "status", "-c", file).requireExit(3).out())
+          .contains("alarm     copy: [storage-misconfigured]", "403 AccessDenied");
+    }
+  }
+
   private void configure(String yaml) throws IOException {
     Files.writeString(
-        folder.resolve("copy.yaml"), "repository: copy\ncluster: {name: prod}\n" + yaml);
+        folder.resolve("copy.yaml"),
+        "repository: copy\ncluster: {name: prod}\nmachine-id: copier\nbackup: {work-dir: work}\n"
+            + yaml);
   }
 
   private void begin() throws IOException {

@@ -44,6 +44,7 @@ public enum Code {
   STANDBY_UNUSABLE(Remedy.TIME),
   COPY_BEHIND(Remedy.TIME),
   SOURCE_CHANGED,
+  LARGE_EXPIRY,
 
   // The running cluster
   NO_QUORUM(Remedy.TIME),

@@ -72,6 +72,8 @@ class AlertRulesIT {
             "EtcdCorrupt",
             "quota_forecast",
             "QuotaForecast",
+            "copy_expiry",
+            "CopyLargeExpiry",
             "maintenance",
             "MaintenanceBlocked")
         .forEach(

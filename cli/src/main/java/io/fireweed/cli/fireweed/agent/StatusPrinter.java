@@ -62,7 +62,13 @@ record StatusPrinter(PrintStream out, WriteOut format, InstantSource clock) {
             + (source == Source.AGENT ? ", says this machine's agent" : ", says the repository"));
     out.println(
         "stored    "
-            + coverage.stored().map(this::mark).orElse("nothing")
+            + coverage
+                .stored()
+                .map(this::mark)
+                .orElse(
+                    coverage.awaitsRestoredCluster()
+                        ? "nothing since the cluster was restored"
+                        : "nothing")
             + (coverage.complete().equals(coverage.stored())
                 ? ""
                 : "; complete: " + coverage.complete().map(this::mark).orElse("nothing"))

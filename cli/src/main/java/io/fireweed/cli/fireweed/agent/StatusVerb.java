@@ -106,7 +106,7 @@ public final class StatusVerb {
           Coverage coverage =
               told.isPresent()
                   ? told.get()
-                  : CopyFacts.read(access.repository().store())
+                  : CopyFacts.read(access.repository().store(), settings)
                       .over(
                           RepositoryFacts.read(access.repository(), cluster.name(), call.now()),
                           call.now());

@@ -1,11 +1,13 @@
 package io.fireweed.cli.fireweed.repository;
 
+import io.fireweed.agent.status.CopyFacts;
 import io.fireweed.archive.catalog.Moment;
 import io.fireweed.archive.copy.Bandwidth;
 import io.fireweed.archive.copy.Copier;
 import io.fireweed.archive.copy.CopyReport;
 import io.fireweed.archive.copy.CopyRetention;
 import io.fireweed.archive.copy.CopyState;
+import io.fireweed.archive.copy.LargeExpiry;
 import io.fireweed.archive.copy.LockExtension;
 import io.fireweed.archive.copy.PlainCopy;
 import io.fireweed.archive.copy.Route;
@@ -26,6 +28,7 @@ import io.fireweed.cli.fireweed.flags.RepositoryFlags;
 import io.fireweed.cli.fireweed.output.RemarkPrinter;
 import io.fireweed.cli.fireweed.output.WriteOut;
 import io.fireweed.cli.print.FindingJson;
+import io.fireweed.format.fault.Finding;
 import io.fireweed.format.text.DurationText;
 import io.fireweed.format.text.Humanize;
 import io.fireweed.format.text.Json;
@@ -116,14 +119,32 @@ public final class CopyVerb {
         ObjectStore destination = open(call, settings, places.getLast())) {
       Route route = route(call, source, destination, rate);
       boolean isRoutine = !call.isOn(EVERYTHING) && !call.isOn(ACKNOWLEDGE);
+      Copier copier =
+          configured.isPresent()
+              ? new Copier(call.clock(), CopyFacts.knownCopy(settings.orElseThrow()))
+              : new Copier(call.clock());
       CopyReport report;
       // The locks are extended even if the source cannot be read, when they matter most.
       try (Closeable _ = () -> extendLocks(call, destination)) {
-        report = copy(call, route, before);
+        report = copy(call, route, before, copier, keep);
       }
       long deletedCount =
           isRoutine && keep.isPresent() ? CopyRetention.apply(route, keep.get(), call.now()) : 0;
-      return print(call, format, route, report, deletedCount);
+      ExitCode result = print(call, format, route, report, deletedCount);
+      if (isRoutine) {
+        warnOfExpiries(call, destination, keep);
+      }
+      return result;
+    }
+  }
+
+  private static void warnOfExpiries(Invocation call, ObjectStore copy, Optional<Duration> keep)
+      throws IOException {
+    for (LargeExpiry expiry : LargeExpiry.openIn(copy)) {
+      Finding warning =
+          keep.map(time -> expiry.finding(copy.location(), time))
+              .orElseGet(() -> expiry.finding(copy.location()));
+      call.terminal().err().println("warning: " + warning.printed());
     }
   }
 
@@ -143,7 +164,12 @@ public final class CopyVerb {
         new Bandwidth(() -> bytesPerSecond));
   }
 
-  private static CopyReport copy(Invocation call, Route route, Optional<Instant> before)
+  private static CopyReport copy(
+      Invocation call,
+      Route route,
+      Optional<Instant> before,
+      Copier copier,
+      Optional<Duration> keep)
       throws IOException {
     try (ProgressLine progress = new ProgressLine(call.terminal(), System::nanoTime)) {
       if (call.isOn(EVERYTHING)) {
@@ -151,10 +177,12 @@ public final class CopyVerb {
             ? PlainCopy.before(before.get(), route, progress)
             : PlainCopy.ofEverything(route, progress);
       }
-      Copier copier = new Copier(call.clock());
-      return call.isOn(ACKNOWLEDGE)
-          ? copier.acknowledge(route, progress)
-          : copier.compare(route, progress);
+      if (!call.isOn(ACKNOWLEDGE)) {
+        return copier.compare(route, progress);
+      }
+      return keep.isPresent()
+          ? copier.acknowledge(route, keep.get(), progress)
+          : copier.acknowledge(route, progress);
     }
   }
 

@@ -1,5 +1,6 @@
 package io.fireweed.cli.fireweed.setup;
 
+import io.fireweed.agent.status.CopyFacts;
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.copy.Copier;
 import io.fireweed.archive.copy.CopyReport;
@@ -103,7 +104,9 @@ record CopyInit(Invocation call, String from, String to) {
       }
       err.println("wrote " + file);
     }
-    if (Configuration.read(call).agent().drill().isEmpty()) {
+    Settings written = Configuration.read(call);
+    CopyFacts.knownCopy(written).remember();
+    if (written.agent().drill().isEmpty()) {
       err.println(
           "note: the copy is not drilled; for that, set encryption.identity-file and drill: on in "
               + file);
