@@ -224,6 +224,10 @@ final class ClusterCalls {
   }
 
   private <T> T withToken(Endpoint endpoint, Function<Channel, T> body) {
+    return connections.keptOpen(() -> renewingToken(endpoint, body));
+  }
+
+  private <T> T renewingToken(Endpoint endpoint, Function<Channel, T> body) {
     Channel channel = authenticated(endpoint);
     try {
       return body.apply(channel);

@@ -9,6 +9,7 @@ import io.fireweed.net.tls.PemFiles;
 import io.fireweed.net.tls.TlsFiles;
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
+import io.grpc.Status;
 import io.grpc.netty.NettyChannelBuilder;
 import io.netty.handler.ssl.SslContext;
 import java.io.IOException;
@@ -18,6 +19,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 
 /// One connection an endpoint, all on one network thread. A connection opens with its first call.
 final class Connections implements AutoCloseable {
@@ -29,6 +33,11 @@ final class Connections implements AutoCloseable {
 
   private final GrpcDialler dialler;
   private final Map<Endpoint, ManagedChannel> channels = new LinkedHashMap<>();
+
+  /// The calls in flight, and one more until these connections are closed.
+  private final AtomicInteger users = new AtomicInteger(1);
+
+  private final AtomicBoolean isClosed = new AtomicBoolean();
 
   private Connections(GrpcDialler dialler) {
     this.dialler = dialler;
@@ -57,10 +66,32 @@ final class Connections implements AutoCloseable {
     return channel;
   }
 
-  /// Ends the calls in flight and the network thread.
+  /// Runs a blocking call, and keeps the network thread until the call has returned. gRPC sets and
+  /// cancels a call's deadline on that thread, also after the channel has ended.
+  <T> T keptOpen(Supplier<T> call) {
+    if (users.getAndUpdate(count -> count == 0 ? 0 : count + 1) == 0) {
+      throw Status.UNAVAILABLE.withDescription("the client is closed").asRuntimeException();
+    }
+    try {
+      return call.get();
+    } finally {
+      release();
+    }
+  }
+
+  /// Ends the calls in flight. The network thread ends with the last of them.
   @Override
   public void close() {
-    dialler.close(channels.values());
+    if (!isClosed.getAndSet(true)) {
+      channels.values().forEach(ManagedChannel::shutdownNow);
+      release();
+    }
+  }
+
+  private void release() {
+    if (users.decrementAndGet() == 0) {
+      dialler.close(channels.values());
+    }
   }
 
   /// Chooses whom to ask. A process that hangs, or a firewall that drops, takes a connection and

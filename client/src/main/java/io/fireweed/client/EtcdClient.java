@@ -374,7 +374,7 @@ public final class EtcdClient implements AutoCloseable {
     }
   }
 
-  /// Ends every call and the network thread, at once.
+  /// Ends every call at once, and then the network thread.
   @Override
   public void close() {
     connections.close();
