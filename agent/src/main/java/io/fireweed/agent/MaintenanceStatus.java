@@ -23,7 +23,8 @@ final class MaintenanceStatus {
   /// Longer than five members need for their turns, and than a stopped machine holds up compaction.
   static final Duration PATIENCE = Duration.ofMinutes(15);
 
-  static final Duration PATIENCE_WHEN_FULL = Duration.ofMinutes(2);
+  /// Longer than a compaction for Kubernetes and the rests between five members take.
+  static final Duration PATIENCE_WHEN_FULL = Duration.ofMinutes(5);
 
   /// How long the backups may need to catch up after a pause.
   static final Duration CATCHING_UP = Duration.ofSeconds(30);

@@ -1,5 +1,6 @@
 package io.fireweed.client;
 
+import io.fireweed.api.rpc.StatusResponse;
 import io.fireweed.net.tls.TlsFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -13,15 +14,46 @@ import java.util.regex.Pattern;
 /// The page `/metrics` on a member's client port, for what no call tells.
 public record MemberMetrics(Endpoint endpoint, TlsFiles tls) {
   private static final Duration LIMIT = Duration.ofSeconds(10);
+  private static final String QUOTA = "etcd_server_quota_backend_bytes";
   private static final Pattern SERVER_ID =
       Pattern.compile("etcd_server_id\\{server_id=\"([0-9a-f]{1,16})\"} .*");
   private static final Pattern HAS_LEADER = Pattern.compile("etcd_server_has_leader 1(\\.0)?");
 
   /// {@return a metric without labels; nothing if the member does not serve the page, or lacks it}
   public OptionalDouble find(String name) {
+    return find(page(), name);
+  }
+
+  /// {@return the member's quota; 0 if the page does not have it, and less if there is none}
+  public long quotaBytes() {
+    return Math.round(find(QUOTA).orElse(0));
+  }
+
+  /// {@return the member's id, if it has a leader} Unlike a call, this takes no login.
+  public Optional<Long> findFollower() {
+    String page = page();
+    return findId(page).filter(_ -> page.lines().anyMatch(HAS_LEADER.asMatchPredicate()));
+  }
+
+  /// {@return a status that has only the sizes and the quota, if the page is that member's}
+  public Optional<StatusResponse> findSizes(long member) {
+    String page = page();
+    OptionalDouble size = find(page, "etcd_mvcc_db_total_size_in_bytes");
+    OptionalDouble inUse = find(page, "etcd_mvcc_db_total_size_in_use_in_bytes");
+    if (!findId(page).equals(Optional.of(member)) || size.isEmpty() || inUse.isEmpty()) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        StatusResponse.newBuilder()
+            .setDbSize(Math.round(size.getAsDouble()))
+            .setDbSizeInUse(Math.round(inUse.getAsDouble()))
+            .setDbSizeQuota(Math.round(find(page, QUOTA).orElse(0)))
+            .build());
+  }
+
+  private static OptionalDouble find(String page, String name) {
     try {
-      return page()
-          .lines()
+      return page.lines()
           .filter(line -> line.startsWith(name + " "))
           .mapToDouble(line -> Double.parseDouble(line.substring(name.length())))
           .findFirst();
@@ -30,15 +62,12 @@ public record MemberMetrics(Endpoint endpoint, TlsFiles tls) {
     }
   }
 
-  /// {@return the member's id, if it has a leader} Unlike a call, this takes no login.
-  public Optional<Long> findFollower() {
-    String page = page();
+  private static Optional<Long> findId(String page) {
     return page.lines()
         .map(SERVER_ID::matcher)
         .filter(Matcher::matches)
         .map(line -> HexFormat.fromHexDigitsToLong(line.group(1)))
-        .findFirst()
-        .filter(_ -> page.lines().anyMatch(HAS_LEADER.asMatchPredicate()));
+        .findFirst();
   }
 
   private String page() {

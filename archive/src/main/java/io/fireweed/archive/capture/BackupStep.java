@@ -302,7 +302,7 @@ final class BackupStep implements SlowWork {
   }
 
   private void check(ObservedCluster observed, Optional<Head> earlier) throws IOException {
-    QuotaRecorder.note(run, observed.cluster());
+    QuotaRecorder.note(run, observed.cluster(), observed.cluster().listOf(observed.now().member()));
     Optional<StoppedMember> stopped = inspect(observed.cluster(), observed.now().member());
     SplitCheck.check(run, observed, earlier, stopped);
     new SecondClusterCheck(run).check(observed.cluster().listOf(observed.now().member()));

@@ -22,7 +22,7 @@ public record DbUsage(long member, long sizeBytes, long usedBytes, long quotaByt
 
   /// A defragmentation by hand takes no turn, so it could pause a second member.
   static final String MAINTENANCE_HINT =
-      "\n      If the agents defragment, read their logs first, and set maintenance: off before you do it by hand";
+      "\n      Outside Kubernetes, the agents compact only with maintenance.compact-after. If they defragment, read their logs first, and set maintenance: off before you do it by hand";
 
   /// What to do about a db that [#isNearlyFull].
   public static final String HINT =

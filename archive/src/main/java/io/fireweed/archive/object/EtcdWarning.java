@@ -6,9 +6,11 @@ import io.fireweed.format.schema.MemberId;
 import io.fireweed.format.text.Humanize;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /// A sign that etcd refuses writes, or is going to. It says nothing about the backups, and so
@@ -60,8 +62,8 @@ public record EtcdWarning(Kind kind, String text, String hint) {
 
   public static List<EtcdWarning> allIn(Head head) {
     Optional<DbUsage> db = DbUsage.findFullest(head);
-    List<EtcdWarning> all = new ArrayList<>(ofAlarms(EtcdAlarm.allIn(head), db));
-    db.flatMap(EtcdWarning::findNearlyFull).ifPresent(all::add);
+    List<EtcdWarning> all = new ArrayList<>(ofAlarms(EtcdAlarm.allIn(head), noSpaceHint(head)));
+    db.flatMap(fullest -> findNearlyFull(fullest, Learner.allIn(head))).ifPresent(all::add);
     db.flatMap(DbUsage::findQuotaBytes)
         .flatMap(quota -> findForecast(head, quota))
         .ifPresent(all::add);
@@ -69,39 +71,69 @@ public record EtcdWarning(Kind kind, String text, String hint) {
   }
 
   public static Optional<EtcdWarning> findNearlyFull(DbUsage db) {
-    return db.findWarning().map(text -> new EtcdWarning(Kind.QUOTA, text, DbUsage.HINT));
+    return findNearlyFull(db, List.of());
+  }
+
+  private static Optional<EtcdWarning> findNearlyFull(DbUsage db, List<Learner> learners) {
+    String hint =
+        learners.stream()
+            .filter(learner -> learner.id() == db.member())
+            .map(Learner::remedy)
+            .findFirst()
+            .orElse(DbUsage.HINT);
+    return db.findWarning().map(text -> new EtcdWarning(Kind.QUOTA, text, hint));
   }
 
   /// {@return one warning for each type among the alarms}
   public static List<EtcdWarning> ofAlarms(List<EtcdAlarm> alarms) {
-    return ofAlarms(alarms, Optional.empty());
+    return ofAlarms(alarms, NOSPACE_HINT);
   }
 
-  private static List<EtcdWarning> ofAlarms(List<EtcdAlarm> alarms, Optional<DbUsage> fullest) {
-
+  private static List<EtcdWarning> ofAlarms(List<EtcdAlarm> alarms, String noSpaceHint) {
+    // `alarm disarm` also ends CORRUPT, so it is not advised beside that alarm.
+    String hint =
+        alarms.stream().anyMatch(alarm -> alarm.type() == EtcdAlarm.Type.CORRUPT)
+            ? "deal with the alarm CORRUPT first"
+            : noSpaceHint;
     return alarms.stream()
         .map(EtcdAlarm::type)
         .distinct()
         .map(
             type ->
                 switch (type) {
-                  case NOSPACE ->
-                      new EtcdWarning(
-                          Kind.NOSPACE, describe(type, alarms), noSpaceHint(alarms, fullest));
+                  case NOSPACE -> new EtcdWarning(Kind.NOSPACE, describe(type, alarms), hint);
                   case CORRUPT ->
                       new EtcdWarning(Kind.CORRUPT, describe(type, alarms), CORRUPT_HINT);
                 })
         .toList();
   }
 
-  /// `alarm disarm` also ends CORRUPT, so it is not advised beside that alarm.
-  private static String noSpaceHint(List<EtcdAlarm> alarms, Optional<DbUsage> fullest) {
-    if (alarms.stream().anyMatch(alarm -> alarm.type() == EtcdAlarm.Type.CORRUPT)) {
-      return "deal with the alarm CORRUPT first";
+  /// A member whose size is unknown may be the full one. A member whose quota is unknown is
+  /// measured by the quota of the fullest.
+  private static String noSpaceHint(Head head) {
+    long likelyQuotaBytes = DbUsage.findFullest(head).map(DbUsage::quotaBytes).orElse(0L);
+    Set<Long> lacking = new HashSet<>(head.members().listed().keySet());
+    List<Learner> learners = Learner.allIn(head);
+    learners.forEach(learner -> lacking.add(learner.id()));
+    for (DbUsage db : DbUsage.allIn(head)) {
+      if (db.sizeBytes() < DbUsage.WARNING_SHARE * db.findQuotaBytes().orElse(likelyQuotaBytes)) {
+        lacking.remove(db.member());
+      } else {
+        lacking.add(db.member());
+      }
     }
-    return fullest.filter(db -> db.quotaBytes() > 0 && !db.isNearlyFull()).isPresent()
+    List<String> steps = new ArrayList<>();
+    for (Learner learner : learners) {
+      if (lacking.remove(learner.id())) {
+        steps.add(learner.remedy());
+      }
+    }
+    if (!lacking.isEmpty() || likelyQuotaBytes == 0) {
+      steps.add(NOSPACE_HINT);
+    }
+    return steps.isEmpty()
         ? "the db has room again, but the alarm stays until you run: etcdctl alarm disarm"
-        : NOSPACE_HINT;
+        : String.join("\n      ", steps);
   }
 
   private static String describe(EtcdAlarm.Type type, List<EtcdAlarm> alarms) {

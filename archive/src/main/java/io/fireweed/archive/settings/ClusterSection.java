@@ -13,6 +13,8 @@ import java.util.Optional;
 
 /// One cluster of the file: where it listens, and how to be let in.
 final class ClusterSection {
+  private static final long SMALLEST_QUOTA_BYTES = 100_000;
+
   private ClusterSection() {}
 
   static Section of(Setting cluster) {
@@ -21,6 +23,7 @@ final class ClusterSection {
         "name",
         "endpoints|endpoint",
         "learn-members",
+        "quota|quota-backend-bytes",
         "tls",
         "user|username",
         "password",
@@ -55,7 +58,21 @@ final class ClusterSection {
         login(cluster).map(client::withLogin).orElse(client),
         cluster.find("learn-members").map(AgentSections::isSwitchedOn).orElse(own.isPresent())
             ? Settings.Listing.OWN_MEMBER
-            : Settings.Listing.EVERY_MEMBER);
+            : Settings.Listing.EVERY_MEMBER,
+        cluster.find("quota").map(ClusterSection::quotaBytes));
+  }
+
+  /// A small number is rather a size whose unit was forgotten.
+  private static long quotaBytes(Setting setting) {
+    String text = setting.text().strip();
+    return (text.matches("\\d{1,18}")
+            ? Optional.of(Long.parseLong(text))
+            : AgentSections.parseBytes(text))
+        .filter(bytes -> bytes >= SMALLEST_QUOTA_BYTES)
+        .orElseThrow(
+            () ->
+                setting.mistake(
+                    "etcd's --quota-backend-bytes, such as 8589934592 or 8GiB; 2GiB if etcd runs without that flag"));
   }
 
   private static List<Endpoint> endpoints(Section cluster, boolean hasTls) {

@@ -16,30 +16,35 @@ final class MaintenanceSection {
 
   static MaintenanceSettings read(Setting setting) {
     return findSection(setting, "defragment|defrag", "compact-after", "disarm")
-        .map(
-            section ->
-                new MaintenanceSettings(
-                    section
-                        .find("defragment")
-                        .map(MaintenanceSection::defragment)
-                        .orElse(Optional.of(MaintenanceSettings.Defragment.USUAL)),
-                    section
-                        .find("compact-after")
-                        .filter(age -> !AgentSections.isOff(age))
-                        .map(Setting::duration),
-                    section.find("disarm").map(AgentSections::isSwitchedOn).orElse(true)))
+        .map(MaintenanceSection::read)
         .orElse(MaintenanceSettings.OFF);
+  }
+
+  private static MaintenanceSettings read(Section section) {
+    Optional<MaintenanceSettings.Defragment> defragment =
+        section
+            .find("defragment")
+            .map(MaintenanceSection::defragment)
+            .orElse(Optional.of(MaintenanceSettings.Defragment.USUAL));
+    Optional<Setting> age = section.find("compact-after");
+    boolean disarms = section.find("disarm").map(AgentSections::isSwitchedOn).orElse(true);
+    return new MaintenanceSettings(
+        defragment,
+        age.filter(given -> !AgentSections.isOff(given)).map(Setting::duration),
+        age.isEmpty() && (defragment.isPresent() || disarms),
+        disarms);
   }
 
   private static Optional<MaintenanceSettings.Defragment> defragment(Setting setting) {
     MaintenanceSettings.Defragment usual = MaintenanceSettings.Defragment.USUAL;
-    return findSection(setting, "rule", "window", "every")
+    return findSection(setting, "rule", "window", "every", "rest")
         .map(
             section ->
                 new MaintenanceSettings.Defragment(
                     section.find("rule").map(MaintenanceSection::rule).orElse(usual.rule()),
                     section.find("window").map(MaintenanceSection::window),
-                    section.find("every").map(Setting::duration).orElse(usual.every())));
+                    section.find("every").map(Setting::duration).orElse(usual.every()),
+                    section.find("rest").map(Setting::duration).orElse(usual.rest())));
   }
 
   /// {@return an empty section for `on`, and nothing for `off`}

@@ -8,20 +8,32 @@ import java.util.Optional;
 /// What the agents do to keep the db below its quota.
 ///
 /// @param compactAfter the age from which revisions are compacted; nothing for never
+/// @param compactsKubernetes whether a Kubernetes cluster is compacted while NOSPACE keeps its API
+///     server from doing so
 /// @param disarms whether NOSPACE is disarmed once every db has room
 public record MaintenanceSettings(
-    Optional<Defragment> defragment, Optional<Duration> compactAfter, boolean disarms) {
+    Optional<Defragment> defragment,
+    Optional<Duration> compactAfter,
+    boolean compactsKubernetes,
+    boolean disarms) {
   public static final MaintenanceSettings OFF =
-      new MaintenanceSettings(Optional.empty(), Optional.empty(), /* disarms= */ false);
+      new MaintenanceSettings(
+          Optional.empty(),
+          Optional.empty(),
+          /* compactsKubernetes= */ false,
+          /* disarms= */ false);
 
   /// @param rule a [DefragRule] that makes sense
   /// @param every the shortest time between two defragmentations of a member
-  public record Defragment(String rule, Optional<TimeWindow> window, Duration every) {
+  /// @param rest the shortest time between the pauses of two members
+  public record Defragment(
+      String rule, Optional<TimeWindow> window, Duration every, Duration rest) {
     public static final Defragment USUAL =
         new Defragment(
             "dbSizeFree > 100*1000*1000 && dbSizeFree > dbSize/2 || dbQuotaUsage > 0.7 && dbSizeFree > dbQuota/10",
             Optional.empty(),
-            Duration.ofHours(1));
+            Duration.ofHours(1),
+            Duration.ofSeconds(30));
 
     public boolean holdsFor(DbSizes sizes) {
       return DefragRule.holds(rule, sizes.names());

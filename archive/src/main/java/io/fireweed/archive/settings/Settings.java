@@ -83,9 +83,12 @@ public record Settings(
   }
 
   /// A cluster to back up.
-  public record Cluster(String name, ClientOptions client, Listing listing) {
+  ///
+  /// @param quotaBytes for the members whose quota cannot be found
+  public record Cluster(
+      String name, ClientOptions client, Listing listing, Optional<Long> quotaBytes) {
     public Cluster(String name, ClientOptions client) {
-      this(name, client, Listing.EVERY_MEMBER);
+      this(name, client, Listing.EVERY_MEMBER, Optional.empty());
     }
 
     /// {@return how to reach it, also at some URLs that were learned if not all are configured}

@@ -6,6 +6,7 @@ import io.fireweed.api.rpc.StatusResponse;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.function.IntUnaryOperator;
 import org.junit.jupiter.api.Test;
 
@@ -31,6 +32,44 @@ class EtcdWarningGoldenTest {
         .containsExactly(EtcdWarning.Kind.NOSPACE, EtcdWarning.Kind.CORRUPT);
     Instant later = START.plus(Duration.ofHours(1));
     assertThat(EtcdWarning.allIn(head.reaching(later, later, Duration.ZERO))).isEmpty();
+  }
+
+  @Test
+  void aLearnerThatIsFullOrOfUnknownSizeIsNamedInPlaceOfRoom() {
+    Head roomy =
+        EtcdAlarm.into(
+            after(0, _ -> 10), List.of(new EtcdAlarm(EtcdAlarm.Type.NOSPACE, 0xab)), START);
+    assertThat(EtcdWarning.allIn(roomy).getFirst().hint()).contains("has room again");
+    Head silent =
+        Learner.into(roomy, List.of(new Learner(0xab, "m4"), new Learner(0xcd, "")), START);
+    assertThat(silent.notes("learner")).containsExactly("ab 1798761600000 m4", "cd 1798761600000");
+    assertThat(EtcdWarning.allIn(silent).getFirst().hint())
+        .contains("the learner m4 (ab)", "member remove ab", "member remove cd")
+        .doesNotContain("has room again", "defrag --cluster");
+    Head full =
+        DbUsage.into(
+            silent,
+            List.of(new DbUsage(1, 90, 90, 100, START), new DbUsage(0xab, 99, 99, 100, START)));
+    assertThat(EtcdWarning.allIn(full))
+        .hasSize(2)
+        .allMatch(one -> one.hint().contains("member remove ab"));
+    assertThat(EtcdWarning.allIn(full).getFirst().hint()).contains("defrag --cluster");
+    Instant later = START.plus(Duration.ofHours(1));
+    assertThat(Learner.allIn(full.reaching(later, later, Duration.ZERO))).isEmpty();
+  }
+
+  @Test
+  void aVoterOfUnknownSizeOrQuotaMayBeTheFullOne() {
+    Head roomy =
+        EtcdAlarm.into(after(0, _ -> 10), List.of(new EtcdAlarm(EtcdAlarm.Type.NOSPACE, 2)), START);
+    for (Head head :
+        List.of(
+            roomy.withMembers(new SeenMembers(Map.of(1L, 0L, 2L, 0L), List.of())),
+            DbUsage.into(
+                roomy,
+                List.of(new DbUsage(1, 9, 9, 100, START), new DbUsage(2, 99, 9, 0, START))))) {
+      assertThat(EtcdWarning.allIn(head).getFirst().hint()).doesNotContain("has room again");
+    }
   }
 
   @Test

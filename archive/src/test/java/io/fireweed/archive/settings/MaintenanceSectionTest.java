@@ -20,16 +20,42 @@ class MaintenanceSectionTest {
   @TempDir Path folder;
 
   @Test
-  void itIsOffUnlessSetAndCompactsOnlyWhenAsked() throws IOException {
+  void itIsOffUnlessSetAndAGivenAgeOrOffDecidesAboutCompaction() throws IOException {
     assertThat(read("")).isEqualTo(MaintenanceSettings.OFF);
     assertThat(read("off")).isEqualTo(MaintenanceSettings.OFF);
     assertThat(read("on"))
         .isEqualTo(
             new MaintenanceSettings(
-                Optional.of(MaintenanceSettings.Defragment.USUAL), Optional.empty(), true));
+                Optional.of(MaintenanceSettings.Defragment.USUAL), Optional.empty(), true, true));
     assertThat(read("{defrag: no, compactAfter: 5 min, disarm: false}"))
         .isEqualTo(
-            new MaintenanceSettings(Optional.empty(), Optional.of(Duration.ofMinutes(5)), false));
+            new MaintenanceSettings(
+                Optional.empty(), Optional.of(Duration.ofMinutes(5)), false, false));
+    assertThat(read("{compact-after: off}").compactsKubernetes()).isFalse();
+    assertThat(read("{defragment: off, disarm: off}")).isEqualTo(MaintenanceSettings.OFF);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"8589934592, 8589934592", "8GiB, 8589934592", "8Gi, 8589934592", "2 gb, 2000000000"})
+  void aQuotaIsANumberOfBytesOrASize(String text, long bytes) throws IOException {
+    assertThat(readQuota(text)).contains(bytes);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"8", "0", "-1", "much"})
+  void aQuotaThatCannotBeMeantIsRefused(String text) {
+    assertThatThrownBy(() -> readQuota(text)).hasMessageContaining("line 2: cluster.quota");
+  }
+
+  private Optional<Long> readQuota(String text) throws IOException {
+    Path file =
+        Files.writeString(
+            folder.resolve("fireweed.yaml"),
+            "repository: backups\ncluster: {name: a, endpoints: ['a:1'], quota: " + text + "}");
+    return SettingsFile.read(file, Map.of(), ControlPlane.Reader.NONE)
+        .clusters()
+        .getFirst()
+        .quotaBytes();
   }
 
   /// The first of January 2027 is a Friday.

@@ -48,7 +48,9 @@ class MaintenanceLoadIT {
 
   private void runWith() throws IOException {
     try (WatchedSite prod = site("on")) {
-      prod.backUp("maintenance: {compact-after: %dms}".formatted(2 * MINUTE.toMillis()));
+      prod.backUp(
+          "maintenance: {compact-after: %dms, defragment: {rest: %dms}}"
+              .formatted(2 * MINUTE.toMillis(), MINUTE.toMillis() / 2));
       prod.startAgents();
       Load load = new Load(prod);
       long largestBytes = 0;

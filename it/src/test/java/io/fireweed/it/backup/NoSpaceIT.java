@@ -7,9 +7,11 @@ import io.fireweed.api.rpc.AlarmType;
 import io.fireweed.api.rpc.MaintenanceGrpc;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.ObjectKind;
+import io.fireweed.fixtures.ClusterPlan;
 import io.fireweed.fixtures.EtcdPrograms;
 import io.fireweed.fixtures.FreePorts;
 import io.fireweed.fixtures.ProgramRun;
+import io.fireweed.fixtures.RealEtcd;
 import io.fireweed.fixtures.Slow;
 import io.fireweed.it.cluster.Kind;
 import io.fireweed.it.cluster.Member;
@@ -28,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// etcd's own alarms are reported, and maintenance ends NOSPACE.
 @Slow
@@ -37,6 +40,9 @@ class NoSpaceIT {
 
   /// etcd learns the size of its db only at a commit, so writes can go far beyond the quota.
   private static final String RARE_COMMITS = "--backend-batch-interval=10m";
+
+  /// As under k3s, the client port then has no page of metrics.
+  private static final String ONLY_GRPC = "--listen-client-http-urls=http://127.0.0.1:0";
 
   @TempDir Path folder;
 
@@ -55,7 +61,7 @@ class NoSpaceIT {
           () -> prod.machines.getFirst().read("status", "").out().contains("[nospace-alarm]"));
       assertThat(prod.fireweed("status").requireSuccess().out())
           .contains("covered", "[nospace-alarm]", "defrag --cluster", "etcdctl alarm disarm")
-          .contains("fireweed usage file:", "maintenance: off");
+          .contains("fireweed usage file:", "maintenance: off", "maintenance.compact-after");
       assertThat(prod.fireweed("status", "-w", "json").requireSuccess().out())
           .contains("\"etcd_warnings\":[{\"kind\":\"nospace\"", "\"alarms\":[]");
       assertThat(prod.fireweed("doctor").requireSuccess().out())
@@ -95,11 +101,17 @@ class NoSpaceIT {
   }
 
   @ParameterizedTest
-  @CsvSource({"GO_3_4, 3", "GO_3_5, 3", "OURS, 1"})
-  void aFullClusterIsCompactedDefragmentedAndDisarmed(Kind kind, int size) throws IOException {
-    try (WatchedSite prod = new WatchedSite(folder, kind, size, QUOTA_BYTES, EVERY, RARE_COMMITS)) {
+  @CsvSource({"GO_3_4, 3, " + RARE_COMMITS, "GO_3_5, 3, " + ONLY_GRPC, "OURS, 1, " + RARE_COMMITS})
+  void aFullClusterIsCompactedDefragmentedAndDisarmed(Kind kind, int size, String flag)
+      throws IOException {
+    try (WatchedSite prod =
+        new WatchedSite(folder, kind, size, QUOTA_BYTES, EVERY, RARE_COMMITS, flag)) {
+      if (flag.equals(ONLY_GRPC)) {
+        keepOnlyDataDirectories(prod);
+      }
       fill(prod);
-      prod.backUp("maintenance: {compact-after: 1s, defragment: {window: 00:00-24:00}}");
+      prod.backUp("maintenance: {compact-after: 1s, defragment: {window: 00:00-24:00, rest: 1s}}");
+      assertThat(prod.fireweed("status").out()).contains("of the quota of 3.0 MB");
       prod.startAgents();
       prod.await(() -> prod.logs().contains("disarmed NOSPACE"));
       prod.await(() -> prod.write(client -> client.put("after", "the alarm")));
@@ -116,9 +128,7 @@ class NoSpaceIT {
   void aDataDirectoryIsEnoughForMaintenanceAndForNothingElse() throws IOException {
     Kind kind = EtcdPrograms.find("3.7").isPresent() ? Kind.GO_3_7 : Kind.GO_3_5;
     try (WatchedSite prod = new WatchedSite(folder, kind, 3, QUOTA_BYTES, EVERY, RARE_COMMITS)) {
-      for (Saver machine : prod.machines) {
-        machine.settings = machine.settings.replaceFirst("name: \\w+, (.*), start:.*}", "$1}");
-      }
+      keepOnlyDataDirectories(prod);
       fill(prod);
       prod.backUp("maintenance: {compact-after: 1s}");
       Saver first = prod.machines.getFirst();
@@ -168,6 +178,97 @@ class NoSpaceIT {
       timer.backup();
       agent.awaitLog("disarmed NOSPACE");
       assertThat(timer.current().all(ObjectKind.HOLE)).isEmpty();
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aFullLearnerIsNamedAndKeepsTheAlarmUntilItIsRemoved(boolean hasLogin) throws IOException {
+    Kind kind = EtcdPrograms.find("3.6").isPresent() ? Kind.GO_3_6 : Kind.GO_3_5;
+    try (WatchedSite prod = new WatchedSite(folder, kind, 1, 100 * QUOTA_BYTES, EVERY);
+        RealEtcd learner = addLearner(prod.site)) {
+      prod.await(() -> !prod.write(client -> client.put("key", "x".repeat(100_000))));
+      String id =
+          prod.site
+              .member(0)
+              .running()
+              .etcdctl("member", "list")
+              .out()
+              .lines()
+              .filter(line -> line.contains(learner.clientUrl()))
+              .findFirst()
+              .orElseThrow()
+              .split(",", 2)[0];
+      if (hasLogin) {
+        prod.site.etcdctl("user add root:secret");
+        prod.site.etcdctl("user grant-role root root");
+        prod.site.etcdctl("auth enable");
+        prod.machines.getFirst().clusterSettings = ", user: 'root:secret'";
+      }
+      prod.backUp("maintenance: on");
+      prod.startAgents();
+      prod.await(
+          () ->
+              prod.logs().contains("disarming NOSPACE waits") || prod.logs().contains("disarmed"));
+      assertThat(prod.logs())
+          .contains("waits: the db of the learner m2 (" + id + ") is not below 90 %")
+          .doesNotContain("disarmed");
+      assertThat(prod.fireweed("status").out())
+          .contains("the learner m2", "etcdctl member remove " + id)
+          .doesNotContain("has room again", "defrag --cluster");
+
+      prod.site.etcdctl((hasLogin ? "--user=root:secret " : "") + "member remove " + id);
+      prod.await(() -> prod.logs().contains("disarmed NOSPACE"));
+    }
+  }
+
+  /// The learner has the small quota, so it alone gets full.
+  private RealEtcd addLearner(Site site) {
+    ClusterPlan.Member place = ClusterPlan.of(2).members().getLast();
+    site.etcdctl("member add m2 --learner --peer-urls=" + place.peerUrl());
+    RealEtcd learner =
+        RealEtcd.launch(
+            site.member(0).kind().programs(),
+            new ClusterPlan("not-read", List.of(site.member(0).place(), place)),
+            place,
+            folder.resolve("learner"),
+            List.of(
+                "--initial-cluster-state=existing", "--quota-backend-bytes=" + QUOTA_BYTES / 6));
+    learner.process().awaitLog("ready to serve client requests");
+    return learner;
+  }
+
+  @Test
+  void anUnknownQuotaKeepsTheAlarmUntilASettingGivesIt() throws IOException {
+    try (WatchedSite prod =
+        new WatchedSite(folder, Kind.GO_3_5, 1, QUOTA_BYTES, EVERY, RARE_COMMITS, ONLY_GRPC)) {
+      fill(prod);
+      // Without the section member, the agent cannot read the flags of etcd.
+      Saver machine = prod.machines.getFirst();
+      machine.settings = "";
+      prod.backUp("maintenance: {compact-after: 1s, defragment: off}");
+      prod.startAgents();
+      RunningAgent agent = prod.agents.getFirst();
+      agent.awaitLog("compacted up to");
+      prod.await(
+          () -> {
+            prod.site.etcdctl("defrag --command-timeout=2m");
+            return prod.site.client().status().getDbSize() < QUOTA_BYTES / 2;
+          });
+      agent.awaitLog("disarming NOSPACE waits");
+      assertThat(agent.log()).contains("cluster.quota").doesNotContain("disarmed");
+
+      machine.clusterSettings = ", quota: " + QUOTA_BYTES;
+      machine.command().requireSuccess();
+      agent.awaitLog("disarmed NOSPACE");
+      agent.await(
+          coverage -> coverage.db().filter(db -> db.quotaBytes() == QUOTA_BYTES).isPresent());
+    }
+  }
+
+  private static void keepOnlyDataDirectories(WatchedSite prod) {
+    for (Saver machine : prod.machines) {
+      machine.settings = machine.settings.replaceFirst("name: \\w+, (.*), start:.*}", "$1}");
     }
   }
 

@@ -36,15 +36,15 @@ final class WatchedSite implements AutoCloseable {
   private final List<String> posted = new CopyOnWriteArrayList<>();
   private final HttpServer webhook;
 
-  WatchedSite(Path folder, Kind kind, int size, long quotaBytes, Duration every, String flag)
+  WatchedSite(Path folder, Kind kind, int size, long quotaBytes, Duration every, String... flags)
       throws IOException {
     site =
         new Site(
             Files.createDirectories(folder),
             kind,
             size,
-            "--quota-backend-bytes=" + quotaBytes,
-            flag);
+            Stream.concat(Stream.of("--quota-backend-bytes=" + quotaBytes), Stream.of(flags))
+                .toArray(String[]::new));
     webhook =
         HttpServer.create(
             new InetSocketAddress(InetAddress.getLoopbackAddress(), FreePorts.one()), 0);

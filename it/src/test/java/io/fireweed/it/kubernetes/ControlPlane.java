@@ -59,24 +59,37 @@ public final class ControlPlane implements AutoCloseable {
   private @Nullable LoggedProcess controllers;
   private @Nullable LoggedProcess scheduler;
 
-  private ControlPlane(Path programs, EtcdPrograms etcdPrograms, Path folder) throws IOException {
+  private ControlPlane(Path programs, EtcdPrograms etcdPrograms, Path folder, String... etcdFlags)
+      throws IOException {
     this.programs = programs;
     this.folder = Files.createDirectories(folder).toAbsolutePath();
     this.authority = Authority.create(this.folder, "kubernetes");
     this.identity = authority.issue("kube-apiserver");
     this.http = HttpClient.newBuilder().sslContext(trusting(authority)).build();
-    this.etcd = RealEtcd.start(etcdPrograms, this.folder.resolve("etcd"));
+    this.etcd = RealEtcd.start(etcdPrograms, this.folder.resolve("etcd"), etcdFlags);
   }
 
   /// Starts the programs and waits until they work. Without them the calling test is skipped.
   public static ControlPlane start(Path folder, Option... options) throws IOException {
+    return start(folder, EtcdPrograms.assume("3.5"), List.of(), List.of(), options);
+  }
+
+  /// Starts them on the given etcd, and gives further flags to etcd and to the API server.
+  static ControlPlane start(
+      Path folder,
+      EtcdPrograms etcd,
+      List<String> etcdFlags,
+      List<String> serverFlags,
+      Option... options)
+      throws IOException {
     Path programs = Checkout.root().resolve(".fireweed/kubernetes/bin");
     assumeTrue(
         Files.isExecutable(programs.resolve("kube-apiserver")),
         "Kubernetes is not here; .ci/kubernetes installs it");
-    ControlPlane plane = new ControlPlane(programs, EtcdPrograms.assume("3.5"), folder);
+    ControlPlane plane = new ControlPlane(programs, etcd, folder, etcdFlags.toArray(String[]::new));
     try {
-      plane.startApiServer(plane.etcd.clientUrl(), Set.of(options));
+      plane.startApiServer(
+          plane.etcd.clientUrl(), Set.of(options), serverFlags.toArray(String[]::new));
       if (Set.of(options).contains(Option.CONTROLLERS)) {
         plane.startControllers();
       }

@@ -15,6 +15,7 @@ import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.recovery.machine.DiskDirectories;
+import io.fireweed.recovery.machine.LocalQuota;
 import io.fireweed.recovery.machine.Machine;
 import io.fireweed.recovery.settings.SettingAlarms;
 import io.fireweed.recovery.settings.SettingsCheck;
@@ -64,7 +65,6 @@ public record MachineBackup(
             settings.repositories().stream()
                 .filter(place -> isConfigured && !place.equals(location))
                 .findFirst());
-    MachineCheck inspection = inspection(repository, others);
     return new BackupJob(
         repository,
         cluster,
@@ -74,15 +74,11 @@ public record MachineBackup(
         settings.keep().filter(_ -> isConfigured),
         settings.files(),
         scope,
-        // Only the place of the plans must be the same on every machine.
-        settings.second().equals(Optional.of(location))
-            ? (head, seen) ->
-                inspection.inspect(head, seen).withAlarms(Alarm.Kind.UNSHARED, List.of())
-            : inspection,
+        inspection(repository, others, settings.second().equals(Optional.of(location))),
         others);
   }
 
-  private MachineCheck inspection(Repository repository, OtherPlaces others) {
+  private MachineCheck inspection(Repository repository, OtherPlaces others, boolean isSecond) {
     SettingsCheck settingsCheck =
         new SettingsCheck(
             cluster, settings.member().map(this::machine), repository, others::unjoined);
@@ -93,12 +89,20 @@ public record MachineBackup(
       public Head inspect(Head before, MemberListing seen) throws IOException {
         Head head = inspection.inspect(before, seen).withNotes(Head.MEMBER_ID, unnamedMember(seen));
         SettingAlarms.withPending(head).forEach(mistakes);
-        return head;
+        // Only the place of the plans must be the same on every machine.
+        return isSecond ? head.withAlarms(Alarm.Kind.UNSHARED, List.of()) : head;
       }
 
       @Override
       public Optional<StoppedMember> findStopped(MemberListing seen) throws IOException {
-        return settingsCheck.findStopped(seen);
+        return isSecond ? Optional.empty() : settingsCheck.findStopped(seen);
+      }
+
+      @Override
+      public Optional<Long> findQuotaBytes(long clusterId, long member) {
+        return settings
+            .memberDir()
+            .flatMap(place -> new LocalQuota(place).findBytes(clusterId, member));
       }
     };
   }

@@ -11,7 +11,8 @@
 /// | [Clients] | [MachineClients] |
 /// | the time of a [Waiter] | the system's |
 ///
-/// [RunningMember], [EtcdFlags] and [UnitSettings] find out how etcd is really started.
+/// [RunningMember], [EtcdFlags] and [UnitSettings] find out how etcd is really started, and
+/// [LocalQuota] with which quota.
 /// [HandOver] gives a new member to its [EtcdUser], whom a [StartedUnit] or the backups name.
 /// [LastSeenMember] is what the backups remember of a machine after it has lost its disks.
 @NullMarked

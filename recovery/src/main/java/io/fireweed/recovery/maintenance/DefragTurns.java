@@ -8,12 +8,15 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.LongSupplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -34,6 +37,10 @@ final class DefragTurns {
   private static final Pattern CLAIM = Pattern.compile(".*/defrag-([0-9a-f]{1,16})-[0-9a-f]+");
   private static final Pattern ATTEMPT =
       Pattern.compile(".*/defragged-([0-9a-f]{1,16})-(\\d{1,18})-(\\d{1,18})-(done|failed)");
+  private static final String RELIEVED = "nospace-";
+
+  /// An attempt with an older time needs no rest, even if its machine's clock is somewhat wrong.
+  private static final Duration LONG_AGO = Duration.ofMinutes(10);
 
   private final ObjectStore store;
   private final String folder;
@@ -41,6 +48,12 @@ final class DefragTurns {
 
   /// The claims of the last listing, each with the time when it was first seen.
   private final Map<String, Long> seenNanos = new LinkedHashMap<>();
+
+  /// The attempts of the last listing, likewise.
+  private final Map<String, Long> attemptsSeenNanos = new HashMap<>();
+
+  /// The marks of [#markRelieved].
+  private final Set<String> marks = new HashSet<>();
 
   private List<Attempt> attempts = List.of();
   private boolean hasListed;
@@ -82,6 +95,45 @@ final class DefragTurns {
                         Long.parseLong(parts.group(3)),
                         Ending.valueOf(parts.group(4).toUpperCase(Locale.ROOT))))
             .toList();
+    attemptsSeenNanos.keySet().retainAll(names);
+    attempts.forEach(one -> attemptsSeenNanos.putIfAbsent(one.name(), nanoTime.getAsLong()));
+    marks.clear();
+    names.stream().filter(name -> name.startsWith(folder + RELIEVED)).forEach(marks::add);
+  }
+
+  /// {@return whether the pause of another member may have ended less than `rest` ago}
+  ///
+  /// The time counts from when this agent first saw that attempt, since the clocks may differ.
+  boolean isResting(long member, Duration rest, Instant now) {
+    long nowNanos = nanoTime.getAsLong();
+    return attempts.stream()
+        .filter(one -> one.member() != member && one.time().plus(rest).plus(LONG_AGO).isAfter(now))
+        .anyMatch(
+            one ->
+                nowNanos - attemptsSeenNanos.getOrDefault(one.name(), nowNanos) < rest.toNanos());
+  }
+
+  /// Notes that a member was defragmented during the present NOSPACE alarm. The agents see an alarm
+  /// begin at different times, and so cannot tell that from the time of the attempt.
+  void markRelieved(long member) throws IOException {
+    store.put(markOf(member), Bytes.EMPTY);
+    marks.add(markOf(member));
+  }
+
+  boolean isRelieved(long member) {
+    return marks.contains(markOf(member));
+  }
+
+  /// Deletes the marks of an alarm that has ended.
+  void clearMarks() throws IOException {
+    for (String name : Set.copyOf(marks)) {
+      store.delete(name);
+      marks.remove(name);
+    }
+  }
+
+  private String markOf(long member) {
+    return folder + RELIEVED + Long.toHexString(member);
   }
 
   /// {@return whether there is a claim that does not count as abandoned yet}

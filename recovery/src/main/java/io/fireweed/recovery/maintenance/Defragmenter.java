@@ -59,6 +59,9 @@ final class Defragmenter {
   ///
   /// @throws Fault with the reason, if a member is due and was not defragmented
   boolean run(ClusterState cluster) throws IOException {
+    if (!cluster.isFull()) {
+      turns.clearMarks();
+    }
     List<MemberState> wanted =
         cluster.voters().stream().filter(one -> isUrgent(cluster, one) || isWorthIt(one)).toList();
     failed = failed.filter(last -> wanted.stream().anyMatch(one -> one.id() == last.member()));
@@ -101,7 +104,8 @@ final class Defragmenter {
   }
 
   /// etcd counts the pages that a compaction has freed only after further writes, which a full
-  /// cluster does not get. So there each compaction earns another attempt.
+  /// cluster does not get. So there each compaction earns another attempt. Without a quota, nothing
+  /// shows whether an attempt has made room, so an alarm earns only one.
   private boolean isDue(ClusterState cluster, MemberState member) {
     Optional<DefragTurns.Attempt> recent =
         turns
@@ -110,6 +114,11 @@ final class Defragmenter {
                 last ->
                     Duration.between(last.time(), clock.instant()).abs().compareTo(settings.every())
                         < 0);
+    if (isUrgent(cluster, member) && !member.isQuotaKnown()) {
+      return turns.isRelieved(member.id())
+          ? recent.isEmpty() && isInWindow() && isWorthIt(member)
+          : recent.stream().allMatch(last -> last.ending() == DefragTurns.Ending.DONE);
+    }
     if (isUrgent(cluster, member)) {
       return recent.isEmpty()
           || (recent.get().ending() == DefragTurns.Ending.DONE
@@ -139,10 +148,19 @@ final class Defragmenter {
           "a cluster of one member pauses meanwhile, so it needs an open window",
           "set maintenance.defragment.window; 00:00-24:00 allows any time");
     }
+    requireRested(member);
     if (!machine.runs(cluster, member)) {
       throw new RefusedException(
           member.name() + " is next, and only the agent on its machine defragments it",
           "that agent needs the same section maintenance, and must be able to read member.data-dir; its log says what it waits for");
+    }
+  }
+
+  /// A client that has left the last member may be at this one now, with little of its lease left.
+  private void requireRested(MemberState member) {
+    if (turns.isResting(member.id(), settings.rest(), clock.instant())) {
+      throw new RefusedException(
+          member.name() + " is next, after a rest in which clients can renew their leases");
     }
   }
 
@@ -152,6 +170,7 @@ final class Defragmenter {
     DefragTurns.Claim claim = turns.draft(member.id());
     try {
       turns.take(claim);
+      requireRested(member);
       ClusterState now = calls.lookClosely();
       now.requireHealthy();
       if (!now.isAlone() && now.has(member.id(), Role.LEADER)) {
@@ -195,6 +214,9 @@ final class Defragmenter {
     log.accept("defragmented " + member.name());
     turns.recordAttempt(
         member.id(), clock.instant(), cluster.compactRevision(), DefragTurns.Ending.DONE);
+    if (cluster.isFull() && !member.isQuotaKnown()) {
+      turns.markRelieved(member.id());
+    }
     turns.release(claim);
   }
 }

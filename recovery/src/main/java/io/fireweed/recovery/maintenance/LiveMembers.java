@@ -1,13 +1,17 @@
 package io.fireweed.recovery.maintenance;
 
+import com.google.protobuf.ByteString;
 import io.fireweed.api.rpc.Member;
+import io.fireweed.api.rpc.RangeRequest;
 import io.fireweed.api.rpc.StatusResponse;
 import io.fireweed.archive.capture.member.AnsweringMember;
 import io.fireweed.archive.capture.member.LinearizableRead;
 import io.fireweed.archive.capture.member.LiveCluster;
 import io.fireweed.archive.capture.member.MemberConnections;
 import io.fireweed.archive.capture.member.MemberFailure;
+import io.fireweed.archive.capture.member.ReportedSizes;
 import io.fireweed.archive.object.EtcdAlarm;
+import io.fireweed.archive.object.Learner;
 import io.fireweed.client.ClientOptions;
 import io.fireweed.client.MemberMetrics;
 import io.fireweed.client.Rpc;
@@ -39,14 +43,21 @@ final class LiveMembers implements MemberCalls, AutoCloseable {
   private static final Duration QUOTA_MEMORY = Duration.ofMinutes(10);
 
   private final ClientOptions options;
+  private final OtherQuotas otherQuotas;
   private final MemberConnections connections = new MemberConnections();
   private final SequencedMap<Long, AnsweringMember> healthy = new LinkedHashMap<>();
   private final Map<Long, Long> quotas = new HashMap<>();
   private long quotasNanos = System.nanoTime();
   private volatile boolean isDefragmenting;
 
-  LiveMembers(ClientOptions options) {
+  /// Knows quotas that the members do not report.
+  interface OtherQuotas {
+    Optional<Long> findBytes(long clusterId, long member);
+  }
+
+  LiveMembers(ClientOptions options, OtherQuotas otherQuotas) {
     this.options = options;
+    this.otherQuotas = otherQuotas;
   }
 
   ClusterState look() throws IOException {
@@ -99,34 +110,74 @@ final class LiveMembers implements MemberCalls, AutoCloseable {
     }
     List<ClusterState.MemberState> members = new ArrayList<>();
     List<String> unhealthy = new ArrayList<>();
+    List<Learner> silentLearners = new ArrayList<>();
+    ReportedSizes reported = new ReportedSizes(cluster);
     for (Member listed : LiveCluster.listedBy(source)) {
       String name =
           listed.getName().isEmpty() ? new MemberId(listed.getID()).toString() : listed.getName();
-      cluster.members().stream()
-          .filter(member -> member.id() == listed.getID())
-          .forEach(member -> members.add(describe(cluster, member, name)));
+      Optional<ClusterState.MemberState> state =
+          cluster.members().stream()
+              .filter(member -> member.id() == listed.getID())
+              .findFirst()
+              .map(member -> describe(reported, member, name));
+      if (state.isEmpty() && listed.getIsLearner() && !alarms.isEmpty()) {
+        state =
+            reported
+                .findOfRefusing(listed)
+                .map(sizes -> describe(listed.getID(), name, ClusterState.Role.LEARNER, sizes));
+      }
+      state.ifPresent(members::add);
+      if (state.isEmpty() && listed.getIsLearner()) {
+        silentLearners.add(new Learner(listed.getID(), listed.getName()));
+      }
       if (!listed.getIsLearner() && !healthy.containsKey(listed.getID())) {
         unhealthy.add(name);
       }
     }
     LinearizableRead read = LinearizableRead.takeUndated(source);
     return new ClusterState(
-        source.clusterId(), members, unhealthy, alarms, read.revision(), read.compactRevision());
+        source.clusterId(),
+        members,
+        unhealthy,
+        silentLearners,
+        alarms,
+        read.revision(),
+        read.compactRevision());
   }
 
   private ClusterState.MemberState describe(
-      LiveCluster cluster, AnsweringMember member, String name) {
+      ReportedSizes reported, AnsweringMember member, String name) {
     StatusResponse status = member.first();
-    long quota = quotas.computeIfAbsent(member.id(), _ -> cluster.askQuotaBytes(member));
+    long quota = quotas.computeIfAbsent(member.id(), _ -> askQuotaBytes(reported, member));
     ClusterState.Role voter =
         status.getLeader() == member.id() ? ClusterState.Role.LEADER : ClusterState.Role.FOLLOWER;
-    return new ClusterState.MemberState(
+    return describe(
         member.id(),
         name,
         status.getIsLearner() ? ClusterState.Role.LEARNER : voter,
+        status.toBuilder().setDbSizeQuota(quota).build());
+  }
+
+  private static ClusterState.MemberState describe(
+      long id, String name, ClusterState.Role role, StatusResponse status) {
+    return new ClusterState.MemberState(
+        id,
+        name,
+        role,
         status.getVersion(),
-        DbSizes.of(status.toBuilder().setDbSizeQuota(quota).build(), DbSizes.USUAL_QUOTA_BYTES),
-        quota != 0);
+        DbSizes.of(status, DbSizes.USUAL_QUOTA_BYTES),
+        status.getDbSizeQuota() != 0);
+  }
+
+  private long askQuotaBytes(ReportedSizes reported, AnsweringMember member) {
+    long bytes = reported.askQuotaBytes(member);
+    return bytes != 0 ? bytes : otherQuotas.findBytes(member.clusterId(), member.id()).orElse(0L);
+  }
+
+  boolean hasKey(String key) {
+    RangeRequest request =
+        RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)).setCountOnly(true).build();
+    return anyHealthy().call(Rpc.RANGE, request).getCount() > 0;
   }
 
   @Override

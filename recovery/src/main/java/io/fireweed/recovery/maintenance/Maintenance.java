@@ -3,6 +3,7 @@ package io.fireweed.recovery.maintenance;
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.object.EtcdWarning;
+import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.Repository;
 import io.fireweed.archive.settings.MaintenanceSettings;
 import io.fireweed.archive.settings.Settings;
@@ -15,8 +16,10 @@ import io.fireweed.format.fault.Finding;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.schema.MemberId;
 import io.fireweed.recovery.backup.MachineBackup;
+import io.fireweed.recovery.maintenance.KubernetesRelief.Stage;
 import java.io.Closeable;
 import java.io.IOException;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -38,6 +41,7 @@ public final class Maintenance implements Closeable {
   private final DefragTurns turns;
   private final Preconditions preconditions;
   private final Optional<Defragmenter> defragmenter;
+  private final KubernetesRelief relief;
   private final SavingMachines machines = new SavingMachines(System::nanoTime);
   private long compactionDueNanos = System.nanoTime();
   private volatile boolean isOtherPaused;
@@ -73,7 +77,8 @@ public final class Maintenance implements Closeable {
     this.clock = clock;
     this.log = log;
     this.first = open(backup.settings(), backup.settings().repository());
-    this.members = new LiveMembers(backup.cluster().client());
+    this.members = new LiveMembers(backup.cluster().client(), this::findQuotaBytes);
+    this.relief = new KubernetesRelief(backup.settings().schedule().every(), System::nanoTime);
     this.turns = new DefragTurns(first.store(), backup.cluster().name(), System::nanoTime);
     this.preconditions = new Preconditions(backup, first, clock);
     this.defragmenter =
@@ -88,15 +93,23 @@ public final class Maintenance implements Closeable {
   public Outcome round() throws IOException {
     ClusterState before = look();
     Map<Task, Finding> obstacles = new EnumMap<>(Task.class);
+    Stage stage =
+        relief.after(
+            before, () -> settings.compactsKubernetes() && members.hasKey(KubernetesRelief.KEY));
     ClusterState compacted =
-        attempt(Task.COMPACT, () -> compact(before), obstacles) ? look() : before;
+        attempt(Task.COMPACT, () -> compact(before, stage), obstacles) ? look() : before;
+    boolean awaitsCompaction =
+        stage == Stage.BEFORE_FIRST
+            && !before.voters().stream()
+                .allMatch(ClusterState.MemberState::wouldHaveRoomIfDefragmented);
     boolean hasDefragmented =
         attempt(
             Task.DEFRAGMENT,
-            () -> defragmenter.isPresent() && defragmenter.get().run(compacted),
+            () ->
+                defragmenter.isPresent() && !awaitsCompaction && defragmenter.get().run(compacted),
             obstacles);
     ClusterState after = hasDefragmented ? look() : compacted;
-    boolean hasDisarmed = attempt(Task.DISARM, () -> disarm(after), obstacles);
+    boolean hasDisarmed = attempt(Task.DISARM, () -> disarm(after, stage), obstacles);
     return new Outcome(obstacles, after.isFull(), hasDefragmented || hasDisarmed);
   }
 
@@ -126,6 +139,20 @@ public final class Maintenance implements Closeable {
     }
   }
 
+  private Optional<Long> findQuotaBytes(long clusterId, long member) {
+    try {
+      List<Head> heads =
+          preconditions.read(first).folders().stream()
+              .flatMap(folder -> folder.head().stream())
+              .toList();
+      return new NotedQuotas(heads, clock.instant())
+          .findBytes(clusterId, member)
+          .or(backup.cluster()::quotaBytes);
+    } catch (Fault | IOException unread) {
+      return backup.cluster().quotaBytes();
+    }
+  }
+
   private static boolean attempt(Task task, Work work, Map<Task, Finding> obstacles) {
     try {
       return work.run();
@@ -137,15 +164,20 @@ public final class Maintenance implements Closeable {
     }
   }
 
-  private boolean compact(ClusterState cluster) throws IOException {
-    if (settings.compactAfter().isEmpty()
+  private boolean compact(ClusterState cluster, Stage stage) throws IOException {
+    if (stage == Stage.BEFORE_FIRST) {
+      throw new RefusedException(
+          "Kubernetes cannot compact during NOSPACE, so the agents do when the alarm has lasted for two backup runs");
+    }
+    Optional<Duration> age =
+        stage == Stage.DUE ? Optional.of(Duration.ZERO) : settings.compactAfter();
+    if (age.isEmpty()
         || cluster.revision() - 1 <= cluster.compactRevision()
         || (System.nanoTime() - compactionDueNanos < 0 && !cluster.isFull())) {
       return false;
     }
     cluster.requireIntact();
-    Compactor compactor =
-        new Compactor(settings.compactAfter().get(), backup.settings().schedule().every());
+    Compactor compactor = new Compactor(age.get(), backup.settings().schedule().every());
     Compactor.Choice choice;
     try {
       choice = choose(compactor, cluster);
@@ -193,20 +225,15 @@ public final class Maintenance implements Closeable {
         Compactor.revisionsIn(own.data()), saved, cluster.compactRevision(), now);
   }
 
-  private boolean disarm(ClusterState cluster) {
+  private boolean disarm(ClusterState cluster, Stage stage) {
     if (!settings.disarms() || !cluster.isFull()) {
       return false;
     }
     cluster.requireHealthy();
-    for (ClusterState.MemberState member : cluster.members()) {
-      if (!member.hasRoom()) {
-        throw new RefusedException(
-            member.isQuotaKnown()
-                ? "the db of " + member.name() + " is not below 90 % of its quota"
-                : member.name() + " does not report its quota",
-            EtcdWarning.NOSPACE_HINT);
-      }
-    }
+    cluster.requireRoom(
+        settings.compactAfter().isEmpty() && stage == Stage.NOT_NEEDED
+            ? "the agents do not compact this cluster; to let them discard old revisions, set maintenance.compact-after"
+            : EtcdWarning.NOSPACE_HINT);
     members.disarm(id -> log.accept("disarmed NOSPACE of member " + new MemberId(id)));
     return true;
   }

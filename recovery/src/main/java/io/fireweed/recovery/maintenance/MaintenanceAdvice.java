@@ -44,7 +44,7 @@ public record MaintenanceAdvice(List<Head> heads, MaintenanceSettings settings) 
       lines.add(
           "a defragmentation would free "
               + Humanize.bytes(sizes.size() - sizes.inUse())
-              + "; to let the agents do that, set maintenance: {defragment: on}");
+              + ", but pauses each member, and clients may lose locks whose leases are shorter than that pause; to let the agents defragment, set maintenance: {defragment: on}");
     }
     if (settings.compactAfter().isEmpty()
         && sizes.usage() >= NOTABLE_SHARE

@@ -164,7 +164,7 @@ final class DefragWorld implements AutoCloseable {
       Defragmenter defragmenter =
           new Defragmenter(
               new MaintenanceSettings.Defragment(
-                  "dbSizeFree > 0", Optional.empty(), Duration.ofSeconds(30)),
+                  "dbSizeFree > 0", Optional.empty(), Duration.ofSeconds(30), Duration.ZERO),
               this,
               new DefragTurns(store, "prod", () -> TimeUnit.SECONDS.toNanos(second + skew)),
               this,
@@ -206,7 +206,13 @@ final class DefragWorld implements AutoCloseable {
         pause();
       }
       return new ClusterState(
-          1, members, unhealthy, isFull ? Set.of(EtcdAlarm.Type.NOSPACE) : Set.of(), 100, 0);
+          1,
+          members,
+          unhealthy,
+          List.of(),
+          isFull ? Set.of(EtcdAlarm.Type.NOSPACE) : Set.of(),
+          100,
+          0);
     }
 
     @Override

@@ -26,8 +26,7 @@ class DefragmenterTest implements MemberCalls, Defragmenter.OwnMachine {
   private final TurnStore store = new TurnStore();
   private final List<String> done = new ArrayList<>();
   private Instant now = Instant.parse("2027-01-01T12:00:00Z");
-  private final DefragTurns turns =
-      new DefragTurns(store, "prod", () -> now.toEpochMilli() * 1_000_000);
+  private DefragTurns turns = newTurns();
   private int size = 3;
   private long leader = 1;
   private long own;
@@ -38,6 +37,8 @@ class DefragmenterTest implements MemberCalls, Defragmenter.OwnMachine {
   private List<String> unhealthy = List.of();
   private Set<EtcdAlarm.Type> alarms = Set.of();
   private boolean timesOut;
+  private boolean isQuotaKnown = true;
+  private Duration rest = Duration.ZERO;
 
   @Test
   void theLeaderComesLastAfterItHasHandedOverAndThenAllRest() throws IOException {
@@ -129,11 +130,60 @@ class DefragmenterTest implements MemberCalls, Defragmenter.OwnMachine {
     assertThat(store.list("")).isEmpty();
   }
 
+  @ParameterizedTest
+  @ValueSource(longs = {-300, 0, 300})
+  void theNextMemberRestsForThirtySecondsWhateverTheOtherClockSays(long aheadSeconds)
+      throws IOException {
+    rest = MaintenanceSettings.Defragment.USUAL.rest();
+    store.put(
+        "prod/turns/defragged-2-" + now.plusSeconds(aheadSeconds).toEpochMilli() + "-0-done",
+        Bytes.EMPTY);
+    refuses(3, "after a rest");
+    now = now.plusSeconds(29);
+    refuses(3, "after a rest");
+    now = now.plusSeconds(1);
+    assertThat(run(3)).isTrue();
+    refuses(1, "after a rest");
+  }
+
+  @Test
+  void anAttemptOfLongAgoCostsNoRest() throws IOException {
+    rest = Duration.ofSeconds(30);
+    store.put(
+        "prod/turns/defragged-3-" + now.minusSeconds(7200).toEpochMilli() + "-0-done", Bytes.EMPTY);
+    assertThat(run(2)).isTrue();
+  }
+
+  @Test
+  void withoutAQuotaEachMemberIsDefragmentedOnceForAnAlarm() throws IOException {
+    isQuotaKnown = false;
+    window = "02:00-04:00";
+    for (int alarm = 0; alarm < 2; alarm++) {
+      alarms = Set.of(EtcdAlarm.Type.NOSPACE);
+      for (long member : List.of(2L, 3L, 1L)) {
+        leader = 1;
+        compacted++;
+        turns = newTurns();
+        assertThat(run(member)).isTrue();
+      }
+      assertThat(store.exists("prod/turns/nospace-2")).isTrue();
+      now = now.plusSeconds(alarm * 7200);
+      assertThat(List.of(run(1), run(2), run(3))).containsOnly(false);
+      alarms = Set.of();
+      assertThat(run(1)).isFalse();
+      assertThat(store.list("")).hasSize(3);
+    }
+  }
+
+  private DefragTurns newTurns() {
+    return new DefragTurns(store, "prod", () -> now.toEpochMilli() * 1_000_000);
+  }
+
   private boolean run(long member) throws IOException {
     own = member;
     MaintenanceSettings.Defragment settings =
         new MaintenanceSettings.Defragment(
-            "dbQuotaUsage > 0.8", TimeWindow.parse(window), Duration.ofHours(1));
+            "dbQuotaUsage > 0.8", TimeWindow.parse(window), Duration.ofHours(1), rest);
     return new Defragmenter(settings, this, turns, this, () -> now, _ -> {}).run(lookClosely());
   }
 
@@ -156,9 +206,10 @@ class DefragmenterTest implements MemberCalls, Defragmenter.OwnMachine {
                         id == leader ? Role.LEADER : Role.FOLLOWER,
                         version,
                         sizes,
-                        true))
+                        isQuotaKnown))
             .toList(),
         unhealthy,
+        List.of(),
         alarms,
         100,
         compacted);

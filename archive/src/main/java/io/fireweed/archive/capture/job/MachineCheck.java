@@ -19,4 +19,9 @@ public interface MachineCheck {
   default Optional<StoppedMember> findStopped(MemberListing cluster) throws IOException {
     return Optional.empty();
   }
+
+  /// {@return the quota that a member was started with, if it runs here; negative if it has none}
+  default Optional<Long> findQuotaBytes(long clusterId, long member) {
+    return Optional.empty();
+  }
 }

@@ -11,7 +11,6 @@ import io.fireweed.client.ClientOptions;
 import io.fireweed.client.Endpoint;
 import io.fireweed.client.EtcdClient;
 import io.fireweed.client.EtcdctlFlags;
-import io.fireweed.client.MemberMetrics;
 import io.fireweed.client.RefusedCertificate;
 import io.fireweed.client.Rpc;
 import io.fireweed.format.fault.Code;
@@ -460,17 +459,6 @@ public final class LiveCluster {
             .map(
                 one -> new MemberListing.Answer(one.endpoint(), one.id(), one.first().getVersion()))
             .toList());
-  }
-
-  /// {@return a member's quota; 0 if it does not report it, and less if it has none}
-  public long askQuotaBytes(AnsweringMember member) {
-    long reported = member.first().getDbSizeQuota();
-    return reported != 0
-        ? reported
-        : Math.round(
-            new MemberMetrics(member.endpoint(), options.tls())
-                .find("etcd_server_quota_backend_bytes")
-                .orElse(0));
   }
 
   public ClientOptions options() {

@@ -58,7 +58,9 @@ public record ClusterFlags(String keyFlag) {
     }
     return new Settings.Cluster(
         clusters.getFirst().name(),
-        client(call, clusters.getFirst().client(), _ -> Optional.empty()));
+        client(call, clusters.getFirst().client(), _ -> Optional.empty()),
+        Settings.Listing.EVERY_MEMBER,
+        clusters.getFirst().quotaBytes());
   }
 
   /// {@return what the flags say, or else the variables of etcdctl}
