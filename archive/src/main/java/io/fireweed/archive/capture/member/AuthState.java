@@ -47,8 +47,8 @@ public final class AuthState {
   /// {@return whether every member understands AuthStatus}
   ///
   /// A member that was just added, or is down, has not told its release. But no member of 3.4 can
-  /// be in a cluster of version 3.5, or beside a member of 3.6. A restored cluster has no version
-  /// until all members have answered, and the backups from before the restore then decide.
+  /// be in a cluster of version 3.5. A restored cluster has no version until all members have
+  /// answered, and the backups from before the restore then decide.
   public static boolean mayAskStatus(
       LiveCluster cluster, AnsweringMember member, Surroundings around, LastHead last)
       throws IOException {
@@ -56,8 +56,7 @@ public final class AuthState {
     if (!versions.stream().allMatch(AuthState::hasAuthStatus)) {
       return false;
     }
-    if (versions.size() == around.members().size()
-        || versions.stream().anyMatch(version -> !version.startsWith("3.5."))) {
+    if (versions.size() == around.members().size()) {
       return true;
     }
     // A new cluster has the version 3.0 until its leader knows the releases of all members.

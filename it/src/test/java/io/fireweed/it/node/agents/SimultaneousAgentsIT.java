@@ -1,5 +1,6 @@
 package io.fireweed.it.node.agents;
 
+import io.fireweed.restore.plan.Opening;
 import static io.fireweed.it.backup.RunningAgent.stored;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -72,13 +73,14 @@ class SimultaneousAgentsIT extends Scenarios {
 
     site.recover();
 
+    assertThat(site.plan().opening().scope()).isEqualTo(Opening.Scope.WHOLE_CLUSTER);
     assertThat(site.plan().findVerdict().orElseThrow().offer().revision()).isEqualTo(ticked);
     site.requireRecovered();
     site.requireBackupsGoOn();
   }
 
   @Test
-  void aStandbyAndAPinHaveThoseTicksToo() throws IOException {
+  void aStandbyADrillAndAPinHaveThoseTicksToo() throws IOException {
     long ticked = loseAllDisksBeforeTheFirstSegment();
     m2.settings = "capture: off\ndrill: off\nstandby: {dir: standby}";
     try (RunningAgent spare = m2.agent()) {
@@ -86,6 +88,7 @@ class SimultaneousAgentsIT extends Scenarios {
     }
 
     m2.fireweed("restore @latest --plan --members m1=" + m1.peerUrl).ends(0, "" + ticked);
+    m1.fireweed("drill @latest").ends(0, "revision " + ticked);
     String ticking = site.catalog().folders().getFirst().id();
     m1.fireweed("changes --history %s --since rev:%d".formatted(ticking, ticked - 4))
         .ends(0, "ticked");
@@ -93,8 +96,8 @@ class SimultaneousAgentsIT extends Scenarios {
     m1.fireweed("get @pin:newest ticked").ends(0, "ticked");
   }
 
-  /// The cluster has no version until all members have answered, so only the releases of the other
-  /// members and the earlier backups show that the auth revision may be asked for.
+  /// The cluster has no version until all members have answered, so only the earlier backups show
+  /// that the auth revision may be asked for.
   @ParameterizedTest
   @EnumSource(names = {"GO_3_5", "GO_3_7"})
   void aMemberThatStartsLateAfterARestoreCausesNoSecondSnapshot(Kind kind) throws IOException {

@@ -1,5 +1,6 @@
 package io.fireweed.it.node.site;
 
+import io.fireweed.restore.plan.Opening;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.archive.catalog.Catalog;
@@ -68,7 +69,7 @@ record NewestPoint(Repository repository, long revision, Set<String> decidedPlan
     for (Plan plan : new Plans(repository, CLUSTER).all()) {
       Optional<Verdict> verdict = plan.findVerdict();
       if (verdict.isPresent()
-          && plan.opening().at().isEmpty()
+          && plan.opening().scope() == Opening.Scope.WHOLE_CLUSTER
           && !decidedPlans.contains(plan.id())) {
         assertThat(verdict.get().offer().revision())
             .as("the point of plan %s, which has ended with exit code 0", plan.id())
