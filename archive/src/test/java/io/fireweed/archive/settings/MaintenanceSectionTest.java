@@ -97,7 +97,6 @@ class MaintenanceSectionTest {
         "rule: 0.8",
         "rule: dbSizeFree > 100MB",
         "rule: dbQuotaUsage > 80%",
-        "rule: dbQuotaUsage > 80",
         "every: 5"
       })
   void aMistakeIsRefusedWithItsLine(String setting) {

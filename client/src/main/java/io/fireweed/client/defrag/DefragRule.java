@@ -1,6 +1,7 @@
 package io.fireweed.client.defrag;
 
 import io.fireweed.format.fault.RefusedException;
+import java.util.List;
 import java.util.Map;
 
 /// A condition on the size of a db, as etcd-defrag takes it:
@@ -14,6 +15,10 @@ import java.util.Map;
 /// ```
 ///
 /// What holds is 1, what does not is 0; anything but 0 counts as holding.
+///
+/// `dbQuotaUsage` is a share. A fixed number from 2 on that is compared with it counts as a
+/// percentage, since the rule could otherwise never hold. Refusing such a rule would stop the
+/// backups of a machine that has it in its configuration.
 public final class DefragRule {
   private static final int DEPTH_MAX = 100;
   private static final String USAGE = "dbQuotaUsage";
@@ -87,22 +92,24 @@ public final class DefragRule {
 
   private double compare() {
     Side left = side();
-    if (take(">=")) {
-      return number(left.value() >= otherSide(left));
+    for (String sign : List.of(">=", "<=", "==", "!=", ">", "<")) {
+      if (take(sign)) {
+        Side right = side();
+        return number(holds(valueBeside(left, right), sign, valueBeside(right, left)));
+      }
     }
-    if (take("<=")) {
-      return number(left.value() <= otherSide(left));
-    }
-    if (take("==")) {
-      return number(left.value() == otherSide(left));
-    }
-    if (take("!=")) {
-      return number(left.value() != otherSide(left));
-    }
-    if (take(">")) {
-      return number(left.value() > otherSide(left));
-    }
-    return take("<") ? number(left.value() < otherSide(left)) : left.value();
+    return left.value();
+  }
+
+  private static boolean holds(double left, String sign, double right) {
+    return switch (sign) {
+      case ">=" -> left >= right;
+      case "<=" -> left <= right;
+      case "==" -> left == right;
+      case "!=" -> left != right;
+      case ">" -> left > right;
+      default -> left < right;
+    };
   }
 
   private Side side() {
@@ -115,14 +122,9 @@ public final class DefragRule {
         nameCount == namesBefore && value >= LEAST_PERCENTAGE);
   }
 
-  private double otherSide(Side left) {
-    Side right = side();
-    if ((left.isUsage() && right.isPercentage()) || (left.isPercentage() && right.isUsage())) {
-      throw new RefusedException(
-          "bad defrag rule %s: %s is a share from 0 to 1, so write 0.8 for 80 %%"
-              .formatted(text, USAGE));
-    }
-    return right.value();
+  /// {@return the value of one side, as a share if it is a percentage beside `dbQuotaUsage`}
+  private static double valueBeside(Side side, Side other) {
+    return side.isPercentage() && other.isUsage() ? side.value() / 100 : side.value();
   }
 
   private double sum() {

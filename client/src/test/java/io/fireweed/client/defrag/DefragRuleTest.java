@@ -51,15 +51,14 @@ class DefragRuleTest {
   @ValueSource(
       strings = {
         "dbQuotaUsage > 80",
-        "dbQuotaUsage>=2",
+        "dbQuotaUsage>=80",
         "80 < dbQuotaUsage",
-        "(dbQuotaUsage) < 8*10",
-        "dbSizeFree > 1000 || dbQuotaUsage > 80"
+        "!((dbQuotaUsage) < 8*10)",
+        "1 > 2 || dbQuotaUsage > 80"
       })
-  void aPercentageInPlaceOfAShareIsRefused(String rule) {
-    assertThatThrownBy(() -> DefragRule.holds(rule, NAMES))
-        .isInstanceOf(RefusedException.class)
-        .hasMessageContaining("write 0.8 for 80 %");
+  void aNumberThatIsTooLargeForAShareIsAPercentage(String rule) {
+    assertThat(DefragRule.holds(rule, Map.of("dbQuotaUsage", 0.81))).isTrue();
+    assertThat(DefragRule.holds(rule, Map.of("dbQuotaUsage", 0.79))).isFalse();
   }
 
   @Test

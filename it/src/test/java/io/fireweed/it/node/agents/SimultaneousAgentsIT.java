@@ -1,6 +1,5 @@
 package io.fireweed.it.node.agents;
 
-import io.fireweed.restore.plan.Opening;
 import static io.fireweed.it.backup.RunningAgent.stored;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -14,6 +13,7 @@ import io.fireweed.it.cluster.Kind;
 import io.fireweed.it.node.site.Box;
 import io.fireweed.it.node.site.Scenarios;
 import io.fireweed.it.node.site.Site;
+import io.fireweed.restore.plan.Opening;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

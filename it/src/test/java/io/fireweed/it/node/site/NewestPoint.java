@@ -1,6 +1,5 @@
 package io.fireweed.it.node.site;
 
-import io.fireweed.restore.plan.Opening;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.archive.catalog.Catalog;
@@ -11,6 +10,7 @@ import io.fireweed.archive.point.PointBuilder;
 import io.fireweed.archive.point.PointRequest;
 import io.fireweed.archive.store.Stores;
 import io.fireweed.format.fault.Fault;
+import io.fireweed.restore.plan.Opening;
 import io.fireweed.restore.plan.Plan;
 import io.fireweed.restore.plan.Plans;
 import io.fireweed.restore.plan.Verdict;
