@@ -9,7 +9,6 @@ import io.fireweed.fixtures.Slow;
 import io.fireweed.fixtures.StoreServer;
 import io.fireweed.it.backup.RunningAgent;
 import io.fireweed.it.node.site.Box;
-import io.fireweed.it.node.site.Call;
 import io.fireweed.it.node.site.Scenarios;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -76,9 +75,10 @@ class StoreStoryIT extends Scenarios {
         m1.fireweed("get " + site.repository + "@latest last").ends(0, "ticked");
         site.lose(m1, m2, m3);
       }
-      // Without conditional writes, machines that begin at the same moment may each open a plan.
-      Call opening = m1.node("recover").says("for [m1, m2, m3]");
-      site.finish(List.of(opening, m2.node("recover"), m3.node("recover")), 0);
+      site.recover();
+      assertThat(store.list("plans/"))
+          .filteredOn(entry -> entry.name().matches(".*(-open\\.txt|-bid\\..*)"))
+          .hasSize(1);
       site.requireRecovered();
       m1.fireweed("verify " + site.repository).ends(0);
       return said;

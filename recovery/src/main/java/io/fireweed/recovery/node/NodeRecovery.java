@@ -32,8 +32,8 @@ import io.fireweed.recovery.settings.IdentityCheck;
 import io.fireweed.recovery.settings.MovedMember;
 import io.fireweed.recovery.settings.PlanRole;
 import io.fireweed.restore.plan.Address;
-import io.fireweed.restore.plan.ConditionalWrite;
 import io.fireweed.restore.plan.Opening;
+import io.fireweed.restore.plan.OpeningTurn;
 import io.fireweed.restore.plan.Peer;
 import io.fireweed.restore.plan.PendingRewind;
 import io.fireweed.restore.plan.Plan;
@@ -54,10 +54,6 @@ import java.util.Optional;
 /// member's db if that has the hash of the last witness or checksum, and all else from the label of
 /// the base.
 public final class NodeRecovery {
-  /// Without conditional writes, each machine waits this long for every machine before it, so that
-  /// only one opens a plan.
-  private static final Duration HEAD_START = Duration.ofSeconds(4);
-
   static final Finding NO_RECIPIENTS =
       new Finding(
           Code.KEYS_NEEDED,
@@ -244,23 +240,7 @@ public final class NodeRecovery {
       plans.refresh();
       return plans.findOpen(node.now()).orElseThrow(() -> refusal);
     }
-    ConditionalWrite.Worth lock = ConditionalWrite.tryOut(node.backups().repository().store());
-    if (lock == ConditionalWrite.Worth.FAILS) {
-      node.waiter()
-          .say(
-              "this store lets two writers have one name; if two plans are opened, you will be asked to name one");
-      node.waiter()
-          .sleep(
-              HEAD_START.multipliedBy(
-                  founder.isPresent()
-                      ? 0
-                      : Math.floorMod(
-                          opening.names().indexOf(machine.name()), opening.names().size() + 1)));
-    }
-    plans.refresh();
-    return plans.nextNumber() > opening.number()
-        ? plans.all().getLast()
-        : plans.open(opening, Optional.of(machine.name()), lock);
+    return new OpeningTurn(plans, opening, machine.name(), machine.id()).open(node.waiter()::sleep);
   }
 
   private void requireRole(Optional<String> founder) {

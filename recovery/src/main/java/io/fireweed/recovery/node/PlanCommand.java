@@ -3,7 +3,6 @@ package io.fireweed.recovery.node;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.fault.RefusedException;
-import io.fireweed.restore.plan.ConditionalWrite;
 import io.fireweed.restore.plan.Opening;
 import io.fireweed.restore.plan.Plan;
 import io.fireweed.restore.plan.Plans;
@@ -34,8 +33,7 @@ public record PlanCommand(Plans plans) {
 
   /// Stores a plan, and refuses if a machine or another operator has opened one meanwhile.
   public Plan write(Opening opening, Instant now) throws IOException {
-    Plan plan =
-        plans.open(opening, Optional.empty(), ConditionalWrite.tryOut(plans.repository().store()));
+    Plan plan = plans.open(opening, Optional.empty());
     if (!plan.id().equals(opening.id())) {
       throw alreadyOpen(plan);
     }

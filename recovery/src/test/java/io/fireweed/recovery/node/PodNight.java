@@ -10,7 +10,6 @@ import io.fireweed.recovery.context.NodeOptions;
 import io.fireweed.recovery.machine.Waiter;
 import io.fireweed.recovery.pod.PodAction;
 import io.fireweed.recovery.pod.PodSurvey;
-import io.fireweed.restore.plan.ConditionalWrite;
 import io.fireweed.restore.plan.Plan;
 import io.fireweed.restore.plan.Plans;
 import io.fireweed.restore.plan.Step;
@@ -145,8 +144,7 @@ final class PodNight {
                   Optional.empty(),
                   world.now())
               .opening(),
-          Optional.empty(),
-          ConditionalWrite.Worth.HOLDS);
+          Optional.empty());
     }
   }
 

@@ -9,7 +9,6 @@ import io.fireweed.format.fault.Fault;
 import io.fireweed.recovery.context.NodeOptions;
 import io.fireweed.recovery.context.OperatorDecisions;
 import io.fireweed.recovery.machine.Waiter;
-import io.fireweed.restore.plan.ConditionalWrite;
 import io.fireweed.restore.plan.Opening;
 import io.fireweed.restore.plan.Peer;
 import io.fireweed.restore.plan.Plan;
@@ -188,7 +187,7 @@ final class Sites {
                 moment.word(),
                 opening.oldVoters().stream().map(Peer::peerUrls).toList(),
                 target));
-    return plans.open(opening, Optional.empty(), ConditionalWrite.Worth.HOLDS);
+    return plans.open(opening, Optional.empty());
   }
 
   /// {@return its error; nothing if it ended with 0 or 3}

@@ -304,8 +304,7 @@ public final class Plans {
   /// Opens a plan. {@return it, or the one that another machine opened in its place}
   ///
   /// @param by the member whose machine opens it; nothing for an operator
-  public Plan open(Opening wanted, Optional<String> by, ConditionalWrite.Worth lock)
-      throws IOException {
+  public Plan open(Opening wanted, Optional<String> by) throws IOException {
     if (!plans.isEmpty() && plans.getLast().isAheadOf(wanted.time())) {
       throw new RefusedException(
           Code.CLOCKS_DIFFER,
@@ -315,25 +314,20 @@ public final class Plans {
               + plans.getLast().id());
     }
     new Plan(this, wanted).shutOutEarlierReleases();
-    Label label = wanted.label().withAll("by", by.stream().toList());
-    if (lock == ConditionalWrite.Worth.HOLDS) {
-      // The slot of a plan that was deleted is in the way for a day only.
-      label =
-          write(
-              FOLDER
-                  + "slot-"
-                  + cluster
-                  + "-"
-                  + wanted.number()
-                  + "-"
-                  + LocalDate.ofInstant(wanted.time(), ZoneOffset.UTC)
-                  + ".txt",
-              label);
-    }
+    // The slot of a plan that was deleted is in the way for a day only.
+    Label label =
+        write(
+            slotPrefix(wanted) + LocalDate.ofInstant(wanted.time(), ZoneOffset.UTC) + ".txt",
+            wanted.label().withAll("by", by.stream().toList()));
     Plan plan = new Plan(this, Opening.of(label));
     Label _ = plan.write(Step.OPEN, "", label);
     refresh();
     return plan;
+  }
+
+  /// {@return how the files begin by which machines compete to open the plan with that number}
+  String slotPrefix(Opening opening) {
+    return FOLDER + "slot-" + cluster + "-" + opening.number() + "-";
   }
 
   /// {@return what an `open` or `point` file says of its plan}

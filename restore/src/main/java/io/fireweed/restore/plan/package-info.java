@@ -2,7 +2,7 @@
 ///
 /// [Plans] are those of one cluster. A [Plan] is its [Opening] and the [Step]s that machines have
 /// written since: each one's [Report] with an [Offer], then the one [Verdict] that follows from
-/// them. A [Roster] amends the voters. [ConditionalWrite] tries what the store's lock is worth.
+/// them. A [Roster] amends the voters. [OpeningTurn] lets only one machine open a plan.
 /// [RivalLogs] refuses reports from which no verdict follows. [StoredSentences] has the words that
 /// all releases must share. `docs/internals/recovery-protocol.md` has the files.
 @NullMarked

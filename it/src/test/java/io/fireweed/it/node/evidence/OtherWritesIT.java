@@ -28,7 +28,6 @@ import io.fireweed.it.node.site.Scenarios;
 import io.fireweed.it.node.site.Site;
 import io.fireweed.recovery.node.OpenPhase;
 import io.fireweed.recovery.saved.Backups;
-import io.fireweed.restore.plan.ConditionalWrite;
 import io.fireweed.restore.plan.Opening;
 import io.fireweed.restore.plan.Plans;
 import io.fireweed.restore.plan.Traits;
@@ -447,7 +446,7 @@ class OtherWritesIT extends Scenarios {
           new OpenPhase(new Backups(site.catalog(), "prod", scratch, Progress.NONE), plans)
               .draft(moment, Optional.empty(), Optional.empty(), Optional.empty(), time)
               .opening();
-      plans.open(opening, Optional.empty(), ConditionalWrite.tryOut(plans.repository().store()));
+      plans.open(opening, Optional.empty());
     }
   }
 

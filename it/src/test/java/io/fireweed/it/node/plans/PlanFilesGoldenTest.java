@@ -17,7 +17,6 @@ import io.fireweed.format.schema.EtcdRelease;
 import io.fireweed.it.node.site.Site;
 import io.fireweed.recovery.guard.Guard;
 import io.fireweed.recovery.machine.Machine;
-import io.fireweed.restore.plan.ConditionalWrite;
 import io.fireweed.restore.plan.Opening;
 import io.fireweed.restore.plan.Peer;
 import io.fireweed.restore.plan.Plan;
@@ -26,7 +25,6 @@ import io.fireweed.restore.plan.Step;
 import io.fireweed.restore.plan.Verdict;
 import io.fireweed.restore.salvage.UncommittedTail;
 import java.io.IOException;
-import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -152,21 +150,5 @@ class PlanFilesGoldenTest {
         folder.resolve(plan.path(Step.REPORT, "m1")), folder.resolve(plan.path(Step.REPORT, "m3")));
     assertThatThrownBy(() -> read().all().getFirst().reports())
         .isInstanceOf(CorruptException.class);
-  }
-
-  @Test
-  void aConditionalWriteIsTriedAndNotBelieved() throws IOException {
-    ObjectStore boasting =
-        (ObjectStore)
-            Proxy.newProxyInstance(
-                getClass().getClassLoader(),
-                new Class<?>[] {ObjectStore.class},
-                (_, method, arguments) -> {
-                  Object answer = method.invoke(store, arguments);
-                  return method.getName().equals("putIfAbsent") ? true : answer;
-                });
-    assertThat(ConditionalWrite.tryOut(boasting)).isEqualTo(ConditionalWrite.Worth.FAILS);
-    assertThat(ConditionalWrite.tryOut(store)).isEqualTo(ConditionalWrite.Worth.HOLDS);
-    assertThat(store.list("survivors/")).isEmpty();
   }
 }

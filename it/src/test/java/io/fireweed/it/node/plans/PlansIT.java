@@ -16,7 +16,6 @@ import io.fireweed.it.node.site.Scenarios;
 import io.fireweed.it.node.site.Site;
 import io.fireweed.recovery.node.OpenPhase;
 import io.fireweed.recovery.saved.Backups;
-import io.fireweed.restore.plan.ConditionalWrite;
 import io.fireweed.restore.plan.Opening;
 import io.fireweed.restore.plan.Plan;
 import io.fireweed.restore.plan.Step;
@@ -26,6 +25,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /// Plans that have ended, belong elsewhere, or were opened at once.
@@ -72,6 +72,11 @@ public class PlansIT extends Scenarios {
     Opening rival = draft(site.now());
     Call first = m1.node("recover").says("waiting for");
     String id = site.plan().id();
+    try (Stream<Path> files = Files.list(site.store().resolve("plans"))) {
+      for (Path slot : files.filter(file -> file.toString().contains("/slot-")).toList()) {
+        Files.delete(slot);
+      }
+    }
     open(rival);
     first.ends(4, Code.SEVERAL_PLANS, "--plan ");
     m2.node("recover").ends(4, id, rival.id());
@@ -144,6 +149,6 @@ public class PlansIT extends Scenarios {
   }
 
   private Plan open(Opening opening) throws IOException {
-    return site.plans().open(opening, Optional.empty(), ConditionalWrite.Worth.FAILS);
+    return site.plans().open(opening, Optional.empty());
   }
 }
