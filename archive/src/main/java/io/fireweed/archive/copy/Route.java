@@ -18,13 +18,11 @@ import java.nio.file.Path;
 public record Route(
     ObjectStore source, ObjectStore destination, Path scratch, Bandwidth bandwidth) {
   public Route {
-    String from = source.location();
-    String to = destination.location();
-    if (Stores.isSame(from, to) || Stores.isWithin(from, to) || Stores.isWithin(to, from)) {
+    if (Stores.overlap(source, destination)) {
       throw new RefusedException(
           Code.WRONG_SETTING,
           "the source and the destination are the same place, or one is within the other",
-          "name a destination outside " + from);
+          "name a destination outside " + source.location());
     }
   }
 

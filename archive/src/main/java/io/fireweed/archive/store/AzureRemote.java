@@ -62,6 +62,11 @@ record AzureRemote(BlobContainerClient container, String prefix, Attempts attemp
   }
 
   @Override
+  public String server() {
+    return container.getAccountUrl() + " " + container.getAccountName();
+  }
+
+  @Override
   public List<ObjectStore.Entry> list(String folder) throws IOException {
     List<ObjectStore.Entry> entries = new ArrayList<>();
     Set<String> tokens = new HashSet<>();

@@ -69,6 +69,16 @@ interface Remote extends AutoCloseable {
     return Optional.empty();
   }
 
+  default Optional<UnusedLock> findUnusedLock() throws IOException {
+    return Optional.empty();
+  }
+
+  /// {@return what tells this server from another one with the same buckets; empty if the location
+  /// is enough for that}
+  default String server() {
+    return "";
+  }
+
   Creation create(String name, byte[] content) throws IOException;
 
   void delete(String name) throws IOException;

@@ -1,6 +1,7 @@
 package io.fireweed.archive.store;
 
 import io.fireweed.format.fault.Code;
+import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.fault.UnavailableException;
 import java.io.ByteArrayInputStream;
@@ -60,6 +61,7 @@ final class S3Remote implements Remote {
   private static final String TYPE = "application/octet-stream";
 
   private final S3Client s3;
+  private final String server;
   private final String bucket;
   private final String prefix;
   private final S3Protection protection;
@@ -74,6 +76,13 @@ final class S3Remote implements Remote {
 
   private S3Remote(BucketUrl url, S3Access access, S3Protection protection, Attempts attempts) {
     this.s3 = access.client();
+    this.server =
+        access
+            .network()
+            .endpoint()
+            .filter(address -> !address.isOfAmazon())
+            .map(ServerAddress::toString)
+            .orElse("");
     this.bucket = url.bucket();
     this.prefix = url.prefix();
     this.protection = protection;
@@ -108,9 +117,7 @@ final class S3Remote implements Remote {
 
   private boolean lacksLock() {
     try {
-      ObjectLockConfiguration lock =
-          s3.getObjectLockConfiguration(get -> get.bucket(bucket)).objectLockConfiguration();
-      return lock == null || lock.objectLockEnabled() != ObjectLockEnabled.ENABLED;
+      return findBucketLock().isEmpty();
     } catch (S3Exception e) {
       if (code(e).equals("AccessDenied")) {
         protection.refuseWrites();
@@ -125,6 +132,36 @@ final class S3Remote implements Remote {
       }
       throw e;
     }
+  }
+
+  private Optional<ObjectLockConfiguration> findBucketLock() {
+    return Optional.ofNullable(
+            s3.getObjectLockConfiguration(get -> get.bucket(bucket)).objectLockConfiguration())
+        .filter(lock -> lock.objectLockEnabled() == ObjectLockEnabled.ENABLED);
+  }
+
+  @Override
+  public Optional<UnusedLock> findUnusedLock() throws IOException {
+    if (protection.locks()) {
+      return Optional.empty();
+    }
+    try {
+      return attempts
+          .run("", this::findBucketLock)
+          .map(
+              lock ->
+                  lock.rule() == null || lock.rule().defaultRetention() == null
+                      ? UnusedLock.LOCKS_NOTHING
+                      : UnusedLock.LOCKS_BY_DEFAULT);
+    } catch (Fault unknown) {
+      // A bucket without Object Lock answers with an error, and the credentials may not ask.
+      return Optional.empty();
+    }
+  }
+
+  @Override
+  public String server() {
+    return server;
   }
 
   @Override

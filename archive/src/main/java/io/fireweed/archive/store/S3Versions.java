@@ -40,10 +40,7 @@ final class S3Versions {
   S3Versions(S3Remote remote, S3VersionCalls calls, Optional<ServerAddress> endpoint) {
     this.calls = calls;
     this.trial = new S3VersionTrial(remote, calls);
-    this.mayBeLimited =
-        endpoint
-            .filter(server -> !server.host().matches("(?i).*\\.amazonaws\\.com(\\.cn)?"))
-            .isPresent();
+    this.mayBeLimited = endpoint.filter(server -> !server.isOfAmazon()).isPresent();
   }
 
   boolean prunes(String name) {

@@ -64,6 +64,10 @@ record ServerAddress(String scheme, String host, int port, String path) {
     return scheme.equals("http");
   }
 
+  boolean isOfAmazon() {
+    return host.matches(".*\\.amazonaws\\.com(\\.cn)?");
+  }
+
   boolean isLoopback() {
     return host.equals("localhost")
         || findLiteral(host).filter(InetAddress::isLoopbackAddress).isPresent();

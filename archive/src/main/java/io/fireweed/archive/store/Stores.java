@@ -70,6 +70,13 @@ public final class Stores {
     return store instanceof RemoteStore remote ? remote.remote().findLocks() : Optional.empty();
   }
 
+  /// {@return the bucket's Object Lock, if the location does not ask for it and the store tells}
+  public static Optional<UnusedLock> findUnusedLock(ObjectStore store) throws IOException {
+    return store instanceof RemoteStore remote
+        ? remote.remote().findUnusedLock()
+        : Optional.empty();
+  }
+
   /// {@return the location of a folder within a place, with the same parameters}
   public static String below(String location, String folder) {
     String name = folder.replaceAll("^/+|/+$", "");
@@ -93,7 +100,26 @@ public final class Stores {
     return usual(location).equals(usual(other));
   }
 
-  /// {@return whether a location is a folder below another}
+  /// {@return whether two stores are the same place, or one is within the other}
+  ///
+  /// Their locations cannot tell that alone, because a profile or a variable may name the server.
+  public static boolean overlap(ObjectStore one, ObjectStore other) {
+    String folder = folderOf(one);
+    String otherFolder = folderOf(other);
+    return serverOf(one).equals(serverOf(other))
+        && (folder.startsWith(otherFolder) || otherFolder.startsWith(folder));
+  }
+
+  private static String folderOf(ObjectStore store) {
+    String place = usual(store.location());
+    return (place.matches("(?s)(s3|azblob):.*") ? place.replaceFirst("\\?.*", "") : place) + "/";
+  }
+
+  private static String serverOf(ObjectStore store) {
+    return store instanceof RemoteStore remote ? remote.remote().server() : "";
+  }
+
+  /// {@return whether a location is a folder below another, whichever servers they name}
   public static boolean isWithin(String location, String other) {
     return usual(location).startsWith(usual(other).replaceFirst("\\?.*", "") + "/");
   }

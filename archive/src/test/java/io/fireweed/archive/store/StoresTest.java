@@ -4,12 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fireweed.format.fault.RefusedException;
+import java.io.IOException;
 import java.net.Proxy;
 import java.util.Map;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Locations. Nothing here has credentials, or sends a request.
+/// Locations. Nothing here sends a request.
 class StoresTest {
   @ParameterizedTest
   @CsvSource(
@@ -50,6 +51,32 @@ class StoresTest {
         .isInstanceOf(RefusedException.class)
         .hasMessageContaining(words)
         .hasMessageNotContaining("hunter2");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "s3://b/etcd?endpoint=http://127.0.0.1:1, s3://b?endpoint=http://127.0.0.1:2, false",
+    "s3://b/etcd?endpoint=http://127.0.0.1:1, s3://b?region=eu-west-1, false",
+    "s3://b/etcd?endpoint=http://localhost, s3://b/?endpoint=HTTP://LOCALHOST:80/, true",
+    "s3://b/etcd?region=eu-west-1, s3://b/etcd/?region=eu-west-1&timeout=5s, true",
+    "s3://b/etcd?region=a, s3://b?region=a&endpoint=https://s3.a.amazonaws.com, true",
+    "s3://b/etcd?region=a, s3://b/etcd2?region=a, false",
+    "azblob://c/etcd?account=one, azblob://c?account=other, false",
+    "azblob://c/etcd?account=one, azblob://c?account=one, true",
+    "azblob://c/x?endpoint=http://127.0.0.1:1/one, azblob://c?endpoint=http://127.0.0.1:1/two, false"
+  })
+  void placesOverlapOnlyOnOneServer(String location, String other, boolean overlap)
+      throws IOException {
+    Map<String, String> keys =
+        Map.of(
+            "AWS_ACCESS_KEY_ID", "id",
+            "AWS_SECRET_ACCESS_KEY", "key",
+            "AZURE_STORAGE_SAS_TOKEN", "sv=1&sig=x");
+    try (ObjectStore one = Stores.open(location, keys);
+        ObjectStore two = Stores.open(other, keys)) {
+      assertThat(Stores.overlap(one, two)).isEqualTo(overlap);
+      assertThat(Stores.overlap(two, one)).isEqualTo(overlap);
+    }
   }
 
   @ParameterizedTest
