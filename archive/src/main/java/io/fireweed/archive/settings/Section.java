@@ -127,7 +127,7 @@ record Section(Setting whole, Map<String, Setting> values) {
     return 2.0 * shared / (a.length() + b.length() - 2);
   }
 
-  private static String folded(String name) {
+  static String folded(String name) {
     return name.toLowerCase(Locale.ROOT).replace("-", "").replace("_", "");
   }
 }

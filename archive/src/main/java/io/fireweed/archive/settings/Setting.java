@@ -134,8 +134,12 @@ record Setting(Path file, Map<String, String> environment, String name, Node nod
 
   /// {@return the file of that name, if this is one}
   Optional<Path> findFile() {
+    return findPath().filter(Files::isRegularFile);
+  }
+
+  Optional<Path> findPath() {
     try {
-      return Optional.of(path()).filter(Files::isRegularFile);
+      return Optional.of(path());
     } catch (RefusedException noPath) {
       return Optional.empty();
     }

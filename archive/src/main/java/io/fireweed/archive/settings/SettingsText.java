@@ -30,8 +30,12 @@ final class SettingsText {
       if (bytes.length > MAX_BYTES) {
         throw new RefusedException(file + " is larger than the limit of " + MAX_BYTES + " bytes");
       }
-      return HumanText.decode(bytes, file.toString()).replace("\r\n", "\n").replace('\r', '\n');
+      return decode(bytes, file);
     }
+  }
+
+  static String decode(byte[] content, Path file) {
+    return HumanText.decode(content, file.toString()).replace("\r\n", "\n").replace('\r', '\n');
   }
 
   static String readWithoutLineEnd(Path file) throws IOException {

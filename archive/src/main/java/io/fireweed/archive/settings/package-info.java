@@ -1,5 +1,5 @@
 /// `fireweed.yaml`: [SettingsFile] reads it as [Settings], [PortableSettings] rewrites it for other
-/// machines, and [WritingKeys] are its keys as text.
+/// machines, [SettingsEdit] gives it other places, and [WritingKeys] are its keys as text.
 ///
 /// [SettingsText] parses; a [Section] checks names and a [Setting] one value, each with its line.
 @NullMarked

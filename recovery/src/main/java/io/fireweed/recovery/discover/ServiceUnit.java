@@ -45,8 +45,22 @@ public record ServiceUnit(String name, Map<String, String> environment) {
     return systemctl("is-enabled").isSuccess() && systemctl("is-active").isSuccess();
   }
 
+  /// Tells systemd of new and changed units, if it runs. If that fails, the next boot does.
+  public static void reloadAll(Map<String, String> environment) throws IOException {
+    if (isSystemdRunning()) {
+      Answer _ = systemctl("daemon-reload", environment);
+    }
+  }
+
   public void enableAndStart() throws IOException {
-    Answer answer = systemctl("enable --now");
+    requireStarted(systemctl("enable --now"));
+  }
+
+  public void restartIfRunning() throws IOException {
+    requireStarted(systemctl("try-restart"));
+  }
+
+  private void requireStarted(Answer answer) {
     if (!answer.isSuccess()) {
       throw new UnavailableException(
           Code.COMMAND_FAILED,
@@ -92,11 +106,15 @@ public record ServiceUnit(String name, Map<String, String> environment) {
         .toList();
   }
 
-  /// The answers are a few lines, which fit into the pipe.
   private Answer systemctl(String words) throws IOException {
+    return systemctl(words + " -- " + ShellWord.of(name), environment);
+  }
+
+  /// The answers are a few lines, which fit into the pipe.
+  private static Answer systemctl(String words, Map<String, String> environment)
+      throws IOException {
     ProcessBuilder builder =
-        new ProcessBuilder("/bin/sh", "-c", "exec systemctl " + words + " -- " + ShellWord.of(name))
-            .redirectErrorStream(true);
+        new ProcessBuilder("/bin/sh", "-c", "exec systemctl " + words).redirectErrorStream(true);
     builder.environment().putAll(environment);
     Process process = builder.start();
     try (InputStream output = process.getInputStream()) {

@@ -18,19 +18,30 @@ public final class StoreVariables {
 
   private StoreVariables() {}
 
+  /// {@return whether a variable is for some kind of store, and not for the network}
+  public static boolean isOfAStore(String name) {
+    return name.matches("(AWS|AZURE|RCLONE)_\\w+");
+  }
+
+  /// {@return whether a variable is for the kind of store that a location names}
+  public static boolean isOfStoreAt(String location, String name) {
+    return isOfAStore(name) && name.matches(namesFor(location));
+  }
+
   /// @param ofTheUnits what this file sets is left out, because the configuration would override it
   public static Map<String, String> choose(
       String location, Map<String, String> shell, Path ofTheUnits, Consumer<String> warnings) {
-    String names =
-        switch (location.split(":", 2)[0].toLowerCase(Locale.ROOT)) {
-          case "s3" -> "AWS_\\w+" + NETWORK;
-          case "azblob" -> "AZURE_\\w+" + NETWORK;
-          case "rclone" -> "RCLONE_\\w+" + NETWORK;
-          default -> "";
-        };
+    Map<String, String> others = new TreeMap<>(shell);
+    others.keySet().removeAll(UnitSettings.variablesIn(ofTheUnits).keySet());
+    return chooseOverriding(location, others, ofTheUnits, warnings);
+  }
+
+  /// {@return the same for a new store, whose variables are to override those of the services}
+  public static Map<String, String> chooseOverriding(
+      String location, Map<String, String> shell, Path ofTheUnits, Consumer<String> warnings) {
+    String names = namesFor(location);
     Map<String, String> chosen = new TreeMap<>(shell);
     chosen.entrySet().removeIf(one -> one.getValue().isEmpty() || !one.getKey().matches(names));
-    chosen.keySet().removeAll(UnitSettings.variablesIn(ofTheUnits).keySet());
     if (chosen.containsKey(SESSION)) {
       List.of(SESSION, "AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY").forEach(chosen::remove);
       warnings.accept(
@@ -38,5 +49,14 @@ public final class StoreVariables {
               + ofTheUnits);
     }
     return chosen;
+  }
+
+  private static String namesFor(String location) {
+    return switch (location.split(":", 2)[0].toLowerCase(Locale.ROOT)) {
+      case "s3" -> "AWS_\\w+" + NETWORK;
+      case "azblob" -> "AZURE_\\w+" + NETWORK;
+      case "rclone" -> "RCLONE_\\w+" + NETWORK;
+      default -> "";
+    };
   }
 }

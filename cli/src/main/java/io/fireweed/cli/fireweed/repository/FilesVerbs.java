@@ -210,13 +210,7 @@ public final class FilesVerbs {
         (item.state() == FileRestore.State.SAME ? same : written).add(item.target().toString());
       }
     }
-    if (!restore.foreignOwners().isEmpty()) {
-      RemarkPrinter.note(
-          call,
-          "only root can give files to "
-              + StoredText.shown(String.join(", ", restore.foreignOwners()))
-              + "; they are this user's");
-    }
+    noteForeignOwners(call, restore);
     PrintStream out = call.terminal().out();
     if (format == WriteOut.JSON) {
       out.println(
@@ -246,6 +240,16 @@ public final class FilesVerbs {
               + files.stored().name().to());
     }
     return ExitCode.DONE;
+  }
+
+  public static void noteForeignOwners(Invocation call, FileRestore restore) {
+    if (!restore.foreignOwners().isEmpty()) {
+      RemarkPrinter.note(
+          call,
+          "only root can give files to "
+              + StoredText.shown(String.join(", ", restore.foreignOwners()))
+              + "; they are this user's");
+    }
   }
 
   /// {@return those of the only machine, or of this one} Each machine has keys of its own.

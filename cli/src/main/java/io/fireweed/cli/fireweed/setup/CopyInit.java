@@ -9,9 +9,11 @@ import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.settings.CopySettings;
 import io.fireweed.archive.settings.Settings;
+import io.fireweed.archive.settings.SettingsEdit;
 import io.fireweed.archive.store.ObjectStore;
 import io.fireweed.archive.store.Persistence;
 import io.fireweed.archive.store.Stores;
+import io.fireweed.archive.store.UnusedLock;
 import io.fireweed.cli.command.ExitCode;
 import io.fireweed.cli.command.Invocation;
 import io.fireweed.cli.command.ProgressLine;
@@ -23,7 +25,10 @@ import io.fireweed.cli.fireweed.hint.CallContext;
 import io.fireweed.cli.fireweed.output.WriteOut;
 import io.fireweed.cli.fireweed.repository.CopyVerb;
 import io.fireweed.format.disk.AtomicFile;
+import io.fireweed.format.disk.FileOwner;
+import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.fault.Code;
+import io.fireweed.format.fault.Finding;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.recovery.discover.ConfigurationDraft;
@@ -32,13 +37,16 @@ import io.fireweed.recovery.discover.StoreVariables;
 import io.fireweed.restore.repository.OpenRepository;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /// `fireweed init REPO --copy-from SOURCE`: the first copy, the configuration and the agent of a
 /// machine that keeps a protected copy. Each step may be repeated.
@@ -47,20 +55,14 @@ record CopyInit(Invocation call, String from, String to) {
 
   private static final Set<String> FITTING_FLAGS =
       Set.of(
-          FLAG,
-          Configuration.FLAG,
           MachineInit.ENABLE,
+          MachineInit.REPLACE,
           DryRunFlag.NAME,
           RepositoryFlags.IDENTITY,
-          MachineFlag.ID,
-          WriteOut.flag().name());
+          MachineFlag.ID);
 
   static CopyInit of(Invocation call) {
-    for (String flag : new TreeSet<>(call.flags().given().keySet())) {
-      if (!FITTING_FLAGS.contains(flag)) {
-        throw MachineInit.usage("--" + flag + " cannot be used with --copy-from");
-      }
-    }
+    MachineInit.requireOnly(call, FLAG, FITTING_FLAGS);
     if (call.arguments().size() != 1
         || call.arguments().contains("")
         || call.text(FLAG).isEmpty()) {
@@ -81,18 +83,23 @@ record CopyInit(Invocation call, String from, String to) {
     PrintStream err = call.terminal().err();
     Path file = MachineInit.file(call);
     Optional<Settings> settings =
-        MachineInit.isConfigured(call) ? Optional.of(requireSameSetUp()) : Optional.empty();
+        MachineInit.isConfigured(call) ? Optional.of(requireFittingSetUp()) : Optional.empty();
     Optional<String> text = settings.isPresent() ? Optional.empty() : Optional.of(draft());
+    boolean replaces = settings.isPresent() && call.isOn(MachineInit.REPLACE);
     if (call.isOn(DryRunFlag.NAME)) {
       MachineInit.printPreview(call, format, text);
       err.println(
           "nothing was written; "
               + file
-              + (text.isPresent() ? " would get these settings" : " would stay as it is"));
+              + (text.isPresent()
+                  ? " would get these settings"
+                  : replaces ? " would get these places" : " would stay as it is"));
       return ExitCode.DONE;
     }
     ExitCode result;
-    if (text.isEmpty()) {
+    if (replaces) {
+      result = replace(format, settings.orElseThrow());
+    } else if (text.isEmpty()) {
       err.println("kept " + file + " as it is; to change a setting, edit it");
       result = copy(format, settings);
     } else {
@@ -112,25 +119,98 @@ record CopyInit(Invocation call, String from, String to) {
               + file);
     }
     if (call.isOn(MachineInit.ENABLE)) {
-      new ServiceUnit(FirstBackup.AGENT, call.terminal().environment()).enableAndStart();
+      ServiceUnit agent = new ServiceUnit(FirstBackup.AGENT, call.terminal().environment());
+      if (replaces) {
+        agent.restartIfRunning();
+      }
+      agent.enableAndStart();
       err.println("enabled and started " + FirstBackup.AGENT);
+    } else if (replaces) {
+      err.println(InitVerb.nextStep(call, "if the agent runs, stop it; then "));
     } else {
       err.println(InitVerb.nextStep(call, ""));
     }
     return result;
   }
 
-  private Settings requireSameSetUp() throws IOException {
+  private Settings requireFittingSetUp() throws IOException {
     Settings settings = Configuration.read(call);
-    if (!Stores.isSame(settings.repository(), to)
-        || settings.agent().copy().filter(copy -> Stores.isSame(copy.from(), from)).isEmpty()) {
+    Optional<CopySettings> copy = settings.agent().copy();
+    if (copy.isEmpty()) {
       throw new RefusedException(
           Code.WRONG_SETTING,
           call.text(Configuration.FLAG)
-              + " is already set up, but not for this copy; it was not changed",
-          "keep the copy on a machine outside the cluster; for a second copy, name another file with -c");
+              + " is already set up, but not for a copy; it was not changed",
+          "keep the copy on a machine outside the cluster, or name another file with -c");
+    }
+    if (!call.isOn(MachineInit.REPLACE)
+        && !(Stores.isSame(settings.repository(), to) && Stores.isSame(copy.get().from(), from))) {
+      throw new RefusedException(
+          Code.WRONG_SETTING,
+          call.text(Configuration.FLAG) + " is already set up for another copy; it was not changed",
+          "add --replace to go on with the new copy, which leaves the files of the old one alone; for a second copy, name another file with -c");
     }
     return settings;
+  }
+
+  /// Makes the first copy by the changed configuration, and only then stores that.
+  private ExitCode replace(WriteOut format, Settings old) throws IOException {
+    Path file = MachineInit.file(call).toRealPath();
+    SettingsEdit edit =
+        withNewPlaces(SettingsEdit.of(MachineInit.file(call), Bytes.of(Files.readAllBytes(file))));
+    Settings settings = Configuration.read(call, (_, environment) -> edit.read(environment));
+    ExitCode result;
+    try (AtomicFile configuration = AtomicFile.replacing(LocalDisk.allowingShares(), file)) {
+      configuration.file().write(edit.content().buffer(), 0);
+      FileOwner.copyWithMode(file, configuration.file().path());
+      result = copy(format, Optional.of(settings));
+      configuration.publish();
+    }
+    PrintStream err = call.terminal().err();
+    err.println("wrote the new places into " + MachineInit.file(call));
+    if (!Stores.isSame(old.repository(), to)) {
+      err.println(
+          "note: the agent no longer renews the locks of %s, or deletes its files"
+              .formatted(CallContext.tellable(old.repository()).orElse("the old copy")));
+    }
+    return result;
+  }
+
+  /// The shell may have the credentials of the cluster's machines. So the copy keeps those that the
+  /// configuration has for its kind of store.
+  private SettingsEdit withNewPlaces(SettingsEdit old) {
+    Set<String> warnings = new TreeSet<>();
+    Map<String, String> shell = call.terminal().environment();
+    Map<String, String> ofSource =
+        StoreVariables.chooseOverriding(from, shell, StoreVariables.OF_THE_UNITS, warnings::add);
+    if (ofSource.keySet().stream().noneMatch(StoreVariables::isOfAStore)) {
+      ofSource = Map.of();
+    }
+    Map<String, String> ofCopy =
+        old.variables().stream().anyMatch(name -> StoreVariables.isOfStoreAt(to, name))
+            ? Map.of()
+            : StoreVariables.choose(to, shell, StoreVariables.OF_THE_UNITS, warnings::add);
+    warnings.forEach(text -> call.terminal().err().println("warning: " + text));
+    noteVariables(
+        Stream.concat(ofSource.keySet().stream(), ofCopy.keySet().stream()).distinct().toList());
+    SettingsEdit edit =
+        old.withRepository(to).withCopySource(from, ofSource).withVariables(_ -> false, ofCopy);
+    Optional<Path> kit = findKit();
+    return kit.isPresent() ? edit.withIdentityFile(kit.get()) : edit;
+  }
+
+  private Optional<Path> findKit() {
+    return call.allPaths(RepositoryFlags.IDENTITY).stream()
+        .findFirst()
+        .map(path -> path.toAbsolutePath().normalize());
+  }
+
+  private void noteVariables(Collection<String> names) {
+    if (!names.isEmpty()) {
+      call.terminal()
+          .err()
+          .println("note: the configuration gets this shell's " + String.join(", ", names));
+    }
   }
 
   private ExitCode copy(WriteOut format, Optional<Settings> settings) throws IOException {
@@ -148,16 +228,29 @@ record CopyInit(Invocation call, String from, String to) {
         report = new Copier(call.clock()).compare(route, progress);
       }
       InitVerb.probe(call, copy);
+      Stores.findUnusedLock(copy).ifPresent(this::warnOfUnusedLock);
       return CopyVerb.print(call, format, route, report, 0);
     }
   }
 
+  private void warnOfUnusedLock(UnusedLock lock) {
+    Finding warning =
+        new Finding(
+            Code.STORAGE_MISCONFIGURED,
+            "the bucket of the copy has Object Lock, but its location lacks lock and lock-days, so "
+                + switch (lock) {
+                  case LOCKS_NOTHING -> "no file is locked";
+                  case LOCKS_BY_DEFAULT ->
+                      "the agent does not renew the locks, and they end after the bucket's default retention";
+                },
+            "add parameters such as lock=compliance&lock-days=14 to repository in %s, and restart the agent"
+                .formatted(MachineInit.file(call)));
+    call.terminal().err().println("warning: " + warning.printed());
+  }
+
   /// {@return the configuration for the clusters that the source has now}
   private String draft() throws IOException {
-    Optional<Path> kit =
-        call.allPaths(RepositoryFlags.IDENTITY).stream()
-            .findFirst()
-            .map(path -> path.toAbsolutePath().normalize());
+    Optional<Path> kit = findKit();
     StringBuilder yaml =
         new StringBuilder(
             "# This machine keeps a protected copy. No etcd machine may have its credentials.\n");
@@ -198,11 +291,8 @@ record CopyInit(Invocation call, String from, String to) {
                     ConfigurationDraft.line(
                         "machine-id", Settings.folderName(id, "--machine-id"))));
     Map<String, String> variables = variables();
+    noteVariables(variables.keySet());
     if (!variables.isEmpty()) {
-      call.terminal()
-          .err()
-          .println(
-              "note: the configuration gets this shell's " + String.join(", ", variables.keySet()));
       yaml.append("environment:\n");
       variables.forEach(
           (name, value) ->

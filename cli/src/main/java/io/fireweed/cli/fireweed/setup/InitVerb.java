@@ -11,6 +11,7 @@ import io.fireweed.archive.settings.Settings;
 import io.fireweed.archive.settings.WritingKeys;
 import io.fireweed.archive.store.ObjectStore;
 import io.fireweed.archive.store.Stores;
+import io.fireweed.archive.store.UnusedLock;
 import io.fireweed.cli.command.ArgumentCount;
 import io.fireweed.cli.command.Command;
 import io.fireweed.cli.command.CommandFailure;
@@ -71,7 +72,12 @@ public final class InitVerb {
 
       With --copy-from, on a machine outside the cluster, REPO becomes a protected copy of that
       repository. It makes the first copy and writes the configuration. Add --identity with the
-      recovery kit, which must then stay on this machine, for a daily drill of the copy.
+      recovery kit, which must then stay on this machine, for a daily drill of the copy. With
+      --replace, a machine that keeps a copy goes on with these two places and its other settings.
+
+      With --restore-machine, this machine gets the configuration and the files that a member has
+      saved in REPO; different files are kept beside them as .NAME.before-1. The configuration then
+      names REPO and this shell's credentials. Use it before node recover, if the repository has moved.
       """;
   static final String OUTPUT = "output";
   static final String USUAL_KIT = "recovery-kit.txt";
@@ -101,6 +107,17 @@ public final class InitVerb {
             CopyInit.FLAG,
             "",
             "set this machine up to keep REPO as a protected copy of this `repository`"),
+        Flag.string(
+            RestoredInit.FLAG,
+            "",
+            "give this machine the saved configuration and files of the member or machine with this `name`"),
+        Flag.onOff(
+            MachineInit.REPLACE,
+            "with --copy-from or --restore-machine: change a configuration that exists"),
+        Flag.string(
+            RestoredInit.HISTORY,
+            "",
+            "with --restore-machine: the `id` of the history to use, if REPO holds conflicting backups"),
         Flag.onOff(
             MachineInit.ENABLE,
             "with --discover, --kubeadm or --copy-from: enable and start the agent"),
@@ -117,10 +134,12 @@ public final class InitVerb {
         Flag.onOff(MachineInit.GUARD, "for kubeadm: enable the guard before the kubelet"),
         Flag.repeated(
                 RepositoryFlags.IDENTITY,
-                "with --discover or --kubeadm: take the keys for writing from this recovery kit `file`; if repeated, from the last kit, and check with all identities. With --copy-from: drill with it")
+                "with --discover or --kubeadm: take the keys for writing from this recovery kit `file`; if repeated, from the last kit, and check with all identities. With --copy-from: drill with it. With --restore-machine: decrypt with it")
             .orShort("i"),
         Flag.string(
-            RepositoryFlags.CLUSTER, "", "with --discover or --kubeadm: the `name` of the cluster"),
+            RepositoryFlags.CLUSTER,
+            "",
+            "with --discover, --kubeadm or --restore-machine: the `name` of the cluster"),
         MachineFlag.flag(),
         Flag.string(
                 OUTPUT, "", "write the recovery kit to this new `file` (default standard output)")
@@ -131,6 +150,9 @@ public final class InitVerb {
     WriteOut format = WriteOut.of(call);
     if (call.isGiven(CopyInit.FLAG)) {
       return CopyInit.of(call).run(format);
+    }
+    if (call.isGiven(RestoredInit.FLAG)) {
+      return RestoredInit.of(call).run(format);
     }
     Optional<MachineInit> machine = MachineInit.find(call);
     if (machine.isPresent()) {
@@ -182,7 +204,7 @@ public final class InitVerb {
       for (ObjectStore each : stores) {
         Repository repository = new Repository(each, keys);
         places.add(new Place(repository, !repository.isInitialized()));
-        probe(call, each);
+        probeRepository(call, each);
       }
       handOver(call, format, kit, places);
       PrintStream err = call.terminal().err();
@@ -249,7 +271,7 @@ public final class InitVerb {
             "compare this with the line Repository: in the kit, and check that this machine has mounted it. If the first init went wrong, see docs/backup/setup.md#start-again");
       }
       String text = init.text(repository, kit.keys().orElseThrow());
-      probe(call, store);
+      probeRepository(call, store);
       // No kit goes out unless the configuration can be written.
       try (AtomicFile file = init.begin()) {
         file.file().write(ByteBuffer.wrap(text.getBytes(UTF_8)), 0);
@@ -262,6 +284,16 @@ public final class InitVerb {
       initialize(call, place, kit);
       printCost(call, store, Optional.of(Configuration.read(call)));
       return kit;
+    }
+  }
+
+  private static void probeRepository(Invocation call, ObjectStore store) throws IOException {
+    probe(call, store);
+    if (Stores.findUnusedLock(store).equals(Optional.of(UnusedLock.LOCKS_NOTHING))) {
+      call.terminal()
+          .err()
+          .println(
+              "note: the bucket has Object Lock, but no file is locked, because the location lacks lock and lock-days; see docs/backup/storage.md#s3");
     }
   }
 

@@ -41,6 +41,8 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /// The configuration that `fireweed init` writes with `--discover` or `--kubeadm`.
@@ -51,6 +53,7 @@ record MachineInit(Invocation call, Optional<ConfigurationDraft> draft) {
   static final String KUBEADM = "kubeadm";
   static final String GUARD = "guard";
   static final String ENABLE = "enable";
+  static final String REPLACE = "replace";
   static final String HIDDEN = "not shown";
 
   static boolean isWanted(Invocation call) {
@@ -93,6 +96,8 @@ record MachineInit(Invocation call, Optional<ConfigurationDraft> draft) {
     if (call.isOn(DISCOVER) && call.isOn(KUBEADM)) {
       throw usage("give either --discover or --kubeadm, not both");
     }
+    refuse(call, Stream.of(REPLACE), "--copy-from or --restore-machine");
+    refuse(call, Stream.of(RestoredInit.HISTORY), "--restore-machine");
     if (!call.isOn(DISCOVER)) {
       refuse(call, DiscoveryFlags.flags().stream().map(Flag::name), "--discover");
     }
@@ -112,6 +117,16 @@ record MachineInit(Invocation call, Optional<ConfigurationDraft> draft) {
       throw usage("init accepts one REPO, but got " + call.arguments().size() + " arguments");
     }
     requireEnableFits(call);
+  }
+
+  /// Refuses all flags but one, those that fit it, and those that every `init` has.
+  static void requireOnly(Invocation call, String flag, Set<String> fitting) {
+    for (String given : new TreeSet<>(call.flags().given().keySet())) {
+      if (!fitting.contains(given)
+          && !Set.of(flag, Configuration.FLAG, WriteOut.flag().name()).contains(given)) {
+        throw usage("--" + given + " cannot be used with --" + flag);
+      }
+    }
   }
 
   static void requireEnableFits(Invocation call) {

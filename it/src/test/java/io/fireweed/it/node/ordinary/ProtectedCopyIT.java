@@ -94,7 +94,7 @@ class ProtectedCopyIT extends Scenarios {
       load.fill(m1, 0);
       load.resume();
       backUp(load);
-      follow(GUIDE, "Set up the copy");
+      assertThat(follow(GUIDE, "Set up the copy")).doesNotContain("warning");
       Files.writeString(
           configuration,
           Files.readString(configuration).replace("keep: 7d", "keep: 2d\n  every: 1s"));
@@ -111,16 +111,16 @@ class ProtectedCopyIT extends Scenarios {
       site.clock.pass(site.now().plus(Duration.ofHours(1)));
       follow(RUNBOOK, "Find the last good time");
       follow(RUNBOOK, "Make a new repository");
+      recoverBySavedFiles();
       site.repository = typed.get("$NEW_REPO");
-      assertThat(RUNBOOK.steps())
-          .contains(
-              new Page.Step(
-                  "Recover the cluster", 1, "fireweed node recover --identity recovery-kit.txt"));
-      site.onEach(site.all(), "recover --identity " + kit, 0);
       site.all().forEach(box -> load.requireAtLeast(box, copied));
       site.backup(m1);
       follow(GUIDE, "Acknowledge an alarm");
       onCopier("copy").ends(0);
+      follow(RUNBOOK, "Copy the new repository");
+      onCopier("copy").ends(0, "copy-2");
+      onCopier("status").ends(0, "covered");
+      assertThat(configuration).content().contains("keep: 2d", "notify:");
     }
   }
 
@@ -148,6 +148,8 @@ class ProtectedCopyIT extends Scenarios {
             place.apply("etcd", "copier"),
             "$COPY",
             place.apply("copy", "copier&lock=compliance&lock-days=9"),
+            "$NEW_COPY",
+            place.apply("copy-2", "copier&lock=compliance&lock-days=9"),
             "$NEW_REPO",
             place.apply("new", "machines"),
             "recovery-kit.txt",
@@ -164,7 +166,7 @@ class ProtectedCopyIT extends Scenarios {
                   GUIDE
                       .listings("json")
                       .getFirst()
-                      .replace("vault/etcd", "backups/copy")
+                      .replace("vault/etcd", "backups/copy*")
                       .replace("vault", "backups")));
       for (String forbidden : List.of(place.apply("copy", "machines"), typed.get("$REPO"))) {
         try (ObjectStore store = Stores.open(forbidden, shell)) {
@@ -175,7 +177,9 @@ class ProtectedCopyIT extends Scenarios {
     }
     site.every = "2m";
     site.settings =
-        "keep: {last: 1}\nenvironment: {AWS_SHARED_CREDENTIALS_FILE: '" + credentials + "'}\n";
+        "files: [fireweed.yaml, start, stop]\nkeep: {last: 1}\nenvironment: {AWS_SHARED_CREDENTIALS_FILE: '"
+            + credentials
+            + "'}\n";
     m1.fireweed("init --encrypt --output " + kit).ends(0);
     site.settings += RecoveryKit.keysIn(List.of(kit)).yaml();
   }
@@ -270,17 +274,59 @@ class ProtectedCopyIT extends Scenarios {
     return minio.sendSigned("GET", "/copy/repository?retention=").requireSuccess().out();
   }
 
-  private void follow(Page page, String heading) {
+  /// Runs the manual's commands on machines that have lost their configuration and their scripts.
+  /// A backup stands in for the agent that the last command starts.
+  private void recoverBySavedFiles() throws IOException {
+    List<String> commands =
+        RUNBOOK.steps().stream()
+            .filter(step -> step.heading().equals("Recover the cluster") && step.machine() == 1)
+            .map(step -> step.command().replace("systemctl enable --now fireweed-agent", "backup"))
+            .toList();
+    assertThat(commands).hasSize(3);
+    for (Box box : site.all()) {
+      for (String name : List.of("fireweed.yaml", "start", "stop")) {
+        Files.delete(box.home.resolve(name));
+      }
+    }
+    for (String command : commands) {
+      site.finish(site.all().stream().map(box -> onMachine(box, command)).toList(), 0);
+    }
+    assertThat(m3.home.resolve("fireweed.yaml"))
+        .content()
+        .contains(typed.get("$NEW_REPO"), "keep: {last: 1}", "files: [");
+  }
+
+  private Call onMachine(Box box, String command) {
+    String words =
+        filledIn(command.replace("$NAME", box.name)) + " -c " + box.home.resolve("fireweed.yaml");
+    Map<String, String> variables = new HashMap<>(shell);
+    variables.remove("STATE_DIRECTORY");
+    variables.put("PATH", System.getenv("PATH"));
+    return new Call(
+        box.name + ": " + words,
+        site::lastWords,
+        Call.inside(List.of(words.split(" ")), variables, site.clock));
+  }
+
+  /// {@return all that the commands have said}
+  private String follow(Page page, String heading) {
     List<Page.Step> steps =
         page.steps().stream().filter(step -> step.heading().equals(heading)).toList();
     assertThat(steps).isNotEmpty();
+    StringBuilder said = new StringBuilder();
     for (Page.Step step : steps) {
-      String words = step.command().replaceAll("^fireweed |\"| +#.*", "");
-      for (Map.Entry<String, String> word : typed.entrySet()) {
-        words = words.replace(word.getKey(), word.getValue());
-      }
-      onCopier(words).ends(step.command().contains("# exit 3") ? 3 : 0);
+      int exitCode = step.command().contains("# exit 3") ? 3 : 0;
+      said.append(onCopier(filledIn(step.command())).ends(exitCode).text());
     }
+    return said.toString();
+  }
+
+  private String filledIn(String command) {
+    String words = command.replaceAll("^fireweed |\"| +#.*", "");
+    for (Map.Entry<String, String> word : typed.entrySet()) {
+      words = words.replace(word.getKey(), word.getValue());
+    }
+    return words;
   }
 
   private Call onCopier(String words) {
