@@ -12,6 +12,8 @@ import io.fireweed.format.checksum.Sha256Trailer;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.wire.Bytes;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -108,6 +110,20 @@ class LockedCopyIT extends BackupScene {
                   .requireExit(4, Code.WRONG_SETTING)
                   .err())
           .contains("within the other");
+
+      Path configuration =
+          Files.writeString(
+              folder.resolve("copier.yaml"),
+              """
+              repository: s3://backups/twin
+              environment: {AWS_ENDPOINT_URL: 'http://127.0.0.1:%d'}
+              copy: {from: 's3://backups/twin', environment: {AWS_ENDPOINT_URL: 'http://127.0.0.1:%d'}}
+              cluster: {name: prod}
+              backup: {work-dir: work}
+              """
+                  .formatted(other.port(), one.port()));
+      init(one, one.location("twin"));
+      FireweedRun.with(one.environment(), "copy", "-c", configuration).requireExit(0);
     }
   }
 

@@ -115,7 +115,7 @@ public final class CopyVerb {
     Optional<Duration> keep = findKeep(call).or(() -> configured.map(CopySettings::keep));
     long rate =
         findBandwidth(call).or(() -> configured.map(CopySettings::bytesPerSecond)).orElse(0L);
-    try (ObjectStore source = open(call, settings, places.getFirst());
+    try (ObjectStore source = openSource(call, settings, places.getFirst());
         ObjectStore destination = open(call, settings, places.getLast())) {
       Route route = route(call, source, destination, rate);
       boolean isRoutine = !call.isOn(EVERYTHING) && !call.isOn(ACKNOWLEDGE);
@@ -249,6 +249,19 @@ public final class CopyVerb {
         : call.arguments().stream()
             .flatMap(place -> RepositoryFlags.usualSettings(call, place).stream())
             .findFirst();
+  }
+
+  /// The source and the copy may have one location, if their variables name different servers.
+  private static ObjectStore openSource(Invocation call, Optional<Settings> settings, String place)
+      throws IOException {
+    Optional<CopySettings> copy =
+        settings.flatMap(all -> all.agent().copy()).filter(own -> Stores.isSame(own.from(), place));
+    return copy.isPresent()
+        ? Stores.open(
+            place,
+            copy.get().environment(),
+            RepositoryFlags.patient(call, Persistence.Scope.EVERYTHING))
+        : open(call, settings, place);
   }
 
   /// A place that the configuration does not name gets the credentials of the shell.

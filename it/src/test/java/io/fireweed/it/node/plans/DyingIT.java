@@ -177,9 +177,7 @@ public class DyingIT extends Scenarios {
   private synchronized void step(String what) {
     String name =
         what.replace(site.folder.toString(), "").replaceAll("[0-9a-f]{8,}|(?<=-)[0-9]+", "");
-    // The probes of the conditional write are made by other threads, and mean nothing.
-    if (!name.contains("probe-")
-        && (isDead || died.add(name + " " + counts.merge(name, 1, Integer::sum)))) {
+    if (isDead || died.add(name + " " + counts.merge(name, 1, Integer::sum))) {
       isDead = true;
       throw new Death();
     }
