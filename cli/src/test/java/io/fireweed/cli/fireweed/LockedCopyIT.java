@@ -16,7 +16,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /// A protected copy in a MinIO that enforces Object Lock.
@@ -137,10 +140,11 @@ class LockedCopyIT extends BackupScene {
         folder.resolve(name + ".yaml"));
   }
 
-  private static String init(StoreServer minio, Object... words) throws IOException {
-    Object[] all = new Object[words.length + 1];
-    all[0] = "init";
-    System.arraycopy(words, 0, all, 1, words.length);
-    return FireweedRun.with(minio.environment(), all).requireExit(0).err();
+  private String init(StoreServer minio, Object... words) throws IOException {
+    Map<String, String> shell = new HashMap<>(minio.environment());
+    shell.put("STATE_DIRECTORY", folder.resolve("state").toString());
+    return FireweedRun.with(shell, Stream.concat(Stream.of("init"), Stream.of(words)).toArray())
+        .requireExit(0)
+        .err();
   }
 }

@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -74,25 +75,27 @@ class RestoredInitIT extends BackupScene {
     Path file = folder.resolve("copier.yaml");
     Path moved = repo.copy(folder.resolve("moved")).root;
     Path second = folder.resolve("second");
-    FireweedRun.of("init", folder.resolve("first"), "--copy-from", repo.root, "-c", file)
-        .requireExit(0);
+    onCopier("init", folder.resolve("first"), "--copy-from", repo.root, "-c", file).requireExit(0);
     String before = Files.readString(file).replace("7d", "30d") + "# Ours.\nlisten: 127.0.0.1:1\n";
     Files.writeString(file, before);
 
-    assertThat(
-            FireweedRun.of("init", second, "--copy-from", moved, "-c", file).requireExit(4).err())
+    assertThat(onCopier("init", second, "--copy-from", moved, "-c", file).requireExit(4).err())
         .contains("add --replace");
-    FireweedRun.of("init", second, "--copy-from", moved, "-c", file, "--replace", "--dry-run")
+    onCopier("init", second, "--copy-from", moved, "-c", file, "--replace", "--dry-run")
         .requireExit(0);
-    FireweedRun.of("init", repo.root, "--copy-from", moved, "-c", file, "--replace").requireExit(4);
+    onCopier("init", repo.root, "--copy-from", moved, "-c", file, "--replace").requireExit(4);
     assertThat(file).hasContent(before);
     assertThat(second).doesNotExist();
 
-    FireweedRun.of("init", second, "--copy-from", moved, "-c", file, "--replace", "-i", repo.kit)
+    onCopier("init", second, "--copy-from", moved, "-c", file, "--replace", "-i", repo.kit)
         .requireExit(0);
     assertThat(file).content().contains("30d", "# Ours.\nlisten:", repo.kit.toString());
-    assertThat(FireweedRun.of("copy", "-c", file, "-w", "json").requireExit(0).out())
+    assertThat(onCopier("copy", "-c", file, "-w", "json").requireExit(0).out())
         .contains("\"source\":\"file:" + moved, "\"destination\":\"file:" + second);
+  }
+
+  private FireweedRun onCopier(Object... words) {
+    return FireweedRun.with(Map.of("STATE_DIRECTORY", folder.resolve("state").toString()), words);
   }
 
   private void saveAndLose(Optional<Path> kubeadm, String settings) throws IOException {

@@ -172,7 +172,7 @@ record RestoredInit(Invocation call, String location) {
     if (file.equals(StoreVariables.OF_THE_UNITS)) {
       return !UnitSettings.variablesIn(file).isEmpty();
     }
-    String home = shell().getOrDefault("HOME", "/root");
+    String home = shell().getOrDefault("HOME", System.getProperty("user.home"));
     return Files.isRegularFile(file)
         && (variables.containsValue(file.toString())
             || file.startsWith(home + "/.aws")
