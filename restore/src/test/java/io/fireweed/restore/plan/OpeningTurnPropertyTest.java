@@ -131,6 +131,7 @@ class OpeningTurnPropertyTest {
         1,
         Instant.EPOCH,
         HistoryRecord.newId(),
+        Opening.Scope.NAMED_HISTORY,
         Optional.empty(),
         List.of(1L),
         members,
