@@ -1,8 +1,6 @@
 package io.fireweed.recovery.maintenance;
 
-import com.google.protobuf.ByteString;
 import io.fireweed.api.rpc.Member;
-import io.fireweed.api.rpc.RangeRequest;
 import io.fireweed.api.rpc.StatusResponse;
 import io.fireweed.archive.capture.member.AnsweringMember;
 import io.fireweed.archive.capture.member.LinearizableRead;
@@ -14,11 +12,13 @@ import io.fireweed.archive.object.EtcdAlarm;
 import io.fireweed.archive.object.Learner;
 import io.fireweed.client.ClientOptions;
 import io.fireweed.client.MemberMetrics;
+import io.fireweed.client.RangeQuery;
 import io.fireweed.client.Rpc;
 import io.fireweed.client.defrag.CarefulDefrag;
 import io.fireweed.client.defrag.DbSizes;
 import io.fireweed.format.fault.UnavailableException;
 import io.fireweed.format.schema.MemberId;
+import io.fireweed.format.wire.Bytes;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -175,9 +175,7 @@ final class LiveMembers implements MemberCalls, AutoCloseable {
   }
 
   boolean hasKey(String key) {
-    RangeRequest request =
-        RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)).setCountOnly(true).build();
-    return anyHealthy().call(Rpc.RANGE, request).getCount() > 0;
+    return anyHealthy().client().find(RangeQuery.key(Bytes.ofUtf8(key))).isPresent();
   }
 
   @Override
