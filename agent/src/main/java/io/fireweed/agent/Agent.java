@@ -121,7 +121,8 @@ public final class Agent {
                         () -> setup,
                         host.clock(),
                         text -> host.log().accept("", text),
-                        () -> clusters.stream().allMatch(loops -> loops.coverage().isCovered())));
+                        () -> clusters.stream().allMatch(loops -> loops.coverage().isCovered()),
+                        () -> clusters.forEach(ClusterLoops::renew)));
   }
 
   /// Works until it is told to [#stop], and then stores what it has.
@@ -342,10 +343,11 @@ public final class Agent {
   }
 
   private Coverage coverage(ClusterLoops loops) {
+    long listedNanos = loops.listedNanos();
     Coverage own = withCurrentWarnings(loops);
     return maintenanceOf(loops.place().cluster())
         .into(
-            copy.map(copying -> copying.into(own))
+            copy.map(copying -> copying.into(own, listedNanos))
                 .orElse(own)
                 .with(settingsAlarms)
                 .with(podAlarms.map(Supplier::get).orElse(List.of())));

@@ -75,6 +75,10 @@ final class ClusterLoops {
     standby.ifPresent(StandbyLoop::wake);
   }
 
+  long listedNanos() {
+    return repositoryLoop.listedNanos();
+  }
+
   private boolean isWaitingForMember() {
     return capture.isEmpty() && place.setup().captures();
   }

@@ -25,6 +25,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -41,6 +42,7 @@ final class CopyLoops {
   private final InstantSource clock;
   private final Consumer<String> log;
   private final BooleanSupplier isWell;
+  private final Runnable listAgain;
   private final KnownCopy known;
   private final Copier copier;
   private final Bandwidth bandwidth = new Bandwidth(() -> settings().bytesPerSecond());
@@ -51,14 +53,25 @@ final class CopyLoops {
   private volatile boolean hasLooked;
   private volatile CopyFacts facts = new CopyFacts.None();
 
+  /// The last time that the copy was out of reach, if it has come back since.
+  private volatile Optional<Absence> absence = Optional.empty();
+
+  private record Absence(CopyFacts facts, long endedNanos) {}
+
   private interface Job {
     /// {@return the pause before the next round}
     Duration run(ObjectStore copy) throws IOException;
   }
 
   /// @param isWell whether the agent has read the copy, and has no alarm about its backups
+  /// @param listAgain is called when a copy that was out of reach has come back
   CopyLoops(
-      Supplier<Setup> setups, InstantSource clock, Consumer<String> log, BooleanSupplier isWell) {
+      Supplier<Setup> setups,
+      InstantSource clock,
+      Consumer<String> log,
+      BooleanSupplier isWell,
+      Runnable listAgain) {
+    this.listAgain = listAgain;
     this.setups = setups;
     this.clock = clock;
     this.log = log;
@@ -89,15 +102,17 @@ final class CopyLoops {
     return loops.stream().allMatch(loop -> loop.worker.isAlive());
   }
 
-  Coverage into(Coverage listed) {
+  /// @param listedNanos when the listing began
+  Coverage into(Coverage listed, long listedNanos) {
     // The listing alone would call a copy with an alarm covered, and one that is gone new.
     if (!hasLooked && following.failing.findLasting(Duration.ZERO).isEmpty()) {
       return RepositoryFacts.nothing(listed.cluster(), listed.repository());
     }
-    if (isOutOfReach(facts)) {
-      return facts.over(listed, clock.instant());
+    CopyFacts current = factsFor(listedNanos);
+    if (isOutOfReach(current)) {
+      return current.over(listed, clock.instant());
     }
-    return facts
+    return current
         .over(listed, clock.instant())
         .with(
             loops.stream()
@@ -111,6 +126,16 @@ final class CopyLoops {
                 .toList());
   }
 
+  /// {@return the facts that fit a listing} A listing of an empty mount point says nothing about
+  /// the copy that was mounted there afterwards.
+  private CopyFacts factsFor(long listedNanos) {
+    CopyFacts current = facts;
+    return absence
+        .filter(last -> listedNanos - last.endedNanos() < 0)
+        .map(Absence::facts)
+        .orElse(current);
+  }
+
   /// {@return whether the facts themselves say why every loop fails}
   private static boolean isOutOfReach(CopyFacts facts) {
     return switch (facts) {
@@ -121,11 +146,17 @@ final class CopyLoops {
 
   private void look(ObjectStore copy) throws IOException {
     CopyFacts before = facts;
-    facts = CopyFacts.read(copy, known, settings().keep());
+    CopyFacts read = CopyFacts.read(copy, known, settings().keep());
+    boolean isBack = read instanceof CopyFacts.Found && isOutOfReach(before);
+    if (isBack) {
+      absence = Optional.of(new Absence(before, System.nanoTime()));
+    }
+    facts = read;
     hasLooked = true;
-    if (facts instanceof CopyFacts.Found) {
+    if (read instanceof CopyFacts.Found) {
       known.remember();
-      if (isOutOfReach(before)) {
+      if (isBack) {
+        listAgain.run();
         loops.forEach(loop -> loop.worker.wake());
       }
     }

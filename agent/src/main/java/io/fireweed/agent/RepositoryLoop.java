@@ -40,6 +40,7 @@ final class RepositoryLoop {
   private final FailureTracker failing;
   private volatile Coverage coverage;
   private volatile boolean hasRead;
+  private volatile long listedNanos = System.nanoTime();
   private boolean awaitsConfirmation;
   private Set<AgentAlarm.Kind> lastKinds = Set.of();
 
@@ -89,6 +90,7 @@ final class RepositoryLoop {
   /// Reads the repository once, and returns the pause before the next reading.
   private Duration read() {
     Settings.Schedule schedule = place.settings().schedule();
+    long beganNanos = System.nanoTime();
     try (OpenRepository open = place.open(Persistence.NONE)) {
       Coverage read = RepositoryFacts.read(open.repository(), place.cluster(), place.now());
       Set<AgentAlarm.Kind> before = lastKinds;
@@ -100,6 +102,7 @@ final class RepositoryLoop {
       if (isConfirmed || isSecondReading) {
         coverage = read;
         hasRead = true;
+        listedNanos = beganNanos;
       }
       // Only its own retention deletes from a protected copy.
       if (place.settings().agent().copy().isEmpty()) {
@@ -131,6 +134,11 @@ final class RepositoryLoop {
                         AgentAlarm.Kind.REPOSITORY, failure, "check the store and the way to it"))
             .stream()
             .toList());
+  }
+
+  /// {@return a moment before the reading began that [#coverage] gives from now on}
+  long listedNanos() {
+    return listedNanos;
   }
 
   boolean hasRead() {

@@ -3,11 +3,8 @@ package io.fireweed.it.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.agent.status.AgentAlarm;
-import io.fireweed.archive.object.Keys;
-import io.fireweed.archive.object.Repository;
-import io.fireweed.archive.store.ObjectStore;
-import io.fireweed.archive.store.Stores;
 import io.fireweed.fixtures.Slow;
+import io.fireweed.it.manual.Samples;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,18 +20,16 @@ class CopyDiskIT {
 
   @Test
   void theAgentRaisesAnAlarmAndWaitsForTheDisk() throws IOException {
-    try (ObjectStore source = Stores.open(folder.resolve("source").toString(), Map.of())) {
-      new Repository(source, Keys.NONE).initialize(Instant.EPOCH);
-    }
+    Samples.repository(folder);
     Path configuration =
         Files.writeString(
             folder.resolve("copier.yaml"),
             """
             repository: mount/copy
-            copy: {from: source, every: 1s}
+            copy: {from: backups, every: 1s}
             cluster: {name: prod}
             machine-id: copier
-            backup: {every: 1s, work-dir: work}
+            backup: {every: 1h, work-dir: work}
             drill: off
             """);
     try (RunningAgent agent = new RunningAgent(configuration, Map.of())) {
@@ -57,6 +52,9 @@ class CopyDiskIT {
       Files.move(folder.resolve("disk/copy"), mount.resolve("copy"));
       agent.await(coverage -> coverage.copied().filter(mounted::isBefore).isPresent());
       agent.awaitLog("comparing the copy works again");
+      assertThat(agent.await(coverage -> coverage.copied().isPresent()).alarms())
+          .noneMatch(alarm -> alarm.text().contains("no backups yet"));
+      assertThat(agent.log()).doesNotContain("no backups yet");
     }
   }
 }

@@ -23,7 +23,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /// The files that the pages take for granted.
-final class Samples {
+public final class Samples {
   private Samples() {}
 
   /// Makes `m1.etcd` and `backup.db`, each with `/registry/k1` to `k6` at the revisions 2 to 7.
@@ -34,7 +34,7 @@ final class Samples {
   }
 
   /// Makes the repository `backups`, with holes and two histories of the cluster `prod`.
-  static void repository(Path folder) throws IOException {
+  public static void repository(Path folder) throws IOException {
     Path recorded =
         Checkout.root().resolve("cli/src/test/resources/io/fireweed/cli/fireweed/repository-1.zip");
     try (FileSystem zip = FileSystems.newFileSystem(recorded);
