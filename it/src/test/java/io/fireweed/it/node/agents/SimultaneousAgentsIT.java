@@ -92,19 +92,25 @@ class SimultaneousAgentsIT extends Scenarios {
     String ticking = site.catalog().folders().getFirst().id();
     m1.fireweed("changes --history %s --since rev:%d".formatted(ticking, ticked - 4))
         .ends(0, "ticked");
+    // A pin waits for the next segment of an agent that may still live.
+    site.awaitStaleBackup();
     m1.fireweed("pin @latest --name newest").ends(0, "" + ticked);
     m1.fireweed("get @pin:newest ticked").ends(0, "ticked");
   }
 
-  /// The cluster has no version until all members have answered, so only the earlier backups show
-  /// that the auth revision may be asked for.
+  /// A restored cluster of 3.5 has no version until all members have answered, so only the earlier
+  /// backups show that the auth revision may be asked for.
   @ParameterizedTest
   @EnumSource(names = {"GO_3_5", "GO_3_7"})
   void aMemberThatStartsLateAfterARestoreCausesNoSecondSnapshot(Kind kind) throws IOException {
     site.all().forEach(box -> box.kind = kind);
     site.begin();
     site.lose(m1, m2, m3);
-    restoreDirectories(site.repository + "@latest", site.all());
+    Path out = site.folder.resolve("out");
+    m1.fireweed(
+            "restore @latest --members %s --output-dir %s".formatted(site.initialCluster(m1), out))
+        .ends(0);
+    site.all().forEach(box -> box.putBack(out.resolve(box.name)));
     List.of(m1, m2).forEach(Box::start);
     m1.header();
     List.of(m1, m2).forEach(site::backup);
