@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.agent.status.AgentAlarm;
 import io.fireweed.fixtures.Slow;
-import io.fireweed.it.manual.Samples;
+import io.fireweed.it.RecordedRepository;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,7 +20,7 @@ class CopyDiskIT {
 
   @Test
   void theAgentRaisesAnAlarmAndWaitsForTheDisk() throws IOException {
-    Samples.repository(folder);
+    RecordedRepository.unpackIn(folder);
     Path configuration =
         Files.writeString(
             folder.resolve("copier.yaml"),

@@ -3,6 +3,7 @@ package io.fireweed.it.manual;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.fixtures.Slow;
+import io.fireweed.it.RecordedRepository;
 import io.fireweed.it.serve.Serving;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -20,7 +21,7 @@ class ExtractPageIT {
   @BeforeEach
   void makeFiles() throws IOException {
     Samples.memberAndBackup(folder);
-    Samples.repository(folder);
+    RecordedRepository.unpackIn(folder);
   }
 
   @Test

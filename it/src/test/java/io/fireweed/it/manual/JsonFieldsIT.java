@@ -18,6 +18,7 @@ import io.fireweed.fixtures.Fixtures;
 import io.fireweed.fixtures.RealEtcd;
 import io.fireweed.fixtures.Slow;
 import io.fireweed.format.wire.Bytes;
+import io.fireweed.it.RecordedRepository;
 import io.fireweed.it.backup.RunningAgent;
 import io.fireweed.it.cluster.Kind;
 import java.io.IOException;
@@ -43,7 +44,7 @@ class JsonFieldsIT {
   @BeforeAll
   static void makeFiles() throws IOException {
     Samples.memberAndBackup(folder);
-    Samples.repository(folder);
+    RecordedRepository.unpackIn(folder);
     Fixtures.copyTree("v34-single", folder.resolve("old"));
     Fixtures.copyTree("v34-single", folder.resolve("without-db"));
     Files.delete(folder.resolve("without-db/member/snap/db"));

@@ -9,21 +9,17 @@ import io.fireweed.cli.command.Terminal;
 import io.fireweed.cli.fireweed.Fireweed;
 import io.fireweed.fixtures.Authority;
 import io.fireweed.fixtures.CrashedCluster;
-import io.fireweed.it.Checkout;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.FileSystem;
-import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 
 /// The files that the pages take for granted.
-public final class Samples {
+final class Samples {
   private Samples() {}
 
   /// Makes `m1.etcd` and `backup.db`, each with `/registry/k1` to `k6` at the revisions 2 to 7.
@@ -31,18 +27,6 @@ public final class Samples {
     Path member = folder.resolve("m1.etcd");
     Files.move(CrashedCluster.unpack("first-release", folder).resolve("m1"), member);
     printed(Fireweed.program(), "salvage", member.toString(), "-o", folder + "/backup.db");
-  }
-
-  /// Makes the repository `backups`, with holes and two histories of the cluster `prod`.
-  public static void repository(Path folder) throws IOException {
-    Path recorded =
-        Checkout.root().resolve("cli/src/test/resources/io/fireweed/cli/fireweed/repository-1.zip");
-    try (FileSystem zip = FileSystems.newFileSystem(recorded);
-        Stream<Path> files = Files.walk(zip.getPath("plain"))) {
-      for (Path file : files.toList()) {
-        Files.copy(file, folder.resolve(file.toString().replaceFirst("plain", "backups")));
-      }
-    }
   }
 
   /// Makes `AUTHORITY.crt`, and by it `HOLDER.crt` and `HOLDER.key` for 127.0.0.1.

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fireweed.fixtures.CrashedCluster;
 import io.fireweed.fixtures.GateCases;
 import io.fireweed.fixtures.Slow;
+import io.fireweed.it.RecordedRepository;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.ExecutorService;
@@ -53,7 +54,7 @@ class ToolPagesIT {
   @Slow
   void fireweedUsesARepository() throws Exception {
     Page page = Page.ofAll("docs/restore/browse.md", "docs/backup/retention.md");
-    Samples.repository(folder);
+    RecordedRepository.unpackIn(folder);
     assertThat(operator.follow(page, "Use a repository"))
         .contains("verdict    sound", "etcd --name m1");
     assertThat(operator.follow(page, "Choose which folders expire"))
