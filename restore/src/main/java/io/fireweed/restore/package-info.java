@@ -7,6 +7,7 @@
 /// | `salvage`, `v2` | get the data out of the directories of dead members |
 /// | `history` | reads the keys of a db at any revision |
 /// | `snapshot` | writes a part of a db as a new snapshot |
+/// | `folder` | lists and reads the snapshots that another tool keeps in a folder |
 /// | `packed` | unpacks compressed snapshots |
 /// | `directory`, `doctor`, `inspect` | examine a data directory or one of its files |
 /// | `migrate` | changes the storage version of a db |

@@ -12,6 +12,7 @@ import com.azure.storage.blob.models.AccessTier;
 import com.azure.storage.blob.models.BlobDownloadHeaders;
 import com.azure.storage.blob.models.BlobItem;
 import com.azure.storage.blob.models.BlobListDetails;
+import com.azure.storage.blob.models.BlobProperties;
 import com.azure.storage.blob.models.BlobRange;
 import com.azure.storage.blob.models.BlobRequestConditions;
 import com.azure.storage.blob.models.BlobStorageException;
@@ -28,11 +29,13 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.OffsetDateTime;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -68,21 +71,30 @@ record AzureRemote(BlobContainerClient container, String prefix, Attempts attemp
 
   @Override
   public List<ObjectStore.Entry> list(String folder) throws IOException {
-    List<ObjectStore.Entry> entries = new ArrayList<>();
+    return listDated(folder).stream().map(ObjectStore.Dated::entry).toList();
+  }
+
+  @Override
+  public List<ObjectStore.Dated> listDated() throws IOException {
+    return listDated("");
+  }
+
+  private List<ObjectStore.Dated> listDated(String folder) throws IOException {
+    List<ObjectStore.Dated> entries = new ArrayList<>();
     Set<String> tokens = new HashSet<>();
     for (PagedResponse<BlobItem> page = page(folder, null);
         ;
         page = page(folder, page.getContinuationToken())) {
       for (BlobItem blob : page.getValue()) {
-        // An account with a hierarchical namespace lists its folders as blobs.
-        if (blob.getMetadata() == null || !blob.getMetadata().containsKey("hdi_isfolder")) {
-          entries.add(
+        if (!isFolder(blob.getMetadata())) {
+          ObjectStore.Entry entry =
               new ObjectStore.Entry(
                   blob.getName().substring(prefix.length()),
                   blob.getProperties().getContentLength(),
                   AccessTier.ARCHIVE.equals(blob.getProperties().getAccessTier())
                       ? ObjectStore.Tier.ARCHIVED
-                      : ObjectStore.Tier.ONLINE));
+                      : ObjectStore.Tier.ONLINE);
+          entries.add(dated(entry, blob.getProperties().getLastModified()));
         }
       }
       if (Objects.toString(page.getContinuationToken(), "").isEmpty()) {
@@ -95,6 +107,27 @@ record AzureRemote(BlobContainerClient container, String prefix, Attempts attemp
             "");
       }
     }
+  }
+
+  /// An account with a hierarchical namespace shows its folders as blobs.
+  private static boolean isFolder(@Nullable Map<String, String> metadata) {
+    return metadata != null && metadata.containsKey("hdi_isfolder");
+  }
+
+  private static ObjectStore.Dated dated(ObjectStore.Entry entry, @Nullable OffsetDateTime time) {
+    return new ObjectStore.Dated(entry, Optional.ofNullable(time).map(OffsetDateTime::toInstant));
+  }
+
+  @Override
+  public Optional<ObjectStore.Dated> findDated(String name) throws IOException {
+    if (!exists(name)) {
+      return Optional.empty();
+    }
+    BlobProperties blob = attempts.run(name, () -> blob(name).getProperties());
+    return isFolder(blob.getMetadata())
+        ? Optional.empty()
+        : Optional.of(
+            dated(new ObjectStore.Entry(name, blob.getBlobSize()), blob.getLastModified()));
   }
 
   private PagedResponse<BlobItem> page(String folder, @Nullable String token) throws IOException {

@@ -36,6 +36,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 
 /// Objects as files below a directory, which several processes may share.
@@ -83,22 +84,56 @@ final class FileStore implements ObjectStore {
 
   @Override
   public List<Entry> list(String folder, Skipping skipping) throws IOException {
-    Path path = root.resolve(Names.requireFolder(folder));
     List<Entry> entries = new ArrayList<>();
-    try {
-      if (find(path).filter(BasicFileAttributes::isDirectory).isPresent()) {
-        walk(path, folder, skipping, new HashSet<>(), entries);
-      }
-    } catch (IOException e) {
-      throw failed(path, e);
-    }
+    visit(folder, skipping, (name, file) -> entries.add(new Entry(name, file.size())));
     entries.sort(Comparator.comparing(Entry::name));
     return entries;
   }
 
+  @Override
+  public List<Dated> listDated() throws IOException {
+    List<Dated> files = new ArrayList<>();
+    visit("", Skipping.NOTHING, (name, file) -> files.add(dated(name, file)));
+    files.sort(Comparator.comparing(one -> one.entry().name()));
+    return files;
+  }
+
+  @Override
+  public Optional<Dated> findDated(String name) throws IOException {
+    try {
+      return find(path(name))
+          .filter(BasicFileAttributes::isRegularFile)
+          .map(file -> dated(name, file));
+    } catch (IOException e) {
+      throw failed(path(name), e);
+    }
+  }
+
+  private static Dated dated(String name, BasicFileAttributes file) {
+    return new Dated(
+        new Entry(name, file.size()), Optional.of(file.lastModifiedTime().toInstant()));
+  }
+
+  private void visit(
+      String folder, Skipping skipping, BiConsumer<String, BasicFileAttributes> files)
+      throws IOException {
+    Path path = root.resolve(Names.requireFolder(folder));
+    try {
+      if (find(path).filter(BasicFileAttributes::isDirectory).isPresent()) {
+        walk(path, folder, skipping, new HashSet<>(), files);
+      }
+    } catch (IOException e) {
+      throw failed(path, e);
+    }
+  }
+
   /// @param above the directories that lead here; a link back to one of them is not followed
   private static void walk(
-      Path directory, String folder, Skipping skipping, Set<Path> above, List<Entry> entries)
+      Path directory,
+      String folder,
+      Skipping skipping,
+      Set<Path> above,
+      BiConsumer<String, BasicFileAttributes> files)
       throws IOException {
     try (DirectoryStream<Path> children = Files.newDirectoryStream(directory)) {
       Path real = directory.toRealPath();
@@ -113,9 +148,9 @@ final class FileStore implements ObjectStore {
         }
         Optional<BasicFileAttributes> found = find(child);
         if (found.isPresent() && found.get().isDirectory()) {
-          walk(child, folder + name + "/", skipping, above, entries);
+          walk(child, folder + name + "/", skipping, above, files);
         } else if (found.isPresent() && found.get().isRegularFile()) {
-          entries.add(new Entry(folder + name, found.get().size()));
+          files.accept(folder + name, found.get());
         }
       }
       above.remove(real);

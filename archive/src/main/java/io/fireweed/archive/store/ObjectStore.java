@@ -4,7 +4,9 @@ import io.fireweed.format.wire.Bytes;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 
 /// A place that keeps objects by name. Safe for use by several threads.
 ///
@@ -19,6 +21,9 @@ public interface ObjectStore extends AutoCloseable {
       this(name, sizeBytes, Tier.ONLINE);
     }
   }
+
+  /// An object, and when the store says that it was last written.
+  record Dated(Entry entry, Optional<Instant> modified) {}
 
   /// Whether an object can be read, as far as a list tells.
   enum Tier {
@@ -39,6 +44,16 @@ public interface ObjectStore extends AutoCloseable {
   /// that cannot skip names lists them all.
   default List<Entry> list(String folder, Skipping skipping) throws IOException {
     return list(folder);
+  }
+
+  /// {@return all objects of the place with their times, sorted by name}
+  default List<Dated> listDated() throws IOException {
+    return list("").stream().map(entry -> new Dated(entry, Optional.empty())).toList();
+  }
+
+  /// {@return the size and time of one object, if it is there}
+  default Optional<Dated> findDated(String name) throws IOException {
+    return listDated().stream().filter(one -> one.entry().name().equals(name)).findFirst();
   }
 
   boolean exists(String name) throws IOException;

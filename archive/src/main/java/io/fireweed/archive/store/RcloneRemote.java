@@ -35,6 +35,12 @@ final class RcloneRemote implements Remote {
   /// Times and types cost a request for each object on some stores.
   private static final String FILES =
       "{\"recurse\":true,\"filesOnly\":true,\"noModTime\":true,\"noMimeType\":true}";
+  private static final String DATED_FILES =
+      "{\"recurse\":true,\"filesOnly\":true,\"noMimeType\":true}";
+
+  /// A bucket's list has the times of the uploads, which spares those requests.
+  private static final String SERVER_TIMES = "{\"UseServerModTime\":true}";
+
   private static final String FOLDERS =
       "{\"dirsOnly\":true,\"noModTime\":true,\"noMimeType\":true}";
 
@@ -117,14 +123,44 @@ final class RcloneRemote implements Remote {
 
   @Override
   public List<ObjectStore.Entry> list(String folder) throws IOException {
-    return attempts.run(folder, LIST_LIMIT, () -> listOnce(folder.replaceFirst("/$", "")));
+    return attempts
+        .run(
+            folder, LIST_LIMIT, () -> listOnce(folder.replaceFirst("/$", ""), Map.of("opt", FILES)))
+        .stream()
+        .map(ObjectStore.Dated::entry)
+        .toList();
   }
 
-  private List<ObjectStore.Entry> listOnce(String folder) throws IOException {
-    Map<String, ObjectStore.Entry> entries = new HashMap<>();
-    String group = Names.unique();
+  @Override
+  public List<ObjectStore.Dated> listDated() throws IOException {
+    return attempts.run(
+        "", LIST_LIMIT, () -> listOnce("", Map.of("opt", DATED_FILES, "_config", SERVER_TIMES)));
+  }
+
+  @Override
+  public Optional<ObjectStore.Dated> findDated(String name) throws IOException {
     Map<String, String> arguments =
-        new HashMap<>(Map.of("fs", place, "remote", folder, "opt", FILES, "_group", group));
+        Map.of("fs", place, "remote", name, "opt", DATED_FILES, "_config", SERVER_TIMES);
+    return attempts
+        .run(name, () -> calls.call("operations/stat", arguments))
+        .filter(item -> item.containsKey("Path") && !"true".equals(item.get("IsDir")))
+        .map(item -> dated(name, item));
+  }
+
+  private static ObjectStore.Dated dated(String name, Map<String, String> item) {
+    return new ObjectStore.Dated(
+        new ObjectStore.Entry(name, Long.parseLong(item.getOrDefault("Size", "0"))),
+        Optional.ofNullable(item.get("ModTime"))
+            .filter(time -> !time.isEmpty())
+            .map(Instant::parse));
+  }
+
+  private List<ObjectStore.Dated> listOnce(String folder, Map<String, String> options)
+      throws IOException {
+    Map<String, ObjectStore.Dated> entries = new HashMap<>();
+    String group = Names.unique();
+    Map<String, String> arguments = new HashMap<>(options);
+    arguments.putAll(Map.of("fs", place, "remote", folder, "_group", group));
     if (!has("BucketBased")) {
       arguments.put("_filter", "{\"ExcludeRule\":[\"lost+found/**\"]}");
     }
@@ -137,9 +173,7 @@ final class RcloneRemote implements Remote {
               if (path != null) {
                 String name = path.replace(STAND_IN, "");
                 if (name.equals(path) || !entries.containsKey(name)) {
-                  entries.put(
-                      name,
-                      new ObjectStore.Entry(name, Long.parseLong(item.getOrDefault("Size", "0"))));
+                  entries.put(name, dated(name, item));
                 }
               }
             });

@@ -46,6 +46,10 @@ interface Remote extends AutoCloseable {
     return list(folder);
   }
 
+  List<ObjectStore.Dated> listDated() throws IOException;
+
+  Optional<ObjectStore.Dated> findDated(String name) throws IOException;
+
   boolean exists(String name) throws IOException;
 
   /// One try. {@return nothing if the store says that there is no such object}

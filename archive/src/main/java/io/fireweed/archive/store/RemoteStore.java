@@ -7,6 +7,7 @@ import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 
 /// What is the same for all stores behind a network.
 record RemoteStore(Remote remote, Attempts attempts) implements ObjectStore {
@@ -26,6 +27,19 @@ record RemoteStore(Remote remote, Attempts attempts) implements ObjectStore {
         .filter(entry -> Names.isListed(entry.name(), folder))
         .sorted(Comparator.comparing(Entry::name))
         .toList();
+  }
+
+  @Override
+  public List<Dated> listDated() throws IOException {
+    return remote.listDated().stream()
+        .filter(one -> Names.isListed(one.entry().name(), ""))
+        .sorted(Comparator.comparing(one -> one.entry().name()))
+        .toList();
+  }
+
+  @Override
+  public Optional<Dated> findDated(String name) throws IOException {
+    return remote.findDated(Names.requireObject(name));
   }
 
   @Override

@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.awscore.exception.AwsErrorDetails;
 import software.amazon.awssdk.core.ResponseInputStream;
@@ -171,7 +172,22 @@ final class S3Remote implements Remote {
 
   @Override
   public List<ObjectStore.Entry> list(String folder, Skipping skipping) throws IOException {
-    List<ObjectStore.Entry> entries = new ArrayList<>();
+    return list(folder, skipping, (entry, _) -> entry);
+  }
+
+  @Override
+  public List<ObjectStore.Dated> listDated() throws IOException {
+    return list(
+        "",
+        Skipping.NOTHING,
+        (entry, object) ->
+            new ObjectStore.Dated(entry, Optional.ofNullable(object.lastModified())));
+  }
+
+  private <T> List<T> list(
+      String folder, Skipping skipping, BiFunction<ObjectStore.Entry, S3Object, T> item)
+      throws IOException {
+    List<T> entries = new ArrayList<>();
     String passed = "";
     boolean isSorted = true;
     boolean hasJumped = false;
@@ -193,16 +209,14 @@ final class S3Remote implements Remote {
         passed = name;
         skipTo = skipping.findEnd(name);
         if (skipTo.isEmpty()) {
-          entries.add(
-              new ObjectStore.Entry(
-                  name,
-                  object.size(),
-                  isArchived(object) ? ObjectStore.Tier.ARCHIVED : ObjectStore.Tier.ONLINE));
+          ObjectStore.Tier tier =
+              isArchived(object) ? ObjectStore.Tier.ARCHIVED : ObjectStore.Tier.ONLINE;
+          entries.add(item.apply(new ObjectStore.Entry(name, object.size(), tier), object));
         }
       }
       if (hasJumped && !isSorted) {
         // This server ignores start-after or has another order, so a jump may have lost names.
-        return list(folder);
+        return list(folder, Skipping.NOTHING, item);
       }
       if (Boolean.FALSE.equals(page.isTruncated())) {
         return entries;
@@ -233,6 +247,21 @@ final class S3Remote implements Remote {
   }
 
   /// Reads one byte: the answer to HEAD does not tell a missing object from a missing bucket.
+  /// The answer to HEAD has no body that could explain a failure, so [#exists] asks first.
+  @Override
+  public Optional<ObjectStore.Dated> findDated(String name) throws IOException {
+    if (!exists(name)) {
+      return Optional.empty();
+    }
+    HeadObjectResponse head =
+        attempts.run(
+            name, () -> s3.headObject(request -> request.bucket(bucket).key(prefix + name)));
+    return Optional.of(
+        new ObjectStore.Dated(
+            new ObjectStore.Entry(name, head.contentLength()),
+            Optional.ofNullable(head.lastModified())));
+  }
+
   @Override
   public boolean exists(String name) throws IOException {
     return attempts.run(

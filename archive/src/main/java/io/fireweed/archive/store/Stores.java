@@ -7,7 +7,10 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /// Opens the store that a location names.
 public final class Stores {
@@ -88,6 +91,25 @@ public final class Stores {
     // After the colon of a remote, a slash would mean the server's root instead of the home.
     boolean ended = place.endsWith("/") || place.matches("(?i)rclone:[^:]*:");
     return place + (ended ? "" : "/") + name + location.substring(place.length());
+  }
+
+  /// A location, taken as the name of an object in the place above it.
+  public record ObjectPlace(String folder, String name) {}
+
+  /// {@return the place above a location, unless it is a bucket or a root, or ends as a folder}
+  public static Optional<ObjectPlace> findAbove(String location) {
+    Matcher parts =
+        Pattern.compile(
+                switch (scheme(location)) {
+                  case "s3", "azblob" -> "(\\w+://[^/?]+/(?:[^?]*/)?)([^/?]+)(\\?.*)?";
+                  case "rclone" -> "(\\w+:[^:]+:(?:.*/)?)([^/]+)()";
+                  default -> "(.*/)([^/]+)()";
+                })
+            .matcher(location);
+    return parts.matches() && Names.isObject(parts.group(2))
+        ? Optional.of(
+            new ObjectPlace(parts.group(1) + Objects.toString(parts.group(3), ""), parts.group(2)))
+        : Optional.empty();
   }
 
   /// {@return whether a request has failed because the bucket or container does not exist}

@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -141,6 +142,24 @@ abstract class ObjectStoreContract {
     try (ObjectStore below = Stores.open(Stores.below(store.location(), "list/b/"), environment)) {
       assertThat(below.list("")).containsExactly(new Entry("c/d", 3));
     }
+  }
+
+  @Test
+  void aListAndASingleObjectTellTheirTimes() throws IOException {
+    store.put("dated/a", ONE);
+    store.put("dated/empty", Bytes.EMPTY);
+    Stores.ObjectPlace place =
+        Stores.findAbove(Stores.below(store.location(), "dated/a")).orElseThrow();
+    try (ObjectStore below = Stores.open(place.folder(), environment)) {
+      for (ObjectStore.Dated one :
+          List.of(below.listDated().getFirst(), below.findDated(place.name()).orElseThrow())) {
+        assertThat(one.entry()).isEqualTo(new Entry("a", 3));
+        assertThat(one.modified().orElseThrow()).isAfter(Instant.parse("2020-01-01T00:00:00Z"));
+      }
+      assertThat(below.findDated("empty").orElseThrow().entry().sizeBytes()).isZero();
+      assertThat(below.findDated("absent")).isEmpty();
+    }
+    assertThat(store.findDated("dated")).isEmpty();
   }
 
   @Test

@@ -123,7 +123,7 @@ class PackedSnapshotTest {
             "425a6839314159", "bzip2 -dc ",
             "04224d18644040", "lz4 -dc ",
             "377abcaf271c00", "7z x ",
-            "6167652d656e6372797074696f6e2e6f72672f7631", "age -d -i KEYFILE ");
+            "53616c7465645f5f", "openssl enc -d CIPHER-AND-OPTIONS -in ");
     for (Map.Entry<String, String> mark : marks.entrySet()) {
       Path file = scratch.resolve("some.db");
       Files.write(file, Arrays.copyOf(HexFormat.of().parseHex(mark.getKey()), 700));

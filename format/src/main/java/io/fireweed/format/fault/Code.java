@@ -33,6 +33,7 @@ public enum Code {
   BACKUP_GAP,
   POINT_UNAVAILABLE,
   SEVERAL_HISTORIES,
+  SEVERAL_SERIES,
 
   // Backups
   BACKUP_FAILING(Remedy.TIME),

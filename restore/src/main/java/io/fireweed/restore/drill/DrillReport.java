@@ -39,6 +39,11 @@ public record DrillReport(
     adjusted = List.copyOf(adjusted);
   }
 
+  /// {@return this report, with another name for its source}
+  public DrillReport withOrigin(String other) {
+    return new DrillReport(other, facts, etcd, steps, adjusted, kept, took);
+  }
+
   public Verdict verdict() {
     return steps.stream()
         .map(step -> verdict(step.result()))

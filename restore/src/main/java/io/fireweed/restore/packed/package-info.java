@@ -1,9 +1,10 @@
 /// Snapshots that somebody packed: told apart from damaged ones, and read as they are.
 ///
 /// [Packing] knows the forms by their first bytes and the command that undoes each. [PackedContent]
-/// reads three of them, [ZstdInput] being the one that the JDK lacks.
+/// reads three of them, [ZstdInput] being the one that the JDK lacks. [Unpacking] writes the
+/// content to a disk that has room for it.
 ///
-/// Callers: `restore.point`, which unpacks them, and `etcdutl`, which names the form.
+/// Callers: `restore.point`, `restore.folder`, and `etcdutl`, which names the form.
 @NullMarked
 package io.fireweed.restore.packed;
 

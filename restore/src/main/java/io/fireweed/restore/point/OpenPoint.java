@@ -1,6 +1,7 @@
 package io.fireweed.restore.point;
 
 import io.fireweed.archive.point.BuiltPoint;
+import io.fireweed.restore.folder.TakenFile;
 import io.fireweed.restore.history.History;
 import java.io.Closeable;
 import java.io.IOException;
@@ -13,6 +14,7 @@ import java.util.Set;
 /// @param revision what was asked for, by default the newest
 /// @param built how far it is proven and what it lacks, if it is of a repository; the file that
 ///     this names is gone
+/// @param taken which file it is and when that was taken, if it is of a folder of snapshots
 /// @param clusterIds those that the repository knows for its cluster, and for those restored from
 ///     it
 /// @param owned what closes with this: the history, if no other point reads it
@@ -20,6 +22,7 @@ public record OpenPoint(
     History history,
     long revision,
     Optional<BuiltPoint> built,
+    Optional<TakenFile> taken,
     Set<Long> clusterIds,
     Closeable owned)
     implements AutoCloseable {
@@ -29,7 +32,8 @@ public record OpenPoint(
 
   /// {@return whether it is all that was asked for; if not, an absent key may be in the rest}
   public boolean isComplete() {
-    return built.map(BuiltPoint::isComplete).orElse(true);
+    return built.map(BuiltPoint::isComplete).orElse(true)
+        && taken.map(TakenFile::isComplete).orElse(true);
   }
 
   @Override

@@ -13,6 +13,8 @@ import io.fireweed.format.schema.ClusterId;
 import io.fireweed.host.verify.Examination;
 import io.fireweed.restore.cluster.Bump;
 import io.fireweed.restore.directory.RevisionCeiling;
+import io.fireweed.restore.folder.ListedFile;
+import io.fireweed.restore.folder.TakenFile;
 import io.fireweed.restore.history.History;
 import io.fireweed.restore.locks.LockSearch;
 import java.io.IOException;
@@ -26,7 +28,7 @@ public final class PointFile implements AutoCloseable {
   private static final ClusterId UNKNOWN_CLUSTER = new ClusterId(0);
 
   private sealed interface Source {
-    record Given(PointName.OnDisk name, OpenPoint point) implements Source {}
+    record Given(PointName name, OpenPoint point) implements Source {}
 
     record Saved(PointName.InRepository name, RepositoryPoint point) implements Source {}
   }
@@ -59,8 +61,8 @@ public final class PointFile implements AutoCloseable {
     return new PointFile(
         opener,
         switch (name) {
-          case PointName.OnDisk given ->
-              new Source.Given(given, opener.open(given, History.Trust.PROVEN));
+          case PointName.OnDisk _, PointName.InFolder _ ->
+              new Source.Given(name, opener.open(name, History.Trust.PROVEN));
           case PointName.InRepository saved ->
               new Source.Saved(
                   saved,
@@ -123,6 +125,19 @@ public final class PointFile implements AutoCloseable {
         : Optional.empty();
   }
 
+  /// {@return which file it is, if it is of a folder of snapshots}
+  public Optional<TakenFile> taken() {
+    return source instanceof Source.Given(_, OpenPoint point) ? point.taken() : Optional.empty();
+  }
+
+  /// {@return a snapshot with the time at which it was taken: that of its name, or else that of the
+  /// store or disk; nothing for a point of a repository}
+  public Optional<ListedFile> findListed() throws IOException {
+    return source instanceof Source.Given(PointName.OnDisk name, _)
+        ? Optional.of(ListedFile.ofLocal(name.file(), opener.clock().instant()))
+        : taken().map(TakenFile::listed);
+  }
+
   /// Tells the listener of the point's stale locks.
   public LeftOut checkLocks(LockSearch search, Bump bump) throws IOException {
     LockCheck check = new LockCheck(search, !(bump instanceof Bump.None), opener.listener());
@@ -148,7 +163,7 @@ public final class PointFile implements AutoCloseable {
   /// @throws RefusedException if there is nothing to compute it from but a snapshot
   public Bump autoBump() throws IOException {
     return switch (source) {
-      case Source.Given(PointName.OnDisk name, _) -> beyondLog(name);
+      case Source.Given(PointName name, _) -> beyondLog(name);
       case Source.Saved(_, RepositoryPoint point) -> {
         AutoBump bump = AutoBump.of(point.catalog(), 0, opener.clock().instant());
         opener.listener().hear(new PointRemark.BumpBeyondBackups(bump));
@@ -157,8 +172,8 @@ public final class PointFile implements AutoCloseable {
     };
   }
 
-  private Bump beyondLog(PointName.OnDisk name) throws IOException {
-    if (!name.isDirectory()) {
+  private Bump beyondLog(PointName point) throws IOException {
+    if (!(point instanceof PointName.OnDisk name) || !name.isDirectory()) {
       throw new RefusedException(
           "--bump auto requires a repository or a data directory, not only a snapshot",
           "a snapshot cannot tell how far its cluster went on; add more revisions than that can"

@@ -1,14 +1,18 @@
 package io.fireweed.restore.point;
 
 import io.fireweed.archive.catalog.Moment;
+import io.fireweed.archive.store.Stores;
 import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.disk.FileKind;
 import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.text.Printable;
 import io.fireweed.format.text.RawWords;
+import io.fireweed.format.text.ShellWord;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.restore.directory.DirectoryState;
+import io.fireweed.restore.folder.LocationSearch;
+import io.fireweed.restore.folder.SnapshotFolder;
 import io.fireweed.restore.repository.OpenRepository;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -90,10 +94,13 @@ public sealed interface PointName {
     }
   }
 
+  /// A point that must be built or fetched before it can be read.
+  sealed interface Stored extends PointName {}
+
   /// `REPO@…`.
   ///
   /// @param location nothing for that of the configuration
-  record InRepository(Optional<String> location, Moment moment) implements PointName {
+  record InRepository(Optional<String> location, Moment moment) implements Stored {
     @Override
     public OptionalLong revision() {
       return moment instanceof Moment.AtRevision(long named)
@@ -107,6 +114,42 @@ public sealed interface PointName {
     }
   }
 
+  /// A snapshot that another tool keeps: `LOCATION@latest`, `LOCATION@TIME`, or a single object.
+  ///
+  /// @param choice nothing if the folder's only file was named
+  /// @param revision the moment within that snapshot, if it is not the newest
+  record InFolder(
+      SnapshotFolder folder, Optional<SnapshotFolder.Choice> choice, OptionalLong revision)
+      implements Stored {
+    private static InFolder of(SnapshotFolder folder, Moment moment) {
+      SnapshotFolder.Choice choice =
+          switch (moment) {
+            case Moment.Latest _ -> folder.newest();
+            case Moment.AtTime(Instant time) -> folder.newestBy(time);
+            case Moment.Proven _, Moment.AtRevision _, Moment.Pinned _ ->
+                throw new BadRequestException(
+                    "%s holds the snapshots of another tool, which are chosen by @latest or @TIME, not by @%s"
+                        .formatted(folder.location(), moment.word()));
+          };
+      return new InFolder(folder, Optional.of(choice), OptionalLong.empty());
+    }
+
+    /// {@return this name, for a command that can use only a whole snapshot}
+    public InFolder requireWhole() {
+      if (revision.isPresent()) {
+        throw new BadRequestException(
+            "this command uses a whole snapshot, so leave out @rev:%d, or extract that revision first"
+                .formatted(revision.getAsLong()));
+      }
+      return this;
+    }
+
+    @Override
+    public InFolder at(long other) {
+      return new InFolder(folder, choice, OptionalLong.of(other));
+    }
+  }
+
   /// {@return the revision, if the name has one in figures}
   OptionalLong revision();
 
@@ -117,12 +160,62 @@ public sealed interface PointName {
   ///
   /// @throws BadRequestException if it can name nothing
   /// @throws NotFoundException if a directory is named that is not one of a member with a db
-  static PointName of(Disk disk, String word, Default otherwise, Instant now) throws IOException {
-    Optional<InRepository> name = findInRepository(word, otherwise, now);
+  static PointName of(Disk disk, String word, Default otherwise, LocationSearch search, Instant now)
+      throws IOException {
+    Optional<Stored> name = findStored(word, otherwise, search, now);
     return name.isPresent() ? name.get() : OnDisk.of(disk, word);
   }
 
-  /// {@return the point that a word names, unless it is one of a file or data directory}
+  /// {@return the point that a word names in a repository or in a folder of snapshots} It asks the
+  /// store which of the two a location is.
+  static Optional<Stored> findStored(
+      String word, Default otherwise, LocationSearch search, Instant now) throws IOException {
+    Optional<InFolder> single = findSingle(word, search, now);
+    if (single.isPresent()) {
+      return Optional.of(single.get());
+    }
+    Optional<InRepository> name = findInRepository(word, otherwise, now);
+    if (name.isEmpty()) {
+      refuseWholeFolder(word, search, now);
+      return Optional.empty();
+    }
+    Optional<SnapshotFolder> folder = search.findFolder(name.get().location(), now);
+    return Optional.of(
+        folder.isPresent() ? InFolder.of(folder.get(), name.get().moment()) : name.get());
+  }
+
+  /// A directory that is named as a point is otherwise taken for that of a member.
+  private static void refuseWholeFolder(String word, LocationSearch search, Instant now)
+      throws IOException {
+    if (!Stores.isLocation(word) && search.findFolder(Optional.of(word), now).isPresent()) {
+      throw new NotFoundException(
+          word + " is a folder of snapshots, and neither one snapshot nor a data directory",
+          "name one of its files, or the newest as " + ShellWord.of(word + "@latest"));
+    }
+  }
+
+  /// {@return the object that a word names in a store, perhaps with `@rev:N`, or the local file if
+  /// it must be decrypted}
+  private static Optional<InFolder> findSingle(String word, LocationSearch search, Instant now)
+      throws IOException {
+    int mark = word.lastIndexOf('@');
+    Optional<Moment> moment =
+        mark < 0 ? Optional.empty() : Moment.parse(word.substring(mark + 1), now);
+    if (word.indexOf('\0') >= 0
+        || (moment.isPresent() && !word.startsWith(OnDisk.REVISION_MARK, mark))) {
+      return Optional.empty();
+    }
+    OptionalLong revision =
+        moment.orElse(null) instanceof Moment.AtRevision(long named)
+            ? OptionalLong.of(named)
+            : OptionalLong.empty();
+    return search
+        .findObject(moment.isPresent() ? word.substring(0, mark) : word, now)
+        .map(folder -> new InFolder(folder, Optional.empty(), revision));
+  }
+
+  /// {@return the point that a word names, unless it is one of a file or data directory} No store
+  /// is asked, so a folder of snapshots is taken for a repository.
   ///
   /// @throws BadRequestException if it names a repository, but no moment
   static Optional<InRepository> findInRepository(String word, Default otherwise, Instant now)

@@ -23,6 +23,11 @@ import io.fireweed.host.verify.Verification;
 import io.fireweed.host.verify.VerifyReport;
 import io.fireweed.restore.compare.Lack;
 import io.fireweed.restore.directory.DirectoryState;
+import io.fireweed.restore.folder.FetchedFile;
+import io.fireweed.restore.folder.FolderAudit;
+import io.fireweed.restore.folder.FolderReader;
+import io.fireweed.restore.folder.Series;
+import io.fireweed.restore.folder.SnapshotFolder;
 import io.fireweed.restore.history.History;
 import io.fireweed.restore.repository.OpenRepository;
 import java.io.IOException;
@@ -36,6 +41,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.BinaryOperator;
 import java.util.stream.Stream;
@@ -72,6 +78,7 @@ public record PointOpener(
     return switch (name) {
       case PointName.OnDisk onDisk -> openFile(onDisk, trust);
       case PointName.InRepository saved -> openSaved(saved, trust);
+      case PointName.InFolder kept -> openFetched(fetch(kept), kept, trust);
     };
   }
 
@@ -83,6 +90,7 @@ public record PointOpener(
             first.history(),
             readable(first.history(), onDisk),
             Optional.empty(),
+            Optional.empty(),
             Set.of(),
             () -> {})
         : open(name, trust);
@@ -91,17 +99,79 @@ public record PointOpener(
   /// {@return all that the bytes of a point can tell; damage is a result and not an exception}
   public PointVerification verify(PointName name) throws IOException {
     return switch (name) {
-      case PointName.OnDisk onDisk -> new PointVerification(verifyFile(onDisk), Optional.empty());
+      case PointName.OnDisk onDisk ->
+          new PointVerification(verifyFile(onDisk), Optional.empty(), Optional.empty());
+      case PointName.InFolder kept -> {
+        try (FetchedFile fetched = fetch(kept)) {
+          yield new PointVerification(
+              verifyFile(onDisk(fetched, kept)), Optional.empty(), Optional.of(fetched.taken()));
+        }
+      }
       case PointName.InRepository saved -> {
         try (RepositoryPoint point =
             build(saved, PointRequest.Shape.AS_IT_WAS, PointRequest.Dissent.REFUSED)) {
           // The report is that of the snapshot which the point would be.
           Examination _ = Examination.seal(disk, point.built().file());
           yield new PointVerification(
-              Verification.of(disk, point.built().file()), Optional.of(point.built()));
+              Verification.of(disk, point.built().file()),
+              Optional.of(point.built()),
+              Optional.empty());
         }
       }
     };
+  }
+
+  /// {@return the snapshot that a name means in a folder, as a plain file} If the file that a
+  /// moment means is damaged, the one before it is taken, and the listener hears of the loss.
+  public FetchedFile fetch(PointName.InFolder name) throws IOException {
+    try (OpenRepository access = repositories.open(Optional.of(name.folder().location()))) {
+      FolderReader reader = reader(name.folder(), access);
+      FetchedFile fetched =
+          name.choice().isPresent()
+              ? reader.takeFirstSound(name.choice().get())
+              : reader.takeAsItIs(name.folder().files().getFirst());
+      listener.hear(new PointRemark.Taken(fetched.taken()));
+      return fetched;
+    }
+  }
+
+  /// {@return what a share of the snapshots in a folder is worth}
+  public FolderAudit audit(SnapshotFolder folder, double share) throws IOException {
+    try (OpenRepository access = repositories.open(Optional.of(folder.location()))) {
+      return FolderAudit.of(reader(folder, access), share);
+    }
+  }
+
+  /// {@return the damage that the lengths of a folder's newest files show} A file that is still
+  /// being written is waited for, and is no damage.
+  public List<String> findFlaws(SnapshotFolder folder) throws IOException {
+    List<String> flaws = new ArrayList<>();
+    for (Series series : folder.current()) {
+      Optional<String> flaw = series.findFlaw();
+      if (flaw.isPresent()) {
+        try (OpenRepository access = repositories.open(Optional.of(folder.location()))) {
+          OptionalLong grown = reader(folder, access).awaitEnd(series.newest());
+          (grown.isPresent() ? series.findFlaw(grown.getAsLong()) : flaw)
+              .ifPresent(text -> flaws.add(series.newest().shownName() + " " + text));
+        }
+      }
+    }
+    return flaws;
+  }
+
+  private FolderReader reader(SnapshotFolder folder, OpenRepository access) {
+    return new FolderReader(
+        folder,
+        access.repository().store(),
+        access.repository().keys(),
+        folders::newScratch,
+        new FolderRemarks(listener),
+        FolderReader.USUAL_QUIET,
+        clock);
+  }
+
+  private static PointName.OnDisk onDisk(FetchedFile fetched, PointName.InFolder name) {
+    return new PointName.OnDisk(fetched.file(), fetched.file(), name.revision());
   }
 
   /// {@return a moment of a repository as a db file}
@@ -279,7 +349,12 @@ public record PointOpener(
     try (RepositoryPoint point = build(name, PointRequest.Shape.WITH_HISTORY, dissent)) {
       History db = History.open(disk, point.built().examination(), trust);
       return new OpenPoint(
-          db, db.revision(), Optional.of(point.built()), point.clusterIds(), db::close);
+          db,
+          db.revision(),
+          Optional.of(point.built()),
+          Optional.empty(),
+          point.clusterIds(),
+          db::close);
     }
   }
 
@@ -288,9 +363,31 @@ public record PointOpener(
     try {
       db.caveats().forEach(text -> listener.hear(new PointRemark.DbInDoubt(text)));
       remarkOnLog(name);
-      return new OpenPoint(db, readable(db, name), Optional.empty(), Set.of(), db::close);
+      return new OpenPoint(
+          db, readable(db, name), Optional.empty(), Optional.empty(), Set.of(), db::close);
     } catch (IOException | RuntimeException refused) {
       db.close();
+      throw refused;
+    }
+  }
+
+  private OpenPoint openFetched(FetchedFile fetched, PointName.InFolder name, History.Trust trust)
+      throws IOException {
+    try {
+      OpenPoint point = openFile(onDisk(fetched, name), trust);
+      return new OpenPoint(
+          point.history(),
+          point.revision(),
+          Optional.empty(),
+          Optional.of(fetched.taken()),
+          Set.of(),
+          () -> {
+            try (fetched) {
+              point.close();
+            }
+          });
+    } catch (IOException | RuntimeException refused) {
+      fetched.close();
       throw refused;
     }
   }

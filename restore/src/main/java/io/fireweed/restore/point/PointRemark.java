@@ -5,6 +5,7 @@ import io.fireweed.archive.point.AutoBump;
 import io.fireweed.archive.point.BuiltPoint;
 import io.fireweed.format.fault.Finding;
 import io.fireweed.restore.directory.RevisionCeiling;
+import io.fireweed.restore.folder.TakenFile;
 import io.fireweed.restore.locks.StaleLocks;
 import io.fireweed.restore.packed.Packing;
 import java.nio.file.Path;
@@ -26,6 +27,12 @@ public sealed interface PointRemark {
 
   /// A moment of a repository has become a db.
   record Built(Moment asked, BuiltPoint point) implements PointRemark {}
+
+  /// A file of a folder of snapshots stands for the point.
+  record Taken(TakenFile file) implements PointRemark {}
+
+  /// Files of that folder are left out or waited for.
+  record OfFolder(String text) implements PointRemark {}
 
   /// The repository lacks something that its next backup may bring, which is waited for.
   record AwaitingRun() implements PointRemark {}

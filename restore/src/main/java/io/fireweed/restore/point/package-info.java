@@ -2,7 +2,7 @@
 ///
 /// | type | job |
 /// |---|---|
-/// | [PointName] | what a word names: a file, a data directory, or a moment of a repository |
+/// | [PointName] | what a word names: a file, a data directory, or a moment of a location |
 /// | [PointOpener] | the way in: gives an [OpenPoint], a [PointVerification], a [RepositoryPoint] |
 /// | [PointRestore] | new members from a point; [RestoreSource] is what it reads |
 /// | [RepositoryRestore] | bump, token, members and record of any restore from a repository |

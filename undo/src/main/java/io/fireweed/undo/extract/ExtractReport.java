@@ -1,6 +1,7 @@
 package io.fireweed.undo.extract;
 
 import io.fireweed.archive.point.BuiltPoint;
+import io.fireweed.restore.folder.TakenFile;
 import io.fireweed.restore.snapshot.Cut;
 import io.fireweed.restore.snapshot.WrittenSnapshot;
 import java.nio.file.Path;
@@ -10,6 +11,7 @@ import java.util.Optional;
 ///
 /// @param sourceRevision the newest of the file that was read; users and members are as of then
 /// @param built how far the point is proven and what it lacks, if it is of a repository
+/// @param taken which file the point is, if it is of a folder of snapshots
 /// @param isRecorded whether the repository was told of the bump
 public record ExtractReport(
     Path output,
@@ -17,4 +19,5 @@ public record ExtractReport(
     WrittenSnapshot snapshot,
     long sourceRevision,
     Optional<BuiltPoint> built,
+    Optional<TakenFile> taken,
     boolean isRecorded) {}

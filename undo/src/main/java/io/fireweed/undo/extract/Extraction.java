@@ -80,6 +80,7 @@ public record Extraction(
           snapshot,
           source.contents().hashKv().hashRevision(),
           source.built(),
+          source.taken(),
           isRecorded);
     }
   }

@@ -25,6 +25,7 @@ import io.fireweed.restore.cluster.Restore;
 import io.fireweed.restore.cluster.RestorePlan;
 import io.fireweed.restore.cluster.RestoreReport;
 import io.fireweed.restore.cluster.SourceUse;
+import io.fireweed.restore.folder.TakenFile;
 import io.fireweed.restore.point.PointFile;
 import io.fireweed.restore.point.PointName;
 import io.fireweed.restore.point.PointOpener;
@@ -43,12 +44,14 @@ import java.util.Optional;
 /// point can read all of it anyway, and may not know the passwords of that day.
 ///
 /// @param built how far the point is proven and what it lacks, if it is of a repository
+/// @param taken which file it is, if it is of a folder of snapshots
 /// @param hadAuthentication whether it is on in the point
 /// @param changes the other rows that are not as in the point, a line each
 public record ServedCopy(
     Path dataDir,
     Examination.Contents contents,
     Optional<BuiltPoint> built,
+    Optional<TakenFile> taken,
     boolean hadAuthentication,
     List<String> changes) {
   static final String MEMBER = "served";
@@ -96,7 +99,12 @@ public record ServedCopy(
       report.remarks().stream().map(Remark::text).forEach(changes::add);
       MemberDir places = plan.placements().getFirst().places();
       return new ServedCopy(
-          places.dataDir(), contents, point.built(), disableAuth(disk, places.db()), changes);
+          places.dataDir(),
+          contents,
+          point.built(),
+          point.taken(),
+          disableAuth(disk, places.db()),
+          changes);
     } finally {
       opener.listener().stepsEnded();
     }

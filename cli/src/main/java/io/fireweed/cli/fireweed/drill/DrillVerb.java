@@ -10,6 +10,7 @@ import io.fireweed.cli.command.Flag;
 import io.fireweed.cli.command.Invocation;
 import io.fireweed.cli.fireweed.flags.PointFlags;
 import io.fireweed.cli.fireweed.output.PointQuality;
+import io.fireweed.cli.fireweed.output.StoredText;
 import io.fireweed.cli.fireweed.output.WriteOut;
 import io.fireweed.client.UserLogin;
 import io.fireweed.format.disk.Disk;
@@ -17,6 +18,7 @@ import io.fireweed.format.text.RawWords;
 import io.fireweed.restore.drill.Drill;
 import io.fireweed.restore.drill.DrillPlan;
 import io.fireweed.restore.drill.DrillReport;
+import io.fireweed.restore.folder.FetchedFile;
 import io.fireweed.restore.point.PointName;
 import io.fireweed.restore.point.RepositoryPoint;
 import java.io.IOException;
@@ -86,28 +88,36 @@ public final class DrillVerb implements Action {
   @Override
   public ExitCode run(Invocation call) throws IOException {
     WriteOut format = WriteOut.of(call);
-    Optional<PointName.InRepository> name =
-        call.arguments().isEmpty() ? Optional.empty() : PointFlags.findInRepository(call, 0);
+    Optional<PointName.Stored> name =
+        call.arguments().isEmpty() ? Optional.empty() : PointFlags.findStored(call, 0);
     if (name.isEmpty()) {
       return tell(call, format, drill(call, source(call)));
     }
+    return switch (name.get()) {
+      case PointName.InFolder kept -> drill(call, format, kept);
+      case PointName.InRepository saved -> drill(call, format, saved);
+    };
+  }
+
+  private ExitCode drill(Invocation call, WriteOut format, PointName.InFolder name)
+      throws IOException {
+    try (FetchedFile fetched = PointFlags.opener(disk, call).fetch(name.requireWhole())) {
+      DrillReport report = drill(call, new DrillPlan.Source.Given(fetched.file()));
+      return PointQuality.exitCodeOfFolder(
+          Optional.of(fetched.taken()),
+          tell(call, format, report.withOrigin(StoredText.shown(fetched.taken().where()))));
+    }
+  }
+
+  private ExitCode drill(Invocation call, WriteOut format, PointName.InRepository name)
+      throws IOException {
     try (RepositoryPoint point =
         PointFlags.opener(disk, call)
-            .build(name.get(), PointRequest.Shape.AS_IT_WAS, PointRequest.Dissent.REFUSED)) {
+            .build(name, PointRequest.Shape.AS_IT_WAS, PointRequest.Dissent.REFUSED)) {
       DrillReport report = drill(call, new DrillPlan.Source.Point(point.built().db()));
       return PointQuality.exitCode(
           Optional.of(point.built()),
-          tell(
-              call,
-              format,
-              new DrillReport(
-                  call.arguments().getFirst(),
-                  report.facts(),
-                  report.etcd(),
-                  report.steps(),
-                  report.adjusted(),
-                  report.kept(),
-                  report.took())));
+          tell(call, format, report.withOrigin(call.arguments().getFirst())));
     }
   }
 

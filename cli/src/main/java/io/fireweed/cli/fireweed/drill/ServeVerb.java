@@ -90,7 +90,8 @@ public record ServeVerb(Disk disk) implements Action {
       } catch (InterruptedException stopped) {
         RemarkPrinter.note(call, "stopped; the copy is thrown away");
       }
-      return PointQuality.exitCode(served.copy().built(), ExitCode.DONE);
+      return PointQuality.exitCodeOfFolder(
+          served.copy().taken(), PointQuality.exitCode(served.copy().built(), ExitCode.DONE));
     }
   }
 

@@ -68,7 +68,11 @@ public final class PastFlags {
 
   /// Opens the point that an argument names, and says on standard error what one should know.
   public static OpenPoint open(Disk disk, Invocation call, int argument) throws IOException {
-    return PointFlags.opener(disk, call).open(name(disk, call, argument), trust(call));
+    return open(disk, call, name(disk, call, argument));
+  }
+
+  public static OpenPoint open(Disk disk, Invocation call, PointName name) throws IOException {
+    return PointFlags.opener(disk, call).open(name, trust(call));
   }
 
   /// Opens a second point, to be closed before the first.
@@ -83,7 +87,8 @@ public final class PastFlags {
         : History.Trust.PROVEN;
   }
 
-  private static PointName name(Disk disk, Invocation call, int argument) throws IOException {
+  /// {@return the point that an argument names, at the revision of `--rev`}
+  public static PointName name(Disk disk, Invocation call, int argument) throws IOException {
     PointName name = PointFlags.name(disk, call, argument);
     long flag = call.flags().known().containsKey(REVISION) ? call.number(REVISION) : 0;
     if (flag == 0) {

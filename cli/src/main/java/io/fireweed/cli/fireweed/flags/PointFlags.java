@@ -7,6 +7,7 @@ import io.fireweed.cli.command.Invocation;
 import io.fireweed.cli.fireweed.output.RemarkPrinter;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.disk.LocalDisk;
+import io.fireweed.restore.folder.LocationSearch;
 import io.fireweed.restore.point.PointName;
 import io.fireweed.restore.point.PointOpener;
 import io.fireweed.restore.point.ScratchFolders;
@@ -24,7 +25,8 @@ public final class PointFlags {
       POINT may be a moment of a backup: REPO@latest, REPO@proven, REPO@rev:N, REPO@pin:NAME, or
       REPO@TIME such as 2026-12-24T03:00:00Z or "5 minutes ago". Standard error says how far it is
       proven. The exit code is 3 if something is known to be missing, and 4 if histories contradict
-      each other.
+      each other. In a folder of another tool's snapshots, POINT is LOCATION@latest, LOCATION@TIME
+      or one object.
       """;
 
   private static final String HISTORY = "history";
@@ -55,10 +57,23 @@ public final class PointFlags {
 
   /// {@return the point that an argument names}
   public static PointName name(Disk disk, Invocation call, int argument) throws IOException {
-    return PointName.of(disk, call.arguments().get(argument), otherwise(call), call.now());
+    return PointName.of(
+        disk, call.arguments().get(argument), otherwise(call), search(call), call.now());
   }
 
   /// {@return the same, unless it is one of a file or data directory}
+  public static Optional<PointName.Stored> findStored(Invocation call, int argument)
+      throws IOException {
+    return PointName.findStored(
+        call.arguments().get(argument), otherwise(call), search(call), call.now());
+  }
+
+  private static LocationSearch search(Invocation call) {
+    return RepositoryFlags.locationSearch(
+        call, RepositoryFlags.patient(call, Persistence.Scope.EVERYTHING));
+  }
+
+  /// {@return the point that an argument names, if it has the form of one in a repository}
   public static Optional<PointName.InRepository> findInRepository(Invocation call, int argument)
       throws IOException {
     return PointName.findInRepository(call.arguments().get(argument), otherwise(call), call.now());
@@ -77,7 +92,7 @@ public final class PointFlags {
         location ->
             RepositoryFlags.open(
                 call, location, RepositoryFlags.patient(call, Persistence.Scope.EVERYTHING)),
-        Optional.of(call.text(HISTORY)).filter(id -> !id.isEmpty()),
+        call.isGiven(HISTORY) ? call.findText(HISTORY) : Optional.empty(),
         folders(call),
         new RemarkPrinter(call.terminal()),
         call.clock());

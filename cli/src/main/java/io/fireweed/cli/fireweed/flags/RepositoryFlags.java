@@ -14,6 +14,8 @@ import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.text.RawWords;
 import io.fireweed.host.RunsIn;
+import io.fireweed.restore.folder.LocationSearch;
+import io.fireweed.restore.folder.SnapshotFolder;
 import io.fireweed.restore.repository.OpenRepository;
 import io.fireweed.restore.repository.StoreProbe;
 import java.io.IOException;
@@ -64,11 +66,7 @@ public final class RepositoryFlags {
       throw new CommandFailure(ExitCode.USAGE, "REPO must not be empty");
     }
     Optional<String> location = call.arguments().stream().findFirst();
-    Optional<String> moment =
-        location
-            .filter(word -> word.contains("@"))
-            .map(word -> word.substring(word.lastIndexOf('@') + 1))
-            .filter(text -> Moment.parse(text, call.now()).isPresent());
+    Optional<String> moment = location.flatMap(word -> findMoment(call, word));
     if (moment.isPresent()) {
       throw new CommandFailure(
           ExitCode.USAGE, "REPO must be a location, not a point\nhint: leave out @" + moment.get());
@@ -79,6 +77,34 @@ public final class RepositoryFlags {
   public static OpenRepository open(
       Invocation call, Optional<String> location, Persistence persistence) throws IOException {
     return open(call, location, findSettings(call, location), persistence);
+  }
+
+  /// {@return what looks for the snapshots of other tools, with the credentials of this call}
+  public static LocationSearch locationSearch(Invocation call, Persistence persistence) {
+    return location -> {
+      // A configuration in a pipe can be read only once.
+      if (call.isGiven(Configuration.FLAG)
+          && !Files.isRegularFile(call.pathFlag(Configuration.FLAG))) {
+        return Optional.empty();
+      }
+      return LocationSearch.Access.find(
+          location, findSettings(call, location), call.terminal().environment(), persistence);
+    };
+  }
+
+  /// {@return the snapshots of another tool at the first argument, or else at the configuration's
+  /// location}
+  public static Optional<SnapshotFolder> findFolder(Invocation call, Persistence persistence)
+      throws IOException {
+    Optional<String> location = call.arguments().stream().findFirst();
+    return location.flatMap(word -> findMoment(call, word)).isPresent()
+        ? Optional.empty()
+        : locationSearch(call, persistence).findFolder(location, call.now());
+  }
+
+  private static Optional<String> findMoment(Invocation call, String word) {
+    return Optional.of(word.substring(word.lastIndexOf('@') + 1))
+        .filter(text -> word.contains("@") && Moment.parse(text, call.now()).isPresent());
   }
 
   /// {@return the configuration that goes with a repository}

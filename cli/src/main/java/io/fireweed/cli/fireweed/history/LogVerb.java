@@ -87,12 +87,14 @@ public record LogVerb(Disk disk) implements Action {
     LogPrinter printer = new LogPrinter(call);
     KeyArgument typed = KeyArgument.of(call, 1);
     Period.Start since = PeriodFlags.since(call, new Period.Start.Oldest());
-    Optional<PointName.InRepository> saved = PointFlags.findInRepository(call, 0);
+    PointName name = PastFlags.name(disk, call, 0);
+    Optional<PointName.InRepository> saved =
+        name instanceof PointName.InRepository moment ? Optional.of(moment) : Optional.empty();
     if (saved.isEmpty() && call.isGiven(PeriodFlags.SINCE)) {
       throw new CommandFailure(ExitCode.USAGE, "--since requires a point of a REPO, not a file");
     }
     // The point is built in any case: that holds its rows to the witnesses.
-    OpenPoint point = PastFlags.open(disk, call, 0);
+    OpenPoint point = PastFlags.open(disk, call, name);
     try (point) {
       if (saved.isEmpty()) {
         fromFile(call, point, typed, printer);

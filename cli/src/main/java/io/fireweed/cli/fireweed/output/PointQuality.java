@@ -3,6 +3,7 @@ package io.fireweed.cli.fireweed.output;
 import io.fireweed.archive.point.BuiltPoint;
 import io.fireweed.cli.command.ExitCode;
 import io.fireweed.format.text.Json;
+import io.fireweed.restore.folder.TakenFile;
 import java.time.Instant;
 import java.util.Optional;
 
@@ -45,6 +46,13 @@ public final class PointQuality {
   /// {@return the code of a verb that has done its work, which a loss overrules}
   public static ExitCode exitCode(Optional<BuiltPoint> point, ExitCode own) {
     return own == ExitCode.DONE && !point.map(BuiltPoint::isComplete).orElse(true)
+        ? ExitCode.DAMAGED
+        : own;
+  }
+
+  /// {@return the same for a snapshot that may stand in for a damaged one}
+  public static ExitCode exitCodeOfFolder(Optional<TakenFile> file, ExitCode own) {
+    return own == ExitCode.DONE && !file.map(TakenFile::isComplete).orElse(true)
         ? ExitCode.DAMAGED
         : own;
   }

@@ -14,6 +14,7 @@ import io.fireweed.format.text.Humanize;
 import io.fireweed.format.text.ShellWord;
 import io.fireweed.host.Progress;
 import io.fireweed.restore.directory.RevisionCeiling;
+import io.fireweed.restore.folder.TakenFile;
 import io.fireweed.restore.locks.StaleLocks;
 import io.fireweed.restore.packed.Packing;
 import io.fireweed.restore.point.PointListener;
@@ -44,6 +45,14 @@ public final class RemarkPrinter implements PointListener {
     terminal.err().println(words(remark));
     if (remark instanceof PointRemark.Built built) {
       terminal.err().println(age(built.point()));
+    } else if (remark instanceof PointRemark.Taken(TakenFile file)) {
+      terminal
+          .err()
+          .println(
+              "age: the snapshot is %s (%s)"
+                  .formatted(
+                      Ages.old(file.listed().time(), terminal.clock().instant()),
+                      file.listed().describeTime()));
     }
   }
 
@@ -68,6 +77,9 @@ public final class RemarkPrinter implements PointListener {
       case PointRemark.DbReceived(String text) -> "note: " + text;
       case PointRemark.LogNotShown(String text) -> "note: " + text;
       case PointRemark.Built(Moment asked, BuiltPoint point) -> point(asked, point);
+      case PointRemark.Taken(TakenFile file) ->
+          "point: " + StoredText.shown(file.where()) + ", " + file.reason();
+      case PointRemark.OfFolder(String text) -> "note: " + text;
       case PointRemark.AwaitingRun() ->
           "note: the repository is behind what is saved elsewhere; waiting for its next backup";
       case PointRemark.NoLinkKey() ->

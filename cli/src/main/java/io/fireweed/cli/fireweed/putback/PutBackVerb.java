@@ -31,7 +31,6 @@ import io.fireweed.kubernetes.key.ObjectFilter;
 import io.fireweed.kubernetes.revival.Hazard;
 import io.fireweed.recovery.saved.OtherRepository;
 import io.fireweed.restore.point.OpenPoint;
-import io.fireweed.restore.point.PointName;
 import io.fireweed.undo.putback.Liberty;
 import io.fireweed.undo.putback.Pace;
 import io.fireweed.undo.putback.PutBack;
@@ -340,11 +339,7 @@ public final class PutBackVerb implements Action {
   private static boolean isConfigured(Invocation call) throws IOException {
     return ClusterFlags.BESIDE_KEYS.isConfigured(
         call,
-        call.arguments().isEmpty()
-            ? ""
-            : PointFlags.findInRepository(call, 0)
-                .flatMap(PointName.InRepository::location)
-                .orElse(""));
+        call.arguments().isEmpty() ? "" : call.arguments().getFirst().replaceFirst("@[^@]*$", ""));
   }
 
   private static Set<Liberty> liberties(Invocation call) {

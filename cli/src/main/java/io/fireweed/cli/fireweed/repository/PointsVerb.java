@@ -7,6 +7,7 @@ import io.fireweed.archive.catalog.Overview;
 import io.fireweed.archive.catalog.Pin;
 import io.fireweed.archive.catalog.Pins;
 import io.fireweed.archive.catalog.RepositoryProblem;
+import io.fireweed.archive.store.Persistence;
 import io.fireweed.cli.command.ArgumentCount;
 import io.fireweed.cli.command.Command;
 import io.fireweed.cli.command.CommandFailure;
@@ -14,11 +15,16 @@ import io.fireweed.cli.command.ExitCode;
 import io.fireweed.cli.command.Flag;
 import io.fireweed.cli.command.Invocation;
 import io.fireweed.cli.fireweed.flags.Configuration;
+import io.fireweed.cli.fireweed.flags.PointFlags;
 import io.fireweed.cli.fireweed.flags.RepositoryFlags;
+import io.fireweed.cli.fireweed.output.RemarkPrinter;
 import io.fireweed.cli.fireweed.output.StoredText;
 import io.fireweed.cli.fireweed.output.WriteOut;
+import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.text.ShellWord;
+import io.fireweed.restore.folder.Series;
+import io.fireweed.restore.folder.SnapshotFolder;
 import io.fireweed.restore.plan.ReplacedBackups;
 import io.fireweed.restore.point.PlanObjections;
 import io.fireweed.restore.repository.OpenRepository;
@@ -38,6 +44,9 @@ public final class PointsVerb {
       (complete), which of them a second member has confirmed (proven), and each gap with its cause.
       It reads only file names and status files, so it needs no recovery kit. To check the contents
       of the backups, run: fireweed verify REPO
+
+      REPO may instead be a folder in which another tool keeps snapshots. They are listed by their
+      names and lengths, and none is downloaded.
 
       The age of the backups counts from the last backup run that left nothing unsaved, so the backups
       of an idle cluster stay fresh.
@@ -73,6 +82,10 @@ public final class PointsVerb {
         new PointsPrinter(call.terminal().out(), WriteOut.of(call), call.clock());
     Optional<Duration> maxAge =
         Optional.of(call.duration(MAX_AGE)).filter(_ -> call.isGiven(MAX_AGE));
+    Optional<SnapshotFolder> folder = RepositoryFlags.findFolder(call, Persistence.NONE);
+    if (folder.isPresent()) {
+      return list(call, folder.get(), maxAge);
+    }
     List<String> problems = new ArrayList<>();
     List<String> hints = new ArrayList<>();
     try (OpenRepository access = RepositoryFlags.open(call)) {
@@ -147,6 +160,28 @@ public final class PointsVerb {
           String.join("\nError: ", problems)
               + String.join("", hints)
               + "\nhint: look at the runs on the machines (journalctl -u fireweed-agent -u fireweed-backup), and at: fireweed verify REPO");
+    }
+    return ExitCode.DONE;
+  }
+
+  private static ExitCode list(Invocation call, SnapshotFolder folder, Optional<Duration> maxAge)
+      throws IOException {
+    new FolderPrinter(call.terminal().out(), WriteOut.of(call), call.now()).print(folder);
+    List<String> problems = new ArrayList<>();
+    for (String flaw : PointFlags.opener(new LocalDisk(), call).findFlaws(folder)) {
+      problems.add(Code.BACKUP_DAMAGED.tag("the newest snapshot " + flaw));
+    }
+    for (Series series : folder.current()) {
+      folder.findLaterWrites(series.newest()).ifPresent(text -> RemarkPrinter.note(call, text));
+      maxAge
+          .flatMap(limit -> series.findTooOld(limit, call.now()))
+          .ifPresent(old -> problems.add(old.code().tag(old.message())));
+    }
+    if (!problems.isEmpty()) {
+      throw new CommandFailure(
+          ExitCode.DAMAGED,
+          String.join("\nError: ", problems)
+              + "\nhint: look at the job that takes the snapshots, and check them with: fireweed verify REPO");
     }
     return ExitCode.DONE;
   }

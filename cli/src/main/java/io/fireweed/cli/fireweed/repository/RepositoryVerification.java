@@ -30,7 +30,7 @@ final class RepositoryVerification {
 
   static ExitCode run(Invocation call) throws IOException {
     WriteOut format = WriteOut.of(call);
-    double share = share(call.text(SUBSET));
+    double share = share(call);
     RepositoryAudit audit;
     try (OpenRepository access =
             RepositoryFlags.open(
@@ -68,7 +68,8 @@ final class RepositoryVerification {
     }
   }
 
-  private static double share(String text) {
+  static double share(Invocation call) {
+    String text = call.text(SUBSET);
     double percent =
         text.matches("\\d{1,3}([.,]\\d+)? ?%")
             ? Double.parseDouble(text.replace(',', '.').replace("%", ""))

@@ -1,6 +1,7 @@
 package io.fireweed.cli.fireweed.repository;
 
 import io.fireweed.archive.point.BuiltPoint;
+import io.fireweed.archive.store.Persistence;
 import io.fireweed.cli.command.Action;
 import io.fireweed.cli.command.ArgumentCount;
 import io.fireweed.cli.command.Command;
@@ -10,7 +11,9 @@ import io.fireweed.cli.command.Flag;
 import io.fireweed.cli.command.Invocation;
 import io.fireweed.cli.fireweed.flags.Configuration;
 import io.fireweed.cli.fireweed.flags.PointFlags;
+import io.fireweed.cli.fireweed.flags.RepositoryFlags;
 import io.fireweed.cli.fireweed.output.PointQuality;
+import io.fireweed.cli.fireweed.output.StoredText;
 import io.fireweed.cli.fireweed.output.WriteOut;
 import io.fireweed.format.bbolt.Finding;
 import io.fireweed.format.bbolt.TreeCounts;
@@ -22,6 +25,8 @@ import io.fireweed.format.schema.hash.StatusHash;
 import io.fireweed.format.text.Humanize;
 import io.fireweed.format.text.Json;
 import io.fireweed.host.verify.VerifyReport;
+import io.fireweed.restore.folder.FolderAudit;
+import io.fireweed.restore.folder.SnapshotFolder;
 import io.fireweed.restore.point.PointVerification;
 import io.fireweed.restore.repository.OpenRepository;
 import java.io.IOException;
@@ -43,7 +48,7 @@ public final class VerifyVerb implements Action {
       FILE@rev:N gives the HashKV of revision N, as a member gave it when it stood there.
 
       Of a REPO every object is read, every link followed, and every witness compared with the HashKV
-      of the saved rows.
+      of the saved rows. Of a folder of another tool's snapshots, every snapshot is checked.
 
       A db has no checksum, so damage in its unused pages cannot be seen. The output says so.
 
@@ -84,11 +89,20 @@ public final class VerifyVerb implements Action {
             ExitCode.USAGE,
             "accepts 1 arg(s), received 0\nhint: name a POINT or a REPO, or the configuration with -c FILE");
       }
-      return RepositoryVerification.run(call);
+      return verifyAll(call, findFolder(call));
     }
     String word = call.arguments().getFirst();
-    if (!word.matches(".*@[^/]*") && OpenRepository.isRepository(word)) {
-      return RepositoryVerification.run(call);
+    boolean hasMoment = word.matches(".*@[^/]*");
+    boolean isPlace = !hasMoment && OpenRepository.isRepository(word);
+    Optional<SnapshotFolder> single =
+        isPlace
+            ? RepositoryFlags.locationSearch(call, patience(call)).findObject(word, call.now())
+            : Optional.empty();
+    if (!hasMoment && single.isEmpty()) {
+      Optional<SnapshotFolder> folder = findFolder(call);
+      if (isPlace || folder.isPresent()) {
+        return verifyAll(call, folder);
+      }
     }
     if (call.isGiven(RepositoryVerification.SUBSET)) {
       throw new CommandFailure(ExitCode.USAGE, "--subset requires a whole REPO, not one POINT");
@@ -96,22 +110,53 @@ public final class VerifyVerb implements Action {
     return tell(PointFlags.opener(disk, call).verify(PointFlags.name(disk, call, 0)), format, call);
   }
 
+  private static Persistence patience(Invocation call) {
+    return RepositoryFlags.patient(call, Persistence.Scope.EVERYTHING);
+  }
+
+  /// A mistake in `--subset` is told before a store is asked.
+  private static Optional<SnapshotFolder> findFolder(Invocation call) throws IOException {
+    double _ = RepositoryVerification.share(call);
+    return RepositoryFlags.findFolder(call, patience(call));
+  }
+
+  private ExitCode verifyAll(Invocation call, Optional<SnapshotFolder> folder) throws IOException {
+    if (folder.isEmpty()) {
+      return RepositoryVerification.run(call);
+    }
+    FolderAudit audit =
+        PointFlags.opener(disk, call).audit(folder.get(), RepositoryVerification.share(call));
+    new FolderPrinter(call.terminal().out(), WriteOut.of(call), call.now())
+        .print(folder.get(), audit);
+    return audit.findings().isEmpty() ? ExitCode.DONE : ExitCode.DAMAGED;
+  }
+
   private static ExitCode tell(PointVerification verified, WriteOut format, Invocation call) {
     VerifyReport report = verified.report();
     Optional<BuiltPoint> point = verified.built();
     PrintStream out = call.terminal().out();
-    String name = point.isPresent() ? call.arguments().getFirst() : report.path().toString();
+    String name =
+        point.isPresent()
+            ? call.arguments().getFirst()
+            : verified
+                .taken()
+                .map(file -> StoredText.shown(file.where()))
+                .orElse(report.path().toString());
     switch (format) {
       case TABLE -> {
         print(name, report, out);
         out.println(
             "verdict    "
                 + verdict(report)
-                + point.map(one -> "; " + PointQuality.words(one)).orElse(""));
+                + point.map(one -> "; " + PointQuality.words(one)).orElse("")
+                + (verified.taken().filter(file -> !file.isComplete()).isPresent()
+                    ? "; but a newer snapshot is damaged"
+                    : ""));
       }
       case JSON -> {
         Json json = json(name, report);
         point.ifPresent(one -> PointQuality.describe(json, one, call.now()));
+        verified.taken().ifPresent(file -> json.name("missing").values(file.damage()));
         out.println(json.end());
       }
     }

@@ -91,7 +91,8 @@ public record ExtractVerb(Disk disk) implements Action {
     ExtractReport report =
         new Extraction(point, keys, bump, locks, output).run(PointFlags.opener(disk, call), search);
     new ExtractPrinter(call.terminal(), format).print(report);
-    return PointQuality.exitCode(report.built(), ExitCode.DONE);
+    return PointQuality.exitCodeOfFolder(
+        report.taken(), PointQuality.exitCode(report.built(), ExitCode.DONE));
   }
 
   /// An empty variable in a script must not select all keys, and the users with them.

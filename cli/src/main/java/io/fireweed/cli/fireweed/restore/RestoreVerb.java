@@ -29,6 +29,7 @@ import io.fireweed.restore.cluster.Restore;
 import io.fireweed.restore.cluster.RestorePlan;
 import io.fireweed.restore.cluster.RestorePreview;
 import io.fireweed.restore.cluster.RestoreReport;
+import io.fireweed.restore.folder.FetchedFile;
 import io.fireweed.restore.point.LaterWrites;
 import io.fireweed.restore.point.PointName;
 import io.fireweed.restore.point.PointOpener;
@@ -120,8 +121,29 @@ public final class RestoreVerb implements Action {
   @Override
   public ExitCode run(Invocation call) throws IOException {
     WriteOut format = WriteOut.of(call);
-    try (PointRestore restore = prepare(call)) {
+    PointOpener opener = PointFlags.opener(disk, call);
+    Optional<PointName.Stored> name = PointFlags.findStored(call, 0);
+    if (name.isEmpty()) {
+      return run(call, format, prepare(call, opener, call.pathArgument(0)));
+    }
+    return switch (name.get()) {
+      case PointName.InRepository saved -> run(call, format, prepare(call, opener, saved));
+      case PointName.InFolder kept -> {
+        // A place that is taken is told before the download.
+        new Restore(disk, Progress.NONE)
+            .requireFree(plan(call, Path.of("point"), proof(call, false)));
+        try (FetchedFile fetched = opener.fetch(kept.requireWhole())) {
+          yield PointQuality.exitCodeOfFolder(
+              Optional.of(fetched.taken()),
+              run(call, format, prepare(call, opener, fetched.file())));
+        }
+      }
+    };
+  }
 
+  private static ExitCode run(Invocation call, WriteOut format, PointRestore restore)
+      throws IOException {
+    try (restore) {
       RestorePrinter printer =
           new RestorePrinter(call.terminal().out(), format, restore.built(), call.clock());
       RevisionWarning warning =
@@ -146,36 +168,35 @@ public final class RestoreVerb implements Action {
     }
   }
 
-  private PointRestore prepare(Invocation call) throws IOException {
-    PointOpener opener = PointFlags.opener(disk, call);
-    Optional<PointName.InRepository> name = PointFlags.findInRepository(call, 0);
-    if (name.isPresent()) {
-      RestorePlan members = plan(call, Path.of("point"), proof(call, false));
-      // A place that is taken is told before a mistake in --bump.
-      new Restore(disk, Progress.NONE).requireFree(members);
-      Optional<Settings> settings = RepositoryFlags.findSettings(call, name.get().location());
-      Optional<LaterWrites.Search> search = LaterSources.findSearch(call, name.get(), settings);
-      Optional<Bump> bump = givenBump(call, "auto");
-      PointRestore restore =
-          PointRestore.of(
-              DryRunFlag.isOn(call) ? opener : PointRestore.buildingBeside(opener, members),
-              name.get(),
-              evidence(call),
-              members,
-              bump,
-              settings.flatMap(found -> found.agent().standby()),
-              search,
-              LocksFlag.policy(call, bump));
-      Optional<Settings.Member> own =
-          settings.filter(found -> found.clusters().size() == 1).flatMap(Settings::member);
-      if (own.isPresent() && search.isPresent() && !call.isGiven("evidence")) {
-        restore.compareWith(own.get(), search.get());
-      }
-      return restore;
+  private PointRestore prepare(Invocation call, PointOpener opener, PointName.InRepository name)
+      throws IOException {
+    RestorePlan members = plan(call, Path.of("point"), proof(call, false));
+    // A place that is taken is told before a mistake in --bump.
+    new Restore(disk, Progress.NONE).requireFree(members);
+    Optional<Settings> settings = RepositoryFlags.findSettings(call, name.location());
+    Optional<LaterWrites.Search> search = LaterSources.findSearch(call, name, settings);
+    Optional<Bump> bump = givenBump(call, "auto");
+    PointRestore restore =
+        PointRestore.of(
+            DryRunFlag.isOn(call) ? opener : PointRestore.buildingBeside(opener, members),
+            name,
+            evidence(call),
+            members,
+            bump,
+            settings.flatMap(found -> found.agent().standby()),
+            search,
+            LocksFlag.policy(call, bump));
+    Optional<Settings.Member> own =
+        settings.filter(found -> found.clusters().size() == 1).flatMap(Settings::member);
+    if (own.isPresent() && search.isPresent() && !call.isGiven("evidence")) {
+      restore.compareWith(own.get(), search.get());
     }
+    return restore;
+  }
+
+  private PointRestore prepare(Invocation call, PointOpener opener, Path given) throws IOException {
     LocksFlag.refuse(call, "a point of a repository, which knows what happened later");
-    RestoreSource source =
-        new RestoreSource(disk, call.pathArgument(0), evidence(call), opener.listener());
+    RestoreSource source = new RestoreSource(disk, given, evidence(call), opener.listener());
     return PointRestore.of(
         opener,
         source,

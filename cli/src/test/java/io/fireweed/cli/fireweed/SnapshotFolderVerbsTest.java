@@ -1,0 +1,158 @@
+package io.fireweed.cli.fireweed;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fireweed.archive.object.Head;
+import io.fireweed.fixtures.Fixtures;
+import io.fireweed.format.checksum.Fnv1a64;
+import io.fireweed.format.fault.Code;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.lang.foreign.MemorySegment;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.zip.GZIPOutputStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Another tool keeps snapshots in a directory, and the commands read them.
+class SnapshotFolderVerbsTest {
+  private static final byte[] SNAPSHOT = Fixtures.bytes("v34-snapshot.db");
+  private static final String OLDER = "etcd-snapshot-node1-1767225600";
+  private static final String NEWER = "etcd-snapshot-node2-1767268800";
+
+  @TempDir Path scratch;
+  private Path folder;
+  private Path temporary;
+
+  @BeforeEach
+  void makeFolders() throws IOException {
+    folder = Files.createDirectory(scratch.resolve("snapshots"));
+    temporary = Files.createDirectory(scratch.resolve("temporary"));
+  }
+
+  @AfterEach
+  void nothingStaysBehind() {
+    assertThat(temporary).isEmptyDirectory();
+  }
+
+  private FireweedRun run(Object... words) {
+    return FireweedRun.with(Map.of("TMPDIR", temporary.toString()), words);
+  }
+
+  private Path put(String name, byte[] content) throws IOException {
+    Path file = folder.resolve(name);
+    Files.createDirectories(file.resolveSibling(""));
+    return Files.setLastModifiedTime(
+        Files.write(file, content), FileTime.from(Instant.parse("2026-02-01T00:00:00Z")));
+  }
+
+  private static byte[] gzip(byte[] content) throws IOException {
+    ByteArrayOutputStream packed = new ByteArrayOutputStream();
+    try (OutputStream out = new GZIPOutputStream(packed)) {
+      out.write(content);
+    }
+    return packed.toByteArray();
+  }
+
+  @Test
+  void everyCommandSaysWhichFileItTookAndWhy() throws IOException {
+    String keys = run("ls", put(OLDER, SNAPSHOT)).requireExit(0).out();
+    put(NEWER + ".gz", gzip(SNAPSHOT));
+    put("etcd-snapshot-node1-1767312000.part", new byte[7]);
+    put(".metadata/" + OLDER, new byte[7]);
+    assertThat(run("points", folder).requireExit(0).out())
+        .contains("2026-01-01T12:00:00Z", "newest    " + NEWER, "2 snapshots", "ignored   1 file");
+    assertThat(run("points", folder, "-w", "json").requireExit(0).out())
+        .contains("\"file\":\"" + OLDER + "\",\"size\":32800,\"time\":\"2026-01-01T00:00:00Z\"");
+    run("points", folder, "--max-age", "1h").requireExit(3, Code.BACKUP_BEHIND);
+    assertThat(run("verify", folder).requireExit(0).out()).contains("sound; read 2 of 2 snapshots");
+    FireweedRun latest = run("ls", folder + "@latest").requireExit(0);
+    assertThat(latest.out()).isEqualTo(keys);
+    assertThat(latest.err())
+        .contains(NEWER + ".gz, the newest of 2 snapshots", "2026-01-01T12:00:00Z by its name");
+    assertThat(
+            run("diff", folder + "@2026-01-01T11:00:00Z", "file:" + folder.resolve(NEWER + ".gz"))
+                .requireExit(0)
+                .err())
+        .contains(OLDER + ", the only snapshot by 2026-01-01T11:00:00Z", ".gz, as named");
+    run("ls", folder + "@2025-01-01").requireExit(5, Code.POINT_UNAVAILABLE);
+    assertThat(run("ls", folder + "@proven").requireExit(2).err()).contains("@latest or @TIME");
+    assertThat(run("ls", folder).requireExit(5).err()).contains(folder + "@latest");
+  }
+
+  @Test
+  void aDamagedNewestSnapshotEndsEveryCommandWithThree() throws IOException {
+    put(OLDER, SNAPSHOT);
+    put(NEWER, Arrays.copyOf(SNAPSHOT, 20_001));
+    run("points", folder).requireExit(3, Code.BACKUP_DAMAGED);
+    byte[] flipped = SNAPSHOT.clone();
+    flipped[20_000] ^= 1;
+    put("etcd-snapshot-node2-1767268801", flipped);
+    put("etcd-snapshot-node2-1767268802.gz", Arrays.copyOf(gzip(SNAPSHOT), 200));
+    put("etcd-snapshot-node2-1767268803", new byte[0]);
+    String point = folder + "@latest";
+    Path out = scratch.resolve("out");
+    for (FireweedRun run :
+        List.of(
+            run("ls", point),
+            run("get", point, "absent"),
+            run("verify", point),
+            run("drill", point, "--etcd", "none"),
+            run("extract", point, "--output", scratch.resolve("extracted.db")),
+            run("restore", point, "--members=m1=http://h:2380", "--output-dir", out))) {
+      assertThat(run.requireExit(3).err())
+          .contains(
+              "missing: etcd-snapshot-node2-1767268803: the file is empty",
+              "missing: etcd-snapshot-node2-1767268802.gz: this gzip file is truncated",
+              "missing: etcd-snapshot-node2-1767268801: ",
+              "missing: " + NEWER + ": length",
+              OLDER + ", the newest before the damage");
+    }
+    assertThat(out.resolve("m1/member/snap/db")).exists();
+    assertThat(run("verify", folder).requireExit(3).out()).contains("4 damaged; read 5 of 5");
+    Files.delete(folder.resolve(OLDER));
+    run("ls", point).requireExit(3, Code.BACKUP_DAMAGED);
+  }
+
+  @Test
+  void seriesSideBySideAreListedAndMustBeNamed() throws IOException {
+    put("main/2026-01-01T00:00:00Z-000001/etcd.backup.gz", gzip(SNAPSHOT));
+    put("events/2026-01-01T00:01:00Z-000001/etcd.backup.gz", gzip(SNAPSHOT));
+    assertThat(run("points", folder).requireExit(0).out())
+        .contains("series    events", "series    main");
+    run("ls", folder + "@latest").requireExit(4, Code.SEVERAL_SERIES);
+    run("ls", folder + "/main@latest").requireExit(0);
+  }
+
+  @Test
+  void aDataDirectoryAndARepositoryAreNoFoldersOfSnapshots() throws IOException {
+    put(OLDER, SNAPSHOT);
+    Path data = Files.createDirectory(folder.resolve("member"));
+    run("points", folder).requireExit(5, Code.BACKUPS_NOT_FOUND);
+    Files.delete(data);
+    put("cluster/machine/" + Head.NAME, new byte[1]);
+    assertThat(run("points", "file:" + folder).out()).doesNotContain(OLDER);
+  }
+
+  @Test
+  void aPackedFileThatWouldNotFitIsNotUnpacked() throws IOException {
+    ByteBuffer huge = ByteBuffer.wrap(SNAPSHOT.clone()).order(ByteOrder.LITTLE_ENDIAN);
+    for (int meta : new int[] {16, 4096 + 16}) {
+      huge.putLong(meta + 40, 1L << 40);
+      huge.putLong(meta + 56, Fnv1a64.of(MemorySegment.ofArray(huge.array()).asSlice(meta, 56)));
+    }
+    put(OLDER + ".gz", gzip(huge.array()));
+    run("ls", folder + "@latest").requireExit(4, Code.NOT_ENOUGH_SPACE);
+  }
+}

@@ -1,0 +1,80 @@
+package io.fireweed.restore.folder;
+
+import io.fireweed.archive.point.Scratch;
+import io.fireweed.format.disk.LocalDisk;
+import io.fireweed.format.fault.CorruptException;
+import io.fireweed.format.fault.NotFoundException;
+import io.fireweed.format.fault.UnsupportedException;
+import io.fireweed.format.schema.SnapshotImage;
+import io.fireweed.host.verify.Examination;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// The verification of the snapshots in a folder.
+///
+/// @param results one for each file that was read, the oldest first
+public record FolderAudit(List<Result> results) {
+  public FolderAudit {
+    results = List.copyOf(results);
+  }
+
+  /// What one file is worth.
+  public sealed interface Result {
+    ListedFile file();
+
+    /// @param hasDigest whether a SHA-256 vouches for its bytes
+    record Sound(ListedFile file, long revision, long keyCount, boolean hasDigest)
+        implements Result {}
+
+    /// @param text begins with the file's name
+    record Damaged(ListedFile file, String text) implements Result {}
+  }
+
+  /// Reads the newest file of each series, and a random share of the others. A file that its writer
+  /// has deleted meanwhile is left out.
+  public static FolderAudit of(FolderReader reader, double share) throws IOException {
+    Set<ListedFile> newest =
+        reader.folder().series().stream().map(Series::newest).collect(Collectors.toSet());
+    List<Result> results = new ArrayList<>();
+    for (ListedFile file : reader.folder().files()) {
+      if (!newest.contains(file) && ThreadLocalRandom.current().nextDouble() >= share) {
+        continue;
+      }
+      try (Scratch scratch = reader.scratches().next()) {
+        results.add(reader.read(file, scratch, plain -> examine(file, plain)));
+      } catch (CorruptException | UnsupportedException damage) {
+        results.add(new Result.Damaged(file, reader.describe(file, damage)));
+      } catch (NotFoundException unread) {
+        if (reader.store().exists(file.name())) {
+          results.add(new Result.Damaged(file, reader.describe(file, unread)));
+        }
+      }
+    }
+    return new FolderAudit(results);
+  }
+
+  private static Result examine(ListedFile file, Path plain) throws IOException {
+    try (SnapshotImage image = SnapshotImage.open(new LocalDisk(), plain)) {
+      Examination.Contents contents = Examination.require(image);
+      return new Result.Sound(
+          file,
+          contents.hashKv().hashRevision(),
+          contents.status().userKeyCount(),
+          image.form() == SnapshotImage.Form.DB_SNAPSHOT);
+    }
+  }
+
+  /// {@return what is wrong with each damaged file}
+  public List<String> findings() {
+    return results.stream()
+        .flatMap(
+            one -> one instanceof Result.Damaged(_, String text) ? Stream.of(text) : Stream.empty())
+        .toList();
+  }
+}

@@ -1,0 +1,293 @@
+package io.fireweed.restore.folder;
+
+import io.fireweed.archive.object.AgeFile;
+import io.fireweed.archive.object.Keys;
+import io.fireweed.archive.point.Scratch;
+import io.fireweed.archive.store.ObjectStore;
+import io.fireweed.format.disk.LocalDisk;
+import io.fireweed.format.fault.Code;
+import io.fireweed.format.fault.CorruptException;
+import io.fireweed.format.fault.FailureText;
+import io.fireweed.format.fault.Fault;
+import io.fireweed.format.fault.NotFoundException;
+import io.fireweed.format.fault.UnsupportedException;
+import io.fireweed.format.schema.SnapshotImage;
+import io.fireweed.format.text.ShellWord;
+import io.fireweed.host.Progress;
+import io.fireweed.host.Retry;
+import io.fireweed.host.Room;
+import io.fireweed.host.verify.Examination;
+import io.fireweed.restore.packed.Packing;
+import io.fireweed.restore.packed.Unpacking;
+import java.io.BufferedInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/// Reads the files of a folder: downloads, decrypts and unpacks them into a temporary directory.
+///
+/// @param store that of the folder
+/// @param keys decrypt the files that age has encrypted
+/// @param quiet how long a damaged file must have stayed unchanged before it counts as finished
+public record FolderReader(
+    SnapshotFolder folder,
+    ObjectStore store,
+    Keys keys,
+    Scratches scratches,
+    Listener listener,
+    Duration quiet,
+    InstantSource clock) {
+  /// How long a command watches a damaged file that has just been written.
+  public static final Duration USUAL_QUIET = Duration.ofSeconds(5);
+
+  /// A file that was last written longer ago is finished, even if two clocks differ a little.
+  private static final Duration RECENT = Duration.ofMinutes(1);
+
+  private static final Duration LONGEST_GROWTH = Duration.ofMinutes(30);
+
+  /// Each try may be a download of gigabytes.
+  private static final int TRIES_MAX = 10;
+
+  private static final int PIECE_BYTES = 1 << 20;
+  private static final String FILE_SCHEME = "file:";
+
+  /// Makes temporary directories.
+  @FunctionalInterface
+  public interface Scratches {
+    Scratch next() throws IOException;
+  }
+
+  /// Hears what an operator should know.
+  public interface Listener {
+    void note(String text);
+
+    /// A file that was meant cannot be used.
+    void damaged(String text);
+
+    Progress progress();
+
+    void stepsEnded();
+  }
+
+  /// What is done with a plain file.
+  @FunctionalInterface
+  interface Check<T> {
+    /// @throws CorruptException if the file is damaged
+    T of(Path plain) throws IOException;
+  }
+
+  /// {@return the first file of a choice that is not damaged}
+  ///
+  /// @throws CorruptException if all that were tried are damaged
+  /// @throws RefusedException if a key or room is lacking
+  public FetchedFile takeFirstSound(SnapshotFolder.Choice choice) throws IOException {
+    choice.notes().forEach(listener::note);
+    List<String> damage = new ArrayList<>();
+    for (ListedFile file : choice.files().stream().limit(TRIES_MAX).toList()) {
+      try {
+        String reason = damage.isEmpty() ? choice.reason() : "the newest before the damage";
+        FetchedFile fetched = take(file, reason, damage, FolderReader::requireSound);
+        folder.findLaterWrites(file).ifPresent(listener::note);
+        return fetched;
+      } catch (CorruptException | UnsupportedException | NotFoundException unusable) {
+        damage.add(describe(file, unusable));
+        listener.damaged(damage.getLast());
+      }
+    }
+    throw new CorruptException(
+        Code.BACKUP_DAMAGED,
+        "%s: no snapshot can be used among the %d tried"
+            .formatted(folder.location(), damage.size()),
+        "check all snapshots with: fireweed verify " + ShellWord.of(folder.location()));
+  }
+
+  /// {@return one file, which has not been examined yet}
+  public FetchedFile takeAsItIs(ListedFile file) throws IOException {
+    return take(file, "as named", List.of(), plain -> plain);
+  }
+
+  /// {@return one file, whose SHA-256 is right}
+  ///
+  /// @throws CorruptException if it is damaged
+  public FetchedFile takeSound(ListedFile file, String reason) throws IOException {
+    return take(file, reason, List.of(), FolderReader::requireSound);
+  }
+
+  private FetchedFile take(ListedFile file, String reason, List<String> damage, Check<Path> check)
+      throws IOException {
+    Scratch scratch = scratches.next();
+    try {
+      Path plain = read(file, scratch, check);
+      return new FetchedFile(
+          new TakenFile(file, folder.where(file), reason, damage), plain, scratch);
+    } catch (IOException | RuntimeException failure) {
+      scratch.close();
+      throw failure;
+    }
+  }
+
+  /// Fetches and checks a file. If it seems damaged because it is still being written, this waits
+  /// for its end and reads it again.
+  <T> T read(ListedFile file, Scratch scratch, Check<T> check) throws IOException {
+    try {
+      return readOnce(file, file.sizeBytes(), scratch, check);
+    } catch (CorruptException | UnsupportedException damage) {
+      OptionalLong grown = awaitEnd(file);
+      if (grown.isEmpty()) {
+        throw damage;
+      }
+      return readOnce(file, grown.getAsLong(), scratch, check);
+    }
+  }
+
+  /// Waits while a file is being written.
+  ///
+  /// @return its length, if it has changed since it was listed
+  public OptionalLong awaitEnd(ListedFile file) throws IOException {
+    Optional<ObjectStore.Dated> seen = store.findDated(file.name());
+    boolean hasChanged = seen.filter(now -> differs(file, now)).isPresent();
+    boolean isRecent =
+        seen.flatMap(ObjectStore.Dated::modified)
+            .filter(time -> Duration.between(time, clock.instant()).abs().compareTo(RECENT) < 0)
+            .isPresent();
+    if (hasChanged || isRecent) {
+      listener.note(file.shownName() + " may still be being written; waiting to look again");
+      for (Retry looks = Retry.every(quiet).within(LONGEST_GROWTH); looks.again(); ) {
+        Optional<ObjectStore.Dated> before = seen;
+        seen = store.findDated(file.name());
+        if (seen.equals(before)) {
+          break;
+        }
+        hasChanged = true;
+      }
+    }
+    return hasChanged && seen.isPresent()
+        ? OptionalLong.of(seen.get().entry().sizeBytes())
+        : OptionalLong.empty();
+  }
+
+  /// The list of a bucket has finer times than the answer about one object.
+  private static boolean differs(ListedFile file, ObjectStore.Dated now) {
+    return now.entry().sizeBytes() != file.sizeBytes()
+        || !now.modified()
+            .map(Instant::getEpochSecond)
+            .equals(file.modified().map(Instant::getEpochSecond));
+  }
+
+  /// {@return a failure to read a file, in words that begin with its name}
+  public String describe(ListedFile file, Fault failure) {
+    String text = FailureText.of(failure);
+    String cause =
+        text.startsWith(folder.where(file))
+            ? text.substring(folder.where(file).length())
+            : ": " + text;
+    return file.shownName() + cause;
+  }
+
+  private <T> T readOnce(ListedFile file, long sizeBytes, Scratch scratch, Check<T> check)
+      throws IOException {
+    String where = folder.where(file);
+    if (sizeBytes == 0) {
+      throw new CorruptException(
+          where + ": the file is empty", "check the job that takes the snapshots");
+    }
+    Path fetched = scratch.fresh("fetched");
+    Path unpacked = scratch.fresh("unpacked");
+    Path source = fetch(file, sizeBytes, fetched);
+    try {
+      Optional<Packing> packing = Packing.find(source);
+      if (packing.isEmpty()) {
+        return check.of(source);
+      }
+      new Unpacking(source, packing.get())
+          .into(
+              bytes -> {
+                requireRoom(unpacked, bytes, "the unpacked " + file.shownName());
+                return new Unpacking.Target(
+                    unpacked.resolveSibling(""), scratch.disk().create(unpacked));
+              },
+              listener.progress())
+          .close();
+      Files.deleteIfExists(fetched);
+      return check.of(unpacked);
+    } catch (CorruptException | UnsupportedException damage) {
+      String text =
+          FailureText.of(damage)
+              .replace(unpacked.toString(), source.toString())
+              .replace(source.toString(), where);
+      // A hint that names a temporary file is of no use afterwards.
+      String hint =
+          damage.hint().filter(_ -> !source.equals(fetched)).orElse("use another snapshot");
+      throw damage instanceof CorruptException
+          ? new CorruptException(text, hint)
+          : new UnsupportedException(text, hint);
+    } catch (InternalError shortened) {
+      throw new CorruptException(where + ": the file was shortened while it was read", shortened);
+    } finally {
+      listener.stepsEnded();
+    }
+  }
+
+  /// {@return the file itself if it is local and not encrypted, or else its content at `target`}
+  private Path fetch(ListedFile file, long sizeBytes, Path target) throws IOException {
+    String where = folder.where(file);
+    try (BufferedInputStream stored = new BufferedInputStream(store.open(file.name()))) {
+      stored.mark(Packing.HEAD_BYTES);
+      boolean isEncrypted = AgeFile.begins(stored.readNBytes(Packing.HEAD_BYTES));
+      stored.reset();
+      if (!isEncrypted && store.location().startsWith(FILE_SCHEME)) {
+        return Path.of(store.location().substring(FILE_SCHEME.length())).resolve(file.name());
+      }
+      requireRoom(target, sizeBytes, file.shownName());
+      try (InputStream in = isEncrypted ? AgeFile.decrypt(stored, keys, where) : stored;
+          OutputStream out = Files.newOutputStream(target)) {
+        byte[] piece = new byte[PIECE_BYTES];
+        long done = 0;
+        for (int count; (count = in.readNBytes(piece, 0, piece.length)) > 0; ) {
+          out.write(piece, 0, count);
+          done += count;
+          listener
+              .progress()
+              .update(
+                  "reading " + file.shownName(),
+                  done,
+                  Math.max(done, sizeBytes),
+                  Progress.Unit.BYTES);
+        }
+      }
+      return target;
+    } finally {
+      listener.stepsEnded();
+    }
+  }
+
+  private static void requireRoom(Path file, long bytes, String what) throws IOException {
+    Room.require(
+        file.resolveSibling("").resolveSibling(""),
+        bytes,
+        what,
+        "name a folder with room: TMPDIR=DIR fireweed ...");
+  }
+
+  /// A SHA-256 is cheaper than an examination, which follows when the point is opened.
+  private static Path requireSound(Path plain) throws IOException {
+    try (SnapshotImage image = SnapshotImage.open(new LocalDisk(), plain)) {
+      switch (image.form()) {
+        case DB_SNAPSHOT -> image.requireSound(image.digest());
+        case PLAIN_DB -> {
+          Examination.Contents _ = Examination.require(image);
+        }
+      }
+    }
+    return plain;
+  }
+}
