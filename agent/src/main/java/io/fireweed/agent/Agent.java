@@ -3,12 +3,11 @@ package io.fireweed.agent;
 import io.fireweed.agent.monitor.Event;
 import io.fireweed.agent.monitor.Metrics;
 import io.fireweed.agent.monitor.Notifier;
-import io.fireweed.agent.monitor.WarningWatch;
 import io.fireweed.agent.status.AgentAlarm;
 import io.fireweed.agent.status.Coverage;
 import io.fireweed.agent.status.RepositoryFacts;
 import io.fireweed.agent.status.ServiceHints;
-import io.fireweed.archive.capture.job.BackupJob;
+import io.fireweed.archive.capture.continuous.SnapshotSlots;
 import io.fireweed.archive.settings.Settings;
 import io.fireweed.archive.store.Persistence;
 import io.fireweed.format.fault.Code;
@@ -17,7 +16,6 @@ import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.net.PortUrl;
 import io.fireweed.net.port.ListeningPorts;
-import io.fireweed.recovery.backup.ThisMachine;
 import io.fireweed.restore.repository.OpenRepository;
 import java.io.Closeable;
 import java.io.IOException;
@@ -26,34 +24,27 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /// The service: backs up every configured cluster all the time, and says when it does not.
 public final class Agent {
   private static final Duration MAIL = Duration.ofMillis(250);
   private static final int MAILS_A_SECOND = 4;
 
-  /// For the last tick and segment. A base that is under way is given up.
-  private static final Duration STOP_LIMIT = Duration.ofSeconds(20);
+  /// How many alarms the line for the service manager names.
+  private static final int MAX_NAMED_ALARMS = 10;
 
   private final Host host;
   private final Reloading reloading;
-  private final List<ClusterLoops> clusters = new CopyOnWriteArrayList<>();
-  private final Map<String, MaintenanceLoop> maintenance = new ConcurrentHashMap<>();
-  private final Map<String, WarningWatch> warningWatches = new HashMap<>();
   private final Notifier notifier;
   private final Metrics metrics;
   private final PageProcess page;
@@ -63,6 +54,11 @@ public final class Agent {
   private final AtomicBoolean mustBackUp = new AtomicBoolean();
   private volatile Optional<Supplier<List<AgentAlarm>>> podAlarms = Optional.empty();
   private volatile Setup setup;
+  private FileContents sharedContents;
+
+  /// Nothing until the work directory is open.
+  private volatile Optional<Fleet> fleet = Optional.empty();
+
   private volatile List<AgentAlarm> settingsAlarms = List.of();
 
   /// The machine and process around it.
@@ -106,10 +102,11 @@ public final class Agent {
   public Agent(Path file, Settings settings, Host host) {
     this.host = host;
     this.reloading = new Reloading(file, host.environment());
-    this.setup = new Setup(settings, host, this::watchEnded);
+    this.sharedContents = reloading.noteReading();
+    this.setup = new Setup(settings);
     this.notifier =
         new Notifier(host.machine(), () -> setup.settings(), text -> host.log().accept("", text));
-    this.metrics = new Metrics(this::coverages, notifier, host.clock());
+    this.metrics = new Metrics(() -> fleet().coverages(), notifier, host.clock());
     this.page = new PageProcess(file, () -> setup, host);
     this.copy =
         settings
@@ -121,8 +118,10 @@ public final class Agent {
                         () -> setup,
                         host.clock(),
                         text -> host.log().accept("", text),
-                        () -> clusters.stream().allMatch(loops -> loops.coverage().isCovered()),
-                        () -> clusters.forEach(ClusterLoops::renew)));
+                        () ->
+                            !clusters().isEmpty()
+                                && clusters().stream().allMatch(ServedCluster::isCovered),
+                        () -> clusters().forEach(ServedCluster::wake)));
   }
 
   /// Works until it is told to [#stop], and then stores what it has.
@@ -141,10 +140,9 @@ public final class Agent {
           address.isPresent() ? Optional.of(listen(address.get())) : Optional.empty();
       try {
         if (podAlarms.isEmpty()) {
-          clusters.forEach(ClusterLoops::startCapture);
+          clusters().forEach(ServedCluster::startCapture);
         }
-        clusters.forEach(ClusterLoops::start);
-        maintenance.values().forEach(MaintenanceLoop::start);
+        clusters().forEach(ServedCluster::start);
         copy.ifPresent(CopyLoops::start);
         host.log()
             .accept(
@@ -160,8 +158,7 @@ public final class Agent {
         supervise(supervisor);
       } finally {
         supervisor.stopping();
-        maintenance.values().forEach(MaintenanceLoop::stop);
-        clusters.forEach(ClusterLoops::stop);
+        fleet().stop();
         page.stop();
         port.ifPresent(ListeningPorts::close);
       }
@@ -209,46 +206,27 @@ public final class Agent {
   }
 
   private void openLoops() throws IOException {
-    Settings settings = setup.settings();
-    Semaphore drillTurn = new Semaphore(1);
-    try {
-      for (Settings.Cluster cluster : settings.clusters()) {
-        for (String location : settings.repositories()) {
-          try (OpenRepository open = setup.open(location, cluster.name(), Persistence.NONE)) {
-            String shown = open.repository().store().location();
-            String lead = settings.second().isPresent() ? shown + ": " : "";
-            Path workspace =
-                BackupJob.workspace(
-                    ThisMachine.workDir(settings),
-                    cluster.name(),
-                    host.machine(),
-                    open.repository());
-            Place place =
-                new Place(
-                    cluster.name(),
-                    location,
-                    workspace,
-                    () -> setup,
-                    host,
-                    text ->
-                        host.log()
-                            .accept(
-                                cluster.name(),
-                                lead + host.advice().of(cluster.name(), location, text)));
-            clusters.add(
-                new ClusterLoops(place, shown, drillTurn, event -> announce(place, event)));
-            maintenance.computeIfAbsent(
-                cluster.name(), name -> new MaintenanceLoop(place, () -> stepNow(name)));
-          }
-        }
+    List<Destination> destinations = new ArrayList<>();
+    for (String location : setup.settings().repositories()) {
+      try (OpenRepository open = setup.open(location, "", Persistence.NONE)) {
+        destinations.add(
+            new Destination(location, open.repository().store().location(), new SnapshotSlots()));
       }
-    } catch (IOException | RuntimeException failure) {
-      for (ClusterLoops loops : clusters) {
-        loops.abandon();
-      }
-      clusters.clear();
-      throw failure;
     }
+    fleet =
+        Optional.of(
+            new Fleet(
+                setup,
+                new ServedCluster.Surroundings(
+                    host, destinations, new Semaphore(1), this::overlay, this::announce)));
+  }
+
+  private Fleet fleet() {
+    return fleet.orElseThrow();
+  }
+
+  private Collection<ServedCluster> clusters() {
+    return fleet().all();
   }
 
   private void supervise(Supervisor supervisor) throws IOException {
@@ -257,20 +235,21 @@ public final class Agent {
       for (int round = 0;
           !stopping.await(MAIL.toMillis(), TimeUnit.MILLISECONDS);
           round = (round + 1) % MAILS_A_SECOND) {
-        for (ClusterLoops loops : clusters) {
-          if (round == 0 && loops.regainsWorkDirectory()) {
-            mustReload.set(true);
-          }
-          loops.answerMail(() -> coverage(loops));
+        if (round == 0) {
+          clusters().forEach(ServedCluster::regainWorkDirectory);
         }
+        clusters().forEach(ServedCluster::answerMail);
         if (mustBackUp.getAndSet(false)) {
-          clusters.forEach(ClusterLoops::stepNow);
-          clusters.forEach(ClusterLoops::startCapture);
+          clusters().forEach(ServedCluster::stepNow);
+          clusters().forEach(ServedCluster::startCapture);
         }
-        if (mustReload.getAndSet(false) || (round == 0 && reloading.hasChanged())) {
-          load();
+        if (mustReload.getAndSet(false)) {
+          load(Renewal.OF_ALL);
+        } else if (round == 0 && reloading.hasChanged()) {
+          load(settingsAlarms.isEmpty() ? Renewal.OF_WHAT_DIFFERS : Renewal.OF_ALL);
         }
         if (round == 0) {
+          followFolder();
           supervisor.alive(review());
           footprint.trim();
         }
@@ -280,118 +259,75 @@ public final class Agent {
     }
   }
 
+  private void followFolder() {
+    boolean wasUnreadable = !fleet().alarms().isEmpty();
+    fleet().follow(setup);
+    // A configuration cannot be read without its folder.
+    if (wasUnreadable && fleet().alarms().isEmpty() && !settingsAlarms.isEmpty()) {
+      reload();
+    }
+  }
+
   /// Announces the alarms that have begun or ended, and returns the agent's status in one line.
   private String review() throws IOException {
+    if (!copy.stream().allMatch(CopyLoops::isAlive)
+        || !clusters().stream().allMatch(ServedCluster::isAlive)) {
+      throw new IOException("a thread of the agent has died; see the lines above");
+    }
     List<String> raised = new ArrayList<>();
     boolean isInformed = true;
-    for (ClusterLoops loops : clusters) {
-      if (!loops.isAlive()
-          || !copy.stream().allMatch(CopyLoops::isAlive)
-          || !maintenanceOf(loops.place().cluster()).isAlive()) {
-        throw new IOException("a thread of the agent has died; see the lines above");
-      }
-      Coverage coverage = coverage(loops);
-      isInformed &= loops.isInformed(coverage);
-      loops
-          .alarmWatch()
-          .changes(coverage, host.clock().instant())
-          .forEach(event -> announce(loops.place(), event));
-      coverage
-          .alarms()
-          .forEach(alarm -> raised.add(coverage.cluster() + ": " + alarm.kind().word()));
+    for (ServedCluster cluster : clusters()) {
+      ServedCluster.Review review = cluster.review();
+      isInformed &= review.isInformed();
+      review.alarms().forEach(kind -> raised.add(cluster.name() + ": " + kind));
     }
-    maintenance.keySet().forEach(this::announceWarnings);
-    boolean isWell = raised.isEmpty() && isInformed;
-    if (isWell) {
-      notifier.beat();
+    if (!raised.isEmpty()) {
+      int moreCount = raised.size() - MAX_NAMED_ALARMS;
+      return "alarms: "
+          + String.join(", ", raised.stream().limit(MAX_NAMED_ALARMS).toList())
+          + (moreCount > 0 ? ", and " + moreCount + " more" : "");
     }
-    return isWell
-        ? "all is well"
-        : raised.isEmpty()
-            ? "connecting"
-            : "alarms: " + String.join(", ", raised.stream().distinct().toList());
+    // An empty folder may be a volume that is not mounted.
+    if (clusters().isEmpty()) {
+      return "no clusters";
+    }
+    if (!isInformed) {
+      return "connecting";
+    }
+    notifier.beat();
+    return "all is well";
   }
 
-  private void announceWarnings(String cluster) {
-    List<ClusterLoops> all = loopsOf(cluster);
-    warningWatches
-        .computeIfAbsent(cluster, _ -> new WarningWatch())
-        .changes(all.stream().map(this::coverage).toList(), host.clock().instant())
-        .forEach(event -> announce(all.getFirst().place(), event));
-  }
-
-  private void announce(Place place, Event event) {
-    place.log().accept(event.printed());
+  private void announce(Event event, Supplier<Coverage> status) {
     if (event.change() == Event.Change.PINNED) {
       metrics.countBurst(event.cluster(), event.repository());
     }
-    notifier.send(
-        new Event(
-            event.change(),
-            event.kind(),
-            event.code(),
-            event.cluster(),
-            event.repository(),
-            event.text(),
-            event.hint().isEmpty()
-                ? ""
-                : host.advice()
-                    .of(place.cluster(), place.location(), "hint: " + event.hint())
-                    .substring("hint: ".length()),
-            event.time()),
-        copy.flatMap(_ -> loopsOf(place.cluster()).stream().findFirst()).map(this::coverage));
+    notifier.send(event, copy.map(_ -> status.get()));
   }
 
-  private Coverage coverage(ClusterLoops loops) {
-    long listedNanos = loops.listedNanos();
-    Coverage own = withCurrentWarnings(loops);
-    return maintenanceOf(loops.place().cluster())
-        .into(
-            copy.map(copying -> copying.into(own, listedNanos))
-                .orElse(own)
-                .with(settingsAlarms)
-                .with(podAlarms.map(Supplier::get).orElse(List.of())));
+  private Coverage overlay(Coverage own, long listedNanos) {
+    return copy.map(copying -> copying.into(own, listedNanos))
+        .orElse(own)
+        .with(settingsAlarms)
+        .with(fleet().alarms())
+        .with(podAlarms.map(Supplier::get).orElse(List.of()));
   }
 
-  /// A repository that gets no backups has outdated warnings, so those of the other one count.
-  private Coverage withCurrentWarnings(ClusterLoops loops) {
-    Coverage own = loops.coverage();
-    return Stream.concat(
-            Stream.of(own), loopsOf(own.cluster()).stream().map(ClusterLoops::coverage))
-        .filter(
-            one -> one.alarms().stream().noneMatch(alarm -> alarm.kind() == AgentAlarm.Kind.BEHIND))
-        .findFirst()
-        .map(current -> own.withFindings(current.warnings(), own.alarms()))
-        .orElse(own);
-  }
-
-  private List<Coverage> coverages() {
-    return clusters.stream().map(this::coverage).toList();
-  }
-
-  private void watchEnded(String cluster, String why) {
-    host.log().accept(cluster, "note: " + why);
-    stepNow(cluster);
-    // It finds out whether the watched member is being defragmented.
-    maintenanceOf(cluster).wake();
-  }
-
-  private void stepNow(String cluster) {
-    loopsOf(cluster).forEach(ClusterLoops::stepNow);
-  }
-
-  private List<ClusterLoops> loopsOf(String cluster) {
-    return clusters.stream().filter(loops -> loops.place().cluster().equals(cluster)).toList();
-  }
-
-  private MaintenanceLoop maintenanceOf(String cluster) {
-    return Objects.requireNonNull(maintenance.get(cluster));
+  /// Which clusters connect again after the configuration was read.
+  private enum Renewal {
+    OF_ALL,
+    OF_WHAT_DIFFERS
   }
 
   /// Settings with a mistake change nothing: the old ones go on.
-  private void load() {
+  private void load(Renewal renewal) {
     try {
-      Setup next = new Setup(reloading.read(), host, this::watchEnded);
+      FileContents contents = reloading.noteReading();
+      Setup next = new Setup(reloading.read());
+      if (renewal == Renewal.OF_WHAT_DIFFERS && contents.equals(sharedContents)) {
+        fleet().configureListed(setup, next.settings().configured());
+        return;
+      }
       List<String> fixed =
           next.fixed().entrySet().stream()
               .filter(setting -> !setting.getValue().equals(setup.fixed().get(setting.getKey())))
@@ -407,10 +343,10 @@ public final class Agent {
         next.open(location, "", Persistence.NONE).close();
       }
       setup = next;
+      sharedContents = contents;
       settingsAlarms = List.of();
-      host.log().accept("", "the configuration, certificates and credentials are read again");
-      clusters.forEach(ClusterLoops::renew);
-      maintenance.values().forEach(MaintenanceLoop::wake);
+      host.log().accept("", Fleet.READ_AGAIN);
+      fleet().renew(next);
       page.renew();
     } catch (Fault | IOException mistake) {
       AgentAlarm told =
@@ -439,15 +375,10 @@ public final class Agent {
   }
 
   private void closeLoops() throws IOException {
-    long deadline = System.nanoTime() + STOP_LIMIT.toNanos();
-    clusters.forEach(ClusterLoops::stop);
+    Supplier<Duration> left = Fleet.countdown();
+    fleet().stop();
     copy.ifPresent(CopyLoops::stop);
-    copy.ifPresent(loops -> loops.awaitEnd(() -> Duration.ofNanos(deadline - System.nanoTime())));
-    for (ClusterLoops loops : clusters) {
-      loops.awaitEnd(() -> Duration.ofNanos(deadline - System.nanoTime()));
-    }
-    maintenance
-        .values()
-        .forEach(loop -> loop.awaitEnd(Duration.ofNanos(deadline - System.nanoTime())));
+    copy.ifPresent(loops -> loops.awaitEnd(left));
+    fleet().awaitEnd(left);
   }
 }

@@ -4,6 +4,7 @@ import io.fireweed.agent.request.Answers;
 import io.fireweed.agent.request.Mailbox;
 import io.fireweed.agent.status.CaptureFacts;
 import io.fireweed.archive.capture.ContinuousCapture;
+import io.fireweed.archive.capture.continuous.SnapshotSlots;
 import io.fireweed.archive.capture.job.BackupJob;
 import io.fireweed.archive.capture.job.BackupReport;
 import io.fireweed.archive.object.Head;
@@ -73,7 +74,7 @@ final class CaptureLoop {
   private long calmNanos = System.nanoTime();
   private long wokenNanos = System.nanoTime() - LONGEST_RETRY.toNanos();
 
-  private record Open(Setup setup, WatchedStore store, ContinuousCapture capture) {}
+  private record Open(ClusterSetup setup, WatchedStore store, ContinuousCapture capture) {}
 
   CaptureLoop(Place place, RepositoryLoop repositoryLoop) {
     this.place = place;
@@ -123,7 +124,7 @@ final class CaptureLoop {
                   : BackupJob.Scope.WHAT_IS_DUE);
       take(report, before, capture.standing());
       alarms.noteSpoolsSetAside(capture.asides());
-      Label answer = Answers.of(report, place.setup().cluster(place.cluster()).client());
+      Label answer = Answers.of(report, place.clusterSetup().cluster().client());
       asked.forEach(letter -> letter.answer().accept(answer));
     } catch (IOException | RuntimeException failure) {
       stepping.failed(failure);
@@ -139,7 +140,7 @@ final class CaptureLoop {
     boolean isAway = now.filter(one -> one.store() != ContinuousCapture.Store.THERE).isPresent();
     boolean isBlind = now.filter(ContinuousCapture.Standing::isWatching).isEmpty();
     firstStep.ended();
-    Duration pause = every.minusNanos(System.nanoTime() - start);
+    Duration pause = place.untilNextRound(every, start).minusNanos(System.nanoTime() - start);
     if (isCostly) {
       return every;
     }
@@ -150,9 +151,9 @@ final class CaptureLoop {
 
   /// {@return the capture for the newest settings}
   private ContinuousCapture opened() throws IOException {
-    Setup setup = place.setup();
+    ClusterSetup setup = place.clusterSetup();
     if (open.filter(one -> one.setup().equals(setup)).isEmpty()) {
-      MachineBackup backup = setup.backup(place.cluster());
+      MachineBackup backup = setup.backup();
       WatchedStore store = new WatchedStore(backup.open(place.location(), place.log()));
       try {
         finishQuietly();
@@ -164,8 +165,9 @@ final class CaptureLoop {
                     store,
                     new ContinuousCapture(
                         backup.job(place.location(), store, BackupJob.Scope.WHAT_IS_DUE),
-                        setup.settings().agent(),
-                        setup.watch(place.cluster()),
+                        setup.shared().settings().agent(),
+                        setup.watch(),
+                        new SnapshotSlots.User(place.destination().slots(), steps::isStopping),
                         place.host().clock(),
                         (_, _, _, _) -> firstStep.moved())));
       } catch (IOException | RuntimeException failure) {

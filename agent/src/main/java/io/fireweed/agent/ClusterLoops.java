@@ -1,6 +1,5 @@
 package io.fireweed.agent;
 
-import io.fireweed.agent.monitor.AlarmWatch;
 import io.fireweed.agent.monitor.Event;
 import io.fireweed.agent.request.Answers;
 import io.fireweed.agent.request.Mailbox;
@@ -25,17 +24,14 @@ final class ClusterLoops {
   private volatile Optional<CaptureLoop> capture = Optional.empty();
   private final DrillLoop drills;
   private final Optional<StandbyLoop> standby;
-  private final AlarmWatch alarmWatch = new AlarmWatch();
   private final FailureTracker answering;
 
-  /// @param repository the repository's location, as messages show it
   /// @throws RefusedException if another agent already serves this cluster and repository
-  ClusterLoops(Place place, String repository, Semaphore drillTurn, Consumer<Event> events)
-      throws IOException {
+  ClusterLoops(Place place, Semaphore drillTurn, Consumer<Event> events) throws IOException {
     this.place = place;
     this.mailbox = new Mailbox(place.workspace());
     this.presence = mailbox.open(place.now());
-    this.repositoryLoop = new RepositoryLoop(place, repository, events);
+    this.repositoryLoop = new RepositoryLoop(place, events);
     this.drills = new DrillLoop(place, repositoryLoop, drillTurn);
     boolean isFirstRepository = place.location().equals(place.settings().repository());
     this.standby =
@@ -103,10 +99,6 @@ final class ClusterLoops {
     return repositoryLoop.hasRead()
         && coverage.stored().isPresent()
         && coverage.capture().filter(own -> !own.isWatching()).isEmpty();
-  }
-
-  AlarmWatch alarmWatch() {
-    return alarmWatch;
   }
 
   /// Answers the commands that have left a request in the [Mailbox].

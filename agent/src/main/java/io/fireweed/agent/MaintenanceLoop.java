@@ -23,7 +23,7 @@ final class MaintenanceLoop {
   private final MaintenanceStatus status;
   private volatile Optional<Open> open = Optional.empty();
 
-  private record Open(Setup setup, Maintenance maintenance) {}
+  private record Open(ClusterSetup setup, Maintenance maintenance) {}
 
   /// @param place the cluster in its first repository
   /// @param whenChanged is run after the size of a db or an alarm of etcd has changed
@@ -73,7 +73,7 @@ final class MaintenanceLoop {
     }
     Duration pause = LONGEST_PAUSE;
     try {
-      Maintenance.Outcome outcome = opened(setup).round();
+      Maintenance.Outcome outcome = opened(place.clusterSetup()).round();
       status.note(outcome);
       boolean _ = failing.succeeded();
       if (outcome.hasChanged()) {
@@ -86,15 +86,12 @@ final class MaintenanceLoop {
     return Collections.min(List.of(pause, setup.settings().schedule().every()));
   }
 
-  private Maintenance opened(Setup setup) throws IOException {
+  private Maintenance opened(ClusterSetup setup) throws IOException {
     if (open.filter(one -> one.setup().equals(setup)).isEmpty()) {
       close();
       open =
           Optional.of(
-              new Open(
-                  setup,
-                  new Maintenance(
-                      setup.backup(place.cluster()), place.host().clock(), place.log())));
+              new Open(setup, new Maintenance(setup.backup(), place.host().clock(), place.log())));
     }
     return open.orElseThrow().maintenance();
   }

@@ -5,28 +5,43 @@ import io.fireweed.archive.store.Persistence;
 import io.fireweed.restore.repository.OpenRepository;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /// One cluster in one repository, with the settings and the log that its [ClusterLoops] share.
 ///
-/// @param location of the repository, as the configuration has it
-/// @param setups supplies the newest reading of the configuration
+/// @param setups supplies the newest reading of the cluster's settings
 /// @param log takes a line about this cluster and repository
 record Place(
     String cluster,
-    String location,
+    Destination destination,
     Path workspace,
-    Supplier<Setup> setups,
+    Supplier<ClusterSetup> setups,
     Agent.Host host,
     Consumer<String> log) {
-  Setup setup() {
+  String location() {
+    return destination.location();
+  }
+
+  ClusterSetup clusterSetup() {
     return setups.get();
+  }
+
+  Setup setup() {
+    return clusterSetup().shared();
   }
 
   Settings settings() {
     return setup().settings();
+  }
+
+  /// {@return the time from the beginning of a round to that of the next} See [Stagger].
+  Duration untilNextRound(Duration period, long beganNanos) {
+    return settings().configured().areSeveral()
+        ? Stagger.pause(cluster, period, beganNanos)
+        : period;
   }
 
   Instant now() {
@@ -34,6 +49,6 @@ record Place(
   }
 
   OpenRepository open(Persistence persistence) throws IOException {
-    return setup().open(location, cluster, persistence);
+    return setup().open(location(), cluster, persistence);
   }
 }

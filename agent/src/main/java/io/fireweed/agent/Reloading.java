@@ -5,7 +5,6 @@ import io.fireweed.archive.settings.Settings;
 import io.fireweed.archive.settings.SettingsFile;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.text.RawWords;
-import io.fireweed.net.tls.FileStamp;
 import io.fireweed.recovery.kubeadm.KubeadmSettings;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -21,37 +20,43 @@ import java.util.stream.Stream;
 final class Reloading {
   private final Path file;
   private final Map<String, String> environment;
-  private List<Path> named;
-  private List<FileStamp> read;
-  private List<FileStamp> last;
+  private final FileWatch watch = new FileWatch();
+  private List<Path> named = List.of();
 
   Reloading(Path file, Map<String, String> environment) {
     this.file = file;
     this.environment = environment;
-    this.named = files(List.of(file));
-    this.read = FileStamp.of(named);
-    this.last = read;
   }
 
-  /// A certificate and its key are not replaced at one instant: a change counts when it has stood
-  /// from one call to the next.
   boolean hasChanged() {
-    List<FileStamp> before = last;
-    last = FileStamp.of(named);
-    return !last.equals(read) && last.equals(before);
+    watch.look(named);
+    return watch.hasChanged();
+  }
+
+  /// Takes the files as they are now for read. {@return what those hold that concern all clusters}
+  FileContents noteReading() {
+    SequencedSet<Path> shared = sharedFiles();
+    // A file that is missing for a moment is still looked at.
+    SequencedSet<Path> all = new LinkedHashSet<>(named);
+    all.addAll(shared);
+    try {
+      all.addAll(SettingsFile.namedFiles(file, environment));
+    } catch (Fault | IOException unread) {
+      // Reading it tells what is wrong.
+    }
+    named = List.copyOf(all);
+    watch.look(named);
+    watch.noteReading();
+    return FileContents.of(shared);
   }
 
   /// {@return what the file says now}
   Settings read() throws IOException {
-    // A file that is missing for a moment is still looked at.
-    named = files(named);
-    read = FileStamp.of(named);
-    last = read;
     return KubeadmSettings.requireManifest(KubeadmSettings.read(file, environment));
   }
 
-  private List<Path> files(List<Path> known) {
-    SequencedSet<Path> all = new LinkedHashSet<>(known);
+  private SequencedSet<Path> sharedFiles() {
+    SequencedSet<Path> all = new LinkedHashSet<>(List.of(file));
     Stream.of("AWS_SHARED_CREDENTIALS_FILE", "AWS_CONFIG_FILE", "SSL_CERT_FILE")
         .map(environment::get)
         .filter(Objects::nonNull)
@@ -61,11 +66,11 @@ final class Reloading {
         .ifPresent(home -> all.add(RawWords.path(home + "/.aws/credentials")));
     try {
       all.addAll(EnvironmentFolder.sources(environment));
-      all.addAll(SettingsFile.namedFiles(file, environment));
+      all.addAll(SettingsFile.sharedFiles(file, environment));
       all.addAll(KubeadmSettings.sources(KubeadmSettings.read(file, environment)));
     } catch (Fault | IOException unread) {
       // Reading it tells what is wrong.
     }
-    return List.copyOf(all);
+    return all;
   }
 }

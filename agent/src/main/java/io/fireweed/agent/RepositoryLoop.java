@@ -44,8 +44,8 @@ final class RepositoryLoop {
   private boolean awaitsConfirmation;
   private Set<AgentAlarm.Kind> lastKinds = Set.of();
 
-  /// @param repository the repository's location, as messages show it
-  RepositoryLoop(Place place, String repository, Consumer<Event> events) {
+  RepositoryLoop(Place place, Consumer<Event> events) {
+    String repository = place.destination().shown();
     this.place = place;
     this.pins = new BurstPins(place, repository, events);
     this.coverage = RepositoryFacts.nothing(place.cluster(), repository);
@@ -112,11 +112,14 @@ final class RepositoryLoop {
       if (!isConfirmed) {
         return Collections.min(List.of(CONFIRMATION_PAUSE, schedule.every()));
       }
-      return lastKinds.isEmpty() && place.setup().captures()
-          ? Collections.max(
-              List.of(
-                  Collections.min(List.of(schedule.witness(), LONGEST_PAUSE)), schedule.every()))
-          : schedule.every();
+      Duration period =
+          lastKinds.isEmpty() && place.setup().captures()
+              ? Collections.max(
+                  List.of(
+                      Collections.min(List.of(schedule.witness(), LONGEST_PAUSE)),
+                      schedule.every()))
+              : schedule.every();
+      return place.untilNextRound(period, System.nanoTime());
     } catch (IOException | RuntimeException failure) {
       failing.failed(failure);
       return schedule.every();

@@ -162,7 +162,7 @@ record ScheduledDrill(Place place, AgentSettings.Drill settings, OpenRepository 
         folder,
         DrillPlan.Remains.REMOVED,
         etcd,
-        place.setup().cluster(place.cluster()).client().login(),
+        place.clusterSetup().cluster().client().login(),
         settings.timeout(),
         new DrillPlan.Trial.OneMember(
             settings.command(),

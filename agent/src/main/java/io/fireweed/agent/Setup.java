@@ -1,46 +1,30 @@
 package io.fireweed.agent;
 
-import io.fireweed.archive.capture.watch.SharedWatch;
 import io.fireweed.archive.object.Repository;
 import io.fireweed.archive.settings.AgentSettings;
+import io.fireweed.archive.settings.ClusterFolder;
 import io.fireweed.archive.settings.CopySettings;
 import io.fireweed.archive.settings.Settings;
 import io.fireweed.archive.store.Persistence;
 import io.fireweed.archive.store.Stores;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.RefusedException;
-import io.fireweed.recovery.backup.MachineBackup;
 import io.fireweed.restore.repository.OpenRepository;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.HashMap;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.BiConsumer;
+import java.util.stream.Collectors;
 
-/// One reading of the configuration, with a watch for each of its clusters. Each loop changes to
-/// a newer reading between two steps, so that certificates and credentials are renewed.
+/// One reading of the configuration. Each cluster adds its own settings in a [ClusterSetup].
 final class Setup {
   private final Settings settings;
-  private final Agent.Host host;
-  private final Map<String, SharedWatch> watches = new HashMap<>();
 
-  /// @param whenWatchEnds hears the name of the cluster, and why
   /// @throws RefusedException if an agent cannot do as it says
-  Setup(Settings settings, Agent.Host host, BiConsumer<String, String> whenWatchEnds) {
+  Setup(Settings settings) {
     this.settings = settings;
-    this.host = host;
-    settings
-        .clusters()
-        .forEach(
-            cluster ->
-                watches.put(
-                    cluster.name(),
-                    new SharedWatch(
-                        host.clock(), why -> whenWatchEnds.accept(cluster.name(), why))));
     Optional<AgentSettings.Drill> drill =
         settings.agent().drill().filter(asked -> !asked.where().isEmpty());
     if (drill.isPresent() && !canRead()) {
@@ -86,23 +70,6 @@ final class Setup {
     return !settings.keys().hasLinkKey() || settings.keys().hasIdentity();
   }
 
-  Settings.Cluster cluster(String name) {
-    return settings.clusters().stream()
-        .filter(cluster -> cluster.name().equals(name))
-        .findFirst()
-        .orElseThrow();
-  }
-
-  SharedWatch watch(String cluster) {
-    return Objects.requireNonNull(watches.get(cluster));
-  }
-
-  /// Its alarms about settings reach the log through the repository.
-  MachineBackup backup(String cluster) {
-    return new MachineBackup(
-        settings, cluster(cluster), host.machine(), host.environment(), _ -> {});
-  }
-
   /// {@return a repository for one look, which fails rather than waits}
   OpenRepository open(String location, String cluster, Persistence persistence) throws IOException {
     return new OpenRepository(
@@ -117,7 +84,11 @@ final class Setup {
             "the repositories",
             settings.repositories(),
             "the names of the clusters",
-            watches.keySet(),
+            settings.configured().listed().stream()
+                .map(Settings.Cluster::name)
+                .collect(Collectors.toSet()),
+            "clusters-dir",
+            settings.configured().folder().map(ClusterFolder::path),
             "machine-id",
             settings.machineId(),
             "backup.work-dir",

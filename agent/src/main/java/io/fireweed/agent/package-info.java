@@ -1,6 +1,7 @@
 /// `fireweed run`; `docs/backup/setup.md` is the manual.
 ///
-/// An [Agent] has [ClusterLoops] for each cluster and repository, so that none holds up another.
+/// The [Fleet] of an [Agent] has a [ServedCluster] for each cluster, with [ClusterLoops] for each
+/// repository, so that none holds up another. [Stagger] spreads their rounds over time.
 /// Each loop has its own threads, and a [FailureTracker] that knows how long it has been failing.
 ///
 /// | loop | job |
@@ -15,7 +16,10 @@
 /// Once a second, `agent.status` turns what the loops know into a status with alarms, such as
 /// `behind`. The agent hands that status to `agent.monitor`.
 ///
-/// [Setup] is one reading of the configuration; [Reloading] notices when there is a new one.
+/// [Setup] is one reading of the configuration, and [ClusterSetup] adds one cluster's settings.
+/// [Reloading] and [FolderWatch] notice that files have changed, and [FileContents] tell which
+/// clusters that concerns.
+///
 /// [PageProcess] keeps `fireweed ui` running. In a pod, a [WorkDirectoryWait] comes first.
 ///
 /// Callers: the command line. Invariant: nothing is printed; lines go to the caller's log.

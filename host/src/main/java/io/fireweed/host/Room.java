@@ -21,7 +21,7 @@ public final class Room {
   private Room() {}
 
   /// {@return whether so much fits at a place, which need not exist yet}
-  public static boolean fits(Path place, long bytes) throws IOException {
+  public static boolean fits(Path place, long bytes) {
     return freeBytes(place) - SPARE_BYTES >= bytes;
   }
 

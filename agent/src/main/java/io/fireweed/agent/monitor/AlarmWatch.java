@@ -67,19 +67,27 @@ public final class AlarmWatch {
                 alarm.hint(),
                 now));
       } else if (alarm == null && before != null) {
-        events.add(
-            new Event(
-                Event.Change.RESOLVED,
-                kind.word(),
-                Optional.of(before.code()),
-                coverage.cluster(),
-                coverage.repository(),
-                before.text(),
-                "",
-                now));
+        events.add(resolved(before, coverage, now));
       }
     }
     return events;
+  }
+
+  /// {@return the end of each raised alarm, for a cluster that is no longer configured}
+  public List<Event> endAll(Coverage coverage, Instant now) {
+    return raised.values().stream().map(alarm -> resolved(alarm, coverage, now)).toList();
+  }
+
+  private static Event resolved(AgentAlarm alarm, Coverage coverage, Instant now) {
+    return new Event(
+        Event.Change.RESOLVED,
+        alarm.kind().word(),
+        Optional.of(alarm.code()),
+        coverage.cluster(),
+        coverage.repository(),
+        alarm.text(),
+        "",
+        now);
   }
 
   private boolean isFurtherLoss(AgentAlarm alarm, Instant now) {

@@ -27,6 +27,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -35,9 +36,13 @@ import java.util.stream.Stream;
 public final class Metrics {
   private static final String PREFIX = "fireweed_";
 
-  private final MetricRegistry registry = new MetricRegistry();
+  private final MetricRegistry registry = MetricRegistry.unlimited();
   private final Supplier<List<Coverage>> source;
   private final InstantSource clock;
+
+  /// By cluster and repository.
+  private final Map<List<String>, Long> burstCounts = new ConcurrentHashMap<>();
+
   private final Map<MetricFamily<Gauge>, Function<Coverage, Optional<? extends Number>>> plain =
       new LinkedHashMap<>();
   private final MetricFamily<Gauge> revisions =
@@ -172,11 +177,13 @@ public final class Metrics {
   }
 
   public void countBurst(String cluster, String repository) {
-    bursts.with(cluster, repository).increment();
+    burstCounts.merge(List.of(cluster, repository), 1L, Long::sum);
   }
 
   private void fill() {
-    Stream.concat(plain.keySet().stream(), Stream.of(revisions, ages)).forEach(MetricFamily::clear);
+    Stream.concat(plain.keySet().stream(), Stream.of(revisions, ages, alarms, warnings))
+        .forEach(MetricFamily::clear);
+    bursts.clear();
     for (Coverage coverage : source.get()) {
       String cluster = coverage.cluster();
       String repository = coverage.repository();
@@ -209,7 +216,9 @@ public final class Metrics {
             .with(cluster, kind.word(), repository)
             .set(coverage.warnings().stream().anyMatch(one -> one.kind() == kind) ? 1 : 0);
       }
-      bursts.with(cluster, repository).add(0);
+      bursts
+          .with(cluster, repository)
+          .add(burstCounts.getOrDefault(List.of(cluster, repository), 0L));
     }
   }
 
@@ -240,17 +249,24 @@ public final class Metrics {
             .at("/metrics", new MetricsPage(registry))
             .at(
                 "/healthz",
-                (_, reply) -> {
-                  reply.send(health());
+                (head, reply) -> {
+                  reply.send(health(head.parameters("cluster")));
                   return HttpBody.ignored();
                 }));
     return port;
   }
 
   /// The texts of alarms may name keys, so only their kinds are told.
-  private HttpAnswer health() {
+  ///
+  /// @param wanted the names of the clusters that are asked for; none for all
+  private HttpAnswer health(List<String> wanted) {
+    List<Coverage> all = source.get();
+    if (!wanted.stream().allMatch(name -> all.stream().anyMatch(one -> isOf(one, name)))) {
+      return HttpAnswer.error(404, "this agent has no cluster of that name");
+    }
     List<String> lines =
-        source.get().stream()
+        all.stream()
+            .filter(one -> wanted.isEmpty() || wanted.stream().anyMatch(name -> isOf(one, name)))
             .flatMap(
                 coverage ->
                     coverage.alarms().stream()
@@ -266,5 +282,9 @@ public final class Metrics {
     return lines.isEmpty()
         ? HttpAnswer.of(200, HttpAnswer.PLAIN, "ok\n")
         : HttpAnswer.error(503, String.join("\n", lines));
+  }
+
+  private static boolean isOf(Coverage coverage, String cluster) {
+    return coverage.cluster().equalsIgnoreCase(cluster);
   }
 }

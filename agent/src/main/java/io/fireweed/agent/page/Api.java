@@ -6,6 +6,7 @@ import io.fireweed.archive.catalog.Moment;
 import io.fireweed.archive.timeline.Outline;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.host.Progress;
+import io.fireweed.host.Waiting;
 import io.fireweed.kubernetes.value.StoredValue;
 import io.fireweed.net.http.HttpAnswer;
 import io.fireweed.net.http.HttpHead;
@@ -15,8 +16,10 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -185,13 +188,22 @@ final class Api implements Closeable {
     };
   }
 
-  private OverviewView overview() {
-    List<ClusterView> clusters =
+  private OverviewView overview() throws IOException {
+    // The agent is asked for all clusters at once, since each answer takes a quarter of a second.
+    List<CompletableFuture<ClusterView>> asked =
         listings.recent().stream()
             .map(
                 listing ->
-                    ClusterView.of(listing, discoveries.of(listing), options.clock().instant()))
+                    CompletableFuture.supplyAsync(
+                        () ->
+                            ClusterView.of(
+                                listing, discoveries.of(listing), options.clock().instant()),
+                        Thread::startVirtualThread))
             .toList();
+    List<ClusterView> clusters = new ArrayList<>();
+    for (CompletableFuture<ClusterView> view : asked) {
+      clusters.add(Waiting.on(view));
+    }
     return new OverviewView(
         options.version(),
         options.clock().instant(),

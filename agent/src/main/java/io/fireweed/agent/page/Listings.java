@@ -116,6 +116,7 @@ final class Listings {
   }
 
   private List<Listing> take(Shelf shelf, String suffix) {
+    List<String> expected = shelf.roster().names();
     Catalog all;
     try {
       all =
@@ -127,7 +128,7 @@ final class Listings {
     } catch (IOException | RuntimeException failure) {
       List<String> known =
           before().filter(one -> one.shelf().equals(shelf)).map(Listing::name).toList();
-      return (known.isEmpty() ? shelf.clusters().isEmpty() ? List.of("") : shelf.clusters() : known)
+      return (known.isEmpty() ? expected.isEmpty() ? List.of("") : expected : known)
           .stream()
               .map(
                   name ->
@@ -136,7 +137,7 @@ final class Listings {
               .toList();
     }
     List<Listing> listings = new ArrayList<>();
-    for (String name : shelf.clusters().isEmpty() ? all.clusters() : shelf.clusters()) {
+    for (String name : expected.isEmpty() ? all.clusters() : expected) {
       String id = id(name, suffix);
       try {
         listings.add(

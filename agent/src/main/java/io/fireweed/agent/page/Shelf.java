@@ -12,12 +12,13 @@ import java.util.function.UnaryOperator;
 /// One repository that the page shows.
 ///
 /// @param repository stays open for as long as the page is served, and closes with it
-/// @param clusters those that should be in it; none for all that are
 /// @param voices by the name of a cluster
-public record Shelf(
-    OpenRepository repository, List<String> clusters, Function<String, Voice> voices) {
-  public Shelf {
-    clusters = List.copyOf(clusters);
+public record Shelf(OpenRepository repository, Roster roster, Function<String, Voice> voices) {
+  /// Is asked before each listing, because clusters come and go.
+  @FunctionalInterface
+  public interface Roster {
+    /// {@return the clusters that should be in the repository; none for all that are}
+    List<String> names();
   }
 
   /// What the caller knows of one cluster.

@@ -7,6 +7,7 @@ import io.fireweed.archive.capture.job.BackupJob;
 import io.fireweed.archive.capture.job.BackupReport;
 import io.fireweed.archive.object.Label;
 import io.fireweed.archive.object.Repository;
+import io.fireweed.archive.settings.Settings;
 import io.fireweed.archive.store.ObjectStore;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.RefusedException;
@@ -63,9 +64,12 @@ public record AgentCalls(MachineBackup backup, String location) {
     }
   }
 
-  /// {@return what the agent says; nothing if none runs, or if it knows nothing yet}
-  public Optional<Coverage> findCoverage(Repository repository) throws IOException {
-    return mailbox(repository)
+  /// {@return what the agent says; nothing if none runs, or if it knows nothing yet} The cluster's
+  /// name is enough, because an agent goes on with a cluster whose file has broken.
+  public static Optional<Coverage> findCoverage(
+      Settings settings, String machine, String cluster, Repository repository) throws IOException {
+    return new Mailbox(
+            BackupJob.workspace(ThisMachine.workDir(settings), cluster, machine, repository))
         .ask(Mailbox.Request.STATUS)
         .filter(answer -> !Answers.isDeclined(answer))
         .map(Answers::coverage);

@@ -60,6 +60,15 @@ public record AgentAlarm(Kind kind, Code code, String text, String hint) {
     return of(kind, Finding.of(failure, kind.code(), hint).withMessage(describe(failure)));
   }
 
+  /// {@return the alarm of a cluster that has never had a usable file}
+  public static AgentAlarm ofUnusedFile(Finding mistake) {
+    return of(
+        Kind.SETTINGS,
+        mistake.withMessage(
+            "the cluster is not backed up, because its settings cannot be used: "
+                + mistake.message()));
+  }
+
   /// {@return the text of a failure, for an alarm or the log}
   public static String describe(Exception failure) {
     return switch (failure) {

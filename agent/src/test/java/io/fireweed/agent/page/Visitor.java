@@ -39,7 +39,7 @@ final class Visitor extends PageClient {
     Path scratch = Files.createDirectories(root.resolveSibling("scratch"));
     Page page =
         new Page(
-            List.of(new Shelf(repository, List.of(), _ -> voice)),
+            List.of(new Shelf(repository, List::of, _ -> voice)),
             new Page.Options(
                 new PortUrl(PortUrl.Scheme.HTTP, "127.0.0.1", 0),
                 Optional.empty(),

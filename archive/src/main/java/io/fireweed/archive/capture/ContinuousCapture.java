@@ -4,6 +4,7 @@ import io.fireweed.archive.capture.continuity.Continuity;
 import io.fireweed.archive.capture.continuous.AgentState;
 import io.fireweed.archive.capture.continuous.DeletionBurst;
 import io.fireweed.archive.capture.continuous.DivergedMember;
+import io.fireweed.archive.capture.continuous.SnapshotSlots;
 import io.fireweed.archive.capture.continuous.SpareTicks;
 import io.fireweed.archive.capture.job.BackupJob;
 import io.fireweed.archive.capture.job.BackupReport;
@@ -112,6 +113,7 @@ public final class ContinuousCapture implements AutoCloseable {
       BackupJob job,
       AgentSettings settings,
       SharedWatch watch,
+      SnapshotSlots.User slots,
       InstantSource clock,
       Progress progress)
       throws IOException {
@@ -130,7 +132,11 @@ public final class ContinuousCapture implements AutoCloseable {
       workspace.disk().createDirectories(spare);
       this.agentState =
           new AgentState(
-              watch, own, settings, new SpareTicks(session.spool(), job.machinePath(), spare));
+              watch,
+              own,
+              settings,
+              new SpareTicks(session.spool(), job.machinePath(), spare),
+              slots);
       this.writer = new TickWriter(own);
       this.owner = workspace.owner();
       this.claim = newClaim("");

@@ -41,7 +41,30 @@ final class ClusterSection {
   /// @param own how kubeadm's member is reached, for what the section does not say
   static Settings.Cluster read(Setting setting, Optional<ClientOptions> own) throws IOException {
     Section cluster = of(setting);
-    Setting name = cluster.require("name");
+    return named(nameIn(cluster.require("name")), cluster, own);
+  }
+
+  /// Reads the file of a [ClusterFolder], which may repeat the name of the file.
+  static Settings.Cluster readAs(String name, Setting setting, Optional<ClientOptions> own)
+      throws IOException {
+    Section cluster = of(setting);
+    Optional<Setting> other = cluster.find("name").filter(given -> !nameIn(given).equals(name));
+    if (other.isPresent()) {
+      throw other
+          .get()
+          .invalid(
+              "the file's name makes this the cluster '%s'; rename the file to %s.yaml, or remove this line"
+                  .formatted(name, nameIn(other.get())));
+    }
+    return named(name, cluster, own);
+  }
+
+  private static String nameIn(Setting name) {
+    return Settings.folderName(name.text(), name.where() + ":");
+  }
+
+  private static Settings.Cluster named(String name, Section cluster, Optional<ClientOptions> own)
+      throws IOException {
     ClientOptions client =
         ClientOptions.of(
                 own.isPresent() && cluster.find("endpoints").isEmpty()
@@ -54,7 +77,7 @@ final class ClusterSection {
                     .or(() -> own.map(ClientOptions::tls))
                     .orElseGet(TlsFiles::system));
     return new Settings.Cluster(
-        Settings.folderName(name.text(), name.where() + ":"),
+        name,
         login(cluster).map(client::withLogin).orElse(client),
         cluster.find("learn-members").map(AgentSections::isSwitchedOn).orElse(own.isPresent())
             ? Settings.Listing.OWN_MEMBER

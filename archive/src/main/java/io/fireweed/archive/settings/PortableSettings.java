@@ -80,6 +80,8 @@ public final class PortableSettings {
     for (Setting cluster : SettingsFile.clustersOf(top)) {
       gatherLogin(ClusterSection.of(cluster));
     }
+    top.find("clusters-dir")
+        .ifPresent(folder -> notes.add("each machine needs its own " + folder.path()));
     Map<String, Object> yaml = new LinkedHashMap<>();
     for (Setting part : top.values().values()) {
       if (part.name().equals("drill") && settings.keys().hasIdentity()) {
@@ -131,6 +133,7 @@ public final class PortableSettings {
             top.find("backup").flatMap(part -> SettingsFile.backupOf(part).find("work-dir")),
             member.flatMap(part -> part.find("data-dir")),
             top.find("kubeadm"),
+            top.find("clusters-dir"),
             member.flatMap(part -> part.find("wal-dir")))
         .flatMap(Optional::stream)
         .forEach(place -> replace(place, place.path().toString()));

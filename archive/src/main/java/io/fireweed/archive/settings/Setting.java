@@ -122,6 +122,20 @@ record Setting(Path file, Map<String, String> environment, String name, Node nod
     return list.getValue().stream().map(item -> at(name, item)).toList();
   }
 
+  /// {@return what this holds, if it is only `wrapper:` or a list around one value} People copy a
+  /// section together with its heading.
+  Setting unwrapped(String wrapper) {
+    if (node instanceof SequenceNode list && list.getValue().size() == 1) {
+      return at(name, list.getValue().getFirst());
+    }
+    return node instanceof MappingNode mapping
+            && mapping.getValue().size() == 1
+            && mapping.getValue().getFirst().getKeyNode() instanceof ScalarNode key
+            && Section.folded(key.getValue()).equals(wrapper)
+        ? at(wrapper, mapping.getValue().getFirst().getValueNode())
+        : this;
+  }
+
   /// {@return every value that is a text, at any depth}
   Stream<Setting> texts() {
     return switch (node) {

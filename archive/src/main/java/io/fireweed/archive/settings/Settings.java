@@ -36,7 +36,7 @@ public record Settings(
     Optional<String> second,
     Map<String, String> environment,
     Keys keys,
-    List<Cluster> clusters,
+    ConfiguredClusters configured,
     Optional<String> machineId,
     Optional<Path> workDir,
     Schedule schedule,
@@ -48,7 +48,11 @@ public record Settings(
     AgentSettings agent) {
   public Settings {
     environment = Map.copyOf(environment);
-    clusters = List.copyOf(clusters);
+  }
+
+  /// {@return the clusters whose settings can be used} With a folder, there may be none.
+  public List<Cluster> clusters() {
+    return configured.usable();
   }
 
   /// {@return the one or two locations; plans are in the first}
@@ -65,7 +69,7 @@ public record Settings(
                 Optional.of(repository),
                 environment,
                 keys,
-                clusters,
+                configured,
                 machineId,
                 workDir,
                 schedule,

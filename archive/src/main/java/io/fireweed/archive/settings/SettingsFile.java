@@ -84,6 +84,7 @@ public final class SettingsFile {
         "repositories",
         "cluster",
         "clusters",
+        "clusters-dir|cluster-dir",
         "member",
         "clients|client",
         "kubeadm",
@@ -108,6 +109,7 @@ public final class SettingsFile {
   static Settings read(Section top, ControlPlane.Reader reader) throws IOException {
     top.refuseBoth("kubeadm", "member");
     top.refuseBoth("kubeadm", "clusters");
+    top.refuseBoth("kubeadm", "clusters-dir");
     Optional<Path> kubeadm = top.find("kubeadm").map(SettingsFile::kubeadm);
     Optional<ControlPlane> plane = kubeadm.flatMap(reader::find);
     Optional<Settings.Clients> clients = clients(top);
@@ -123,18 +125,29 @@ public final class SettingsFile {
     Optional<Section> backup = top.find("backup").map(SettingsFile::backupOf);
     Optional<Setting> encryption = top.find("encryption");
     List<String> places = locations(top);
+    Map<String, String> environment = environment(top);
+    Keys keys = encryption.isPresent() ? keys(encryptionOf(encryption.get())) : Keys.NONE;
+    // A machine that keeps a copy calls no member, so it needs no endpoints.
+    Optional<ClientOptions> usual =
+        plane
+            .map(ControlPlane::client)
+            .or(
+                () ->
+                    top.find("kubeadm")
+                        .or(() -> top.find("copy"))
+                        .map(_ -> ClientOptions.of(USUAL_ENDPOINT)));
+    Map<String, Settings.Cluster> listed = clusters(top, usual);
+    Optional<ClusterFolder> folder =
+        top.find("clusters-dir").map(setting -> new ClusterFolder(setting, listed.keySet(), usual));
     return new Settings(
         places.getFirst(),
         places.stream().skip(1).findFirst(),
-        environment(top),
-        encryption.isPresent() ? keys(encryptionOf(encryption.get())) : Keys.NONE,
-        clusters(
-            top,
-            kubeadm.map(
-                _ ->
-                    plane
-                        .map(ControlPlane::client)
-                        .orElseGet(() -> ClientOptions.of(USUAL_ENDPOINT)))),
+        environment,
+        keys,
+        new ConfiguredClusters(
+            List.copyOf(listed.values()),
+            folder,
+            folder.isPresent() ? folder.get().readAll() : List.of()),
         top.find("machine-id").map(id -> Settings.folderName(id.text(), id.where() + ":")),
         backup.flatMap(part -> part.find("work-dir")).map(Setting::path),
         schedule(backup, places.size()),
@@ -153,9 +166,22 @@ public final class SettingsFile {
   }
 
   private static List<Path> namedFiles(Setting whole) {
+    return Stream.concat(Stream.of(whole.file()), filesIn(whole)).toList();
+  }
+
+  /// {@return those of [#namedFiles] that concern every cluster}
+  public static List<Path> sharedFiles(Path file, Map<String, String> environment)
+      throws IOException {
     return Stream.concat(
-            Stream.of(whole.file()), whole.texts().flatMap(text -> text.findFile().stream()))
+            Stream.of(file),
+            top(file, environment).values().values().stream()
+                .filter(part -> !Set.of("cluster", "clusters").contains(part.name()))
+                .flatMap(SettingsFile::filesIn))
         .toList();
+  }
+
+  static Stream<Path> filesIn(Setting part) {
+    return part.texts().flatMap(text -> text.findFile().stream());
   }
 
   static List<Setting> repositoriesOf(Section top) {
@@ -206,7 +232,10 @@ public final class SettingsFile {
 
   static List<Setting> clustersOf(Section top) {
     top.refuseBoth("cluster", "clusters");
-    return top.find("clusters").orElseGet(() -> top.require("cluster")).items();
+    Optional<Setting> list = top.find("clusters").or(() -> top.find("cluster"));
+    return list.isEmpty() && top.find("clusters-dir").isPresent()
+        ? List.of()
+        : list.orElseGet(() -> top.require("cluster")).items();
   }
 
   static String location(Setting setting) {
@@ -290,19 +319,16 @@ public final class SettingsFile {
     return keys;
   }
 
-  private static List<Settings.Cluster> clusters(Section top, Optional<ClientOptions> own)
+  private static Map<String, Settings.Cluster> clusters(Section top, Optional<ClientOptions> own)
       throws IOException {
     Map<String, Settings.Cluster> clusters = new LinkedHashMap<>();
     for (Setting item : clustersOf(top)) {
-      // A machine that keeps a copy calls no member, so it needs no endpoints.
-      Settings.Cluster cluster =
-          ClusterSection.read(
-              item, own.or(() -> top.find("copy").map(_ -> ClientOptions.of(USUAL_ENDPOINT))));
+      Settings.Cluster cluster = ClusterSection.read(item, own);
       if (clusters.put(cluster.name(), cluster) != null) {
         throw item.invalid("the name '" + cluster.name() + "' is used twice");
       }
     }
-    return List.copyOf(clusters.values());
+    return clusters;
   }
 
   private static Settings.Schedule schedule(Optional<Section> backup, int repositoryCount) {

@@ -42,21 +42,29 @@ final class SettingsText {
     return read(file).replaceFirst("\n+\\z", "");
   }
 
+  static Node parseCluster(Path file) throws IOException {
+    return parse(read(file), file, "endpoints");
+  }
+
   static Node parse(Path file) throws IOException {
     return parse(read(file), file);
   }
 
-  /// The parser's own messages quote the text, so neither they nor their exceptions go further.
   static Node parse(String text, Path file) {
+    return parse(text, file, "repository and cluster");
+  }
+
+  /// The parser's own messages quote the text, so neither they nor their exceptions go further.
+  ///
+  /// @param required the settings without which the file is useless
+  private static Node parse(String text, Path file, String required) {
     PastedText.requireNoneInYaml(text, file.toString());
     requireKeysApart(text, file);
     try {
       return new Compose(LoadSettings.builder().setBufferSize(text.length() + 1).build())
           .composeString(text)
           .orElseThrow(
-              () ->
-                  new RefusedException(
-                      file + " has no settings; it needs at least repository and cluster"));
+              () -> new RefusedException(file + " has no settings; it needs at least " + required));
     } catch (MarkedYamlEngineException e) {
       int line = e.getProblemMark().map(mark -> mark.getLine() + 1).orElse(1);
       int column = e.getProblemMark().map(mark -> mark.getColumn() + 1).orElse(1);

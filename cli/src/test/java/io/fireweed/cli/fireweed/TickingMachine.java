@@ -1,6 +1,7 @@
 package io.fireweed.cli.fireweed;
 
 import io.fireweed.archive.capture.ContinuousCapture;
+import io.fireweed.archive.capture.continuous.SnapshotSlots;
 import io.fireweed.archive.capture.job.BackupJob;
 import io.fireweed.archive.capture.job.BackupReport;
 import io.fireweed.archive.capture.job.MachineCheck;
@@ -54,6 +55,7 @@ final class TickingMachine implements AutoCloseable {
                 RecoveryRecords.NOTHING),
             AgentSettings.USUAL,
             new SharedWatch(clock, _ -> {}),
+            SnapshotSlots.User.alone(),
             clock,
             Progress.NONE);
   }

@@ -45,7 +45,7 @@ final class Visitor extends PageClient {
             Optional::empty);
     Page page =
         new Page(
-            List.of(new Shelf(repository, List.of(), _ -> voice)),
+            List.of(new Shelf(repository, List::of, _ -> voice)),
             new Page.Options(
                 new PortUrl(PortUrl.Scheme.HTTP, "127.0.0.1", 0),
                 Optional.empty(),

@@ -9,6 +9,7 @@ import io.fireweed.agent.status.AgentAlarm.Kind;
 import io.fireweed.agent.status.Coverage;
 import io.fireweed.api.rpc.KVGrpc;
 import io.fireweed.archive.capture.ContinuousCapture;
+import io.fireweed.archive.capture.continuous.SnapshotSlots;
 import io.fireweed.archive.capture.job.BackupJob;
 import io.fireweed.archive.capture.watch.SharedWatch;
 import io.fireweed.archive.object.ObjectKind;
@@ -466,6 +467,7 @@ class AgentIT {
                   saver.job(store),
                   AgentSettings.USUAL,
                   new SharedWatch(clock, _ -> {}),
+                  SnapshotSlots.User.alone(),
                   clock,
                   Progress.NONE)) {
         assertThat(capture.step(BackupJob.Scope.WHAT_IS_DUE).notes())

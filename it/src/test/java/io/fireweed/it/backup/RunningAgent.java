@@ -13,7 +13,6 @@ import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.LoggedProcess;
 import io.fireweed.fixtures.OwnJvm;
 import io.fireweed.host.Waiting;
-import io.fireweed.recovery.backup.MachineBackup;
 import io.fireweed.recovery.kubeadm.KubeadmSettings;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -119,11 +118,11 @@ public final class RunningAgent implements AutoCloseable {
     for (Settings.Cluster cluster : settings.clusters()) {
       for (String location : settings.repositories()) {
         try (ObjectStore store = Stores.open(location, settings.environment())) {
-          new AgentCalls(
-                  new MachineBackup(
-                      settings, cluster, settings.machineId().orElseThrow(), Map.of(), _ -> {}),
-                  location)
-              .findCoverage(new Repository(store, settings.keys()))
+          AgentCalls.findCoverage(
+                  settings,
+                  settings.machineId().orElseThrow(),
+                  cluster.name(),
+                  new Repository(store, settings.keys()))
               .ifPresent(all::add);
         }
       }

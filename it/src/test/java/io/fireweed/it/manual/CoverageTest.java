@@ -21,6 +21,7 @@ class CoverageTest {
     "docs/kubernetes.md, ../kubeadm/KubeadmIT ../kubeadm/RealNodesStory ../kubeadm/DaemonSetIT",
     "docs/helm.md, ../helm/Namespace ../helm/ExistingEtcdSteps ../helm/ClusterSteps ../helm/UpkeepSteps ../helm/GuideCertificates",
     "docs/backup/drills-and-standby.md, ToolPagesIT",
+    "docs/backup/many-clusters.md, ../fleet/FleetIT ../fleet/TenantsIT",
     "docs/backup/monitoring.md, AgentPageIT BackupPageIT",
     "docs/backup/retention.md, AgentPageIT BackupPageIT ToolPagesIT",
     "docs/backup/copy.md, ../node/ordinary/ProtectedCopyIT",

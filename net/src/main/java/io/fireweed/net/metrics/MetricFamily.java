@@ -9,14 +9,13 @@ import java.util.function.Supplier;
 ///
 /// @param <R> what they are
 public final class MetricFamily<R> {
-  /// Labels that clients choose cannot make more series than this.
-  private static final int MAX_SERIES = 2_000;
-
+  private final int maxSeries;
   private final List<String> labelNames;
   private final Supplier<R> maker;
   private final Map<String, R> series = new ConcurrentSkipListMap<>();
 
-  MetricFamily(List<String> labelNames, Supplier<R> maker) {
+  MetricFamily(List<String> labelNames, Supplier<R> maker, int maxSeries) {
+    this.maxSeries = maxSeries;
     this.labelNames = List.copyOf(labelNames);
     this.maker = maker;
   }
@@ -38,7 +37,7 @@ public final class MetricFamily<R> {
     if (known != null) {
       return known;
     }
-    if (series.size() >= MAX_SERIES) {
+    if (series.size() >= maxSeries) {
       return maker.get();
     }
     return series.computeIfAbsent(key, ignored -> maker.get());

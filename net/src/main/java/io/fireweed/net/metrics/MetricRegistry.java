@@ -7,10 +7,28 @@ import java.util.concurrent.CopyOnWriteArrayList;
 
 /// All metrics by name. Labels are given sorted by name, as they are written.
 public final class MetricRegistry {
+  /// Labels that clients choose cannot make more series of one name than this.
+  private static final int MAX_SERIES = 2_000;
+
+  private final int maxSeries;
+
   private record Entry(String type, String help, MetricFamily<? extends TimeSeries> family) {}
 
   private final Map<String, Entry> entries = new ConcurrentSkipListMap<>();
   private final List<Runnable> preparations = new CopyOnWriteArrayList<>();
+
+  public MetricRegistry() {
+    this(MAX_SERIES);
+  }
+
+  private MetricRegistry(int maxSeries) {
+    this.maxSeries = maxSeries;
+  }
+
+  /// {@return a registry that drops no series, for labels that no client chooses}
+  public static MetricRegistry unlimited() {
+    return new MetricRegistry(Integer.MAX_VALUE);
+  }
 
   /// {@return a new counter without labels}
   public Counter counter(String name, String help) {
@@ -19,7 +37,7 @@ public final class MetricRegistry {
 
   /// {@return new counters that differ in these labels}
   public MetricFamily<Counter> counters(String name, String help, String... labels) {
-    return add(name, "counter", help, new MetricFamily<>(List.of(labels), Counter::new));
+    return add(name, "counter", help, new MetricFamily<>(List.of(labels), Counter::new, maxSeries));
   }
 
   /// {@return a new gauge without labels}
@@ -29,12 +47,12 @@ public final class MetricRegistry {
 
   /// {@return new gauges that differ in these labels}
   public MetricFamily<Gauge> gauges(String name, String help, String... labels) {
-    return add(name, "gauge", help, new MetricFamily<>(List.of(labels), Gauge::new));
+    return add(name, "gauge", help, new MetricFamily<>(List.of(labels), Gauge::new, maxSeries));
   }
 
   /// {@return a counter whose value is asked for, like a gauge}
   public Gauge followedCounter(String name, String help) {
-    return add(name, "counter", help, new MetricFamily<>(List.of(), Gauge::new)).with();
+    return add(name, "counter", help, new MetricFamily<>(List.of(), Gauge::new, maxSeries)).with();
   }
 
   /// {@return a new histogram without labels}
@@ -49,7 +67,7 @@ public final class MetricRegistry {
         name,
         "histogram",
         help,
-        new MetricFamily<>(List.of(labels), () -> new Histogram(upperBounds)));
+        new MetricFamily<>(List.of(labels), () -> new Histogram(upperBounds), maxSeries));
   }
 
   private <R extends TimeSeries> MetricFamily<R> add(

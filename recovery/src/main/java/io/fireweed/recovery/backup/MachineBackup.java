@@ -83,7 +83,7 @@ public record MachineBackup(
         new SettingsCheck(
             cluster, settings.member().map(this::machine), repository, others::unjoined);
     MachineCheck inspection =
-        settings.clusters().size() > 1 ? settingsCheck.amongSeveral() : settingsCheck;
+        settings.configured().areSeveral() ? settingsCheck.amongSeveral() : settingsCheck;
     return new MachineCheck() {
       @Override
       public Head inspect(Head before, MemberListing seen) throws IOException {

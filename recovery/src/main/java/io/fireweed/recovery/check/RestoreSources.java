@@ -50,7 +50,7 @@ public record RestoreSources(
   public String clusterOf(Catalog catalog) {
     String listed = catalog.clusters().getFirst();
     String configured =
-        settings.clusters().size() == 1 ? settings.clusters().getFirst().name() : namedCluster;
+        settings.configured().areSeveral() ? namedCluster : settings.clusters().getFirst().name();
     return listed.isEmpty() ? configured : listed;
   }
 

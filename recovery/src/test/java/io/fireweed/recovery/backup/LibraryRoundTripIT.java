@@ -12,6 +12,7 @@ import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.object.Repository;
 import io.fireweed.archive.point.BuiltPoint;
 import io.fireweed.archive.settings.AgentSettings;
+import io.fireweed.archive.settings.ConfiguredClusters;
 import io.fireweed.archive.settings.Settings;
 import io.fireweed.archive.store.ObjectStore;
 import io.fireweed.archive.store.Stores;
@@ -193,7 +194,7 @@ class LibraryRoundTripIT {
             Optional.empty(),
             Map.of(),
             Keys.NONE,
-            List.of(cluster),
+            ConfiguredClusters.of(cluster),
             Optional.empty(),
             Optional.of(folder.resolve("work")),
             Settings.Schedule.USUAL,

@@ -14,24 +14,28 @@ import io.fireweed.archive.tick.WaitingWrites;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
-/// An estimate of what a cluster's backups ask of their store in 30 days.
+/// An estimate of what the backups of some clusters ask of their store in 30 days.
 ///
 /// Requests follow from this machine's settings, for a cluster that is written to all the time.
 /// Bytes follow from what each machine has stored in its last day.
 ///
+/// @param machineCount of the cluster that has the most
 /// @param growthBytes what is added to the repository, before anything expires
 /// @param ticks of whichever agent writes them, and the claim that all agents read
 /// @param quietTicks the same while only keys of `backup.may-wait` are written, if that is set
 /// @param runs of all machines
 /// @param standby of this machine
 public record MonthlyUse(
+    long clusterCount,
     long machineCount,
     long growthBytes,
     Optional<Traffic> ticks,
@@ -63,6 +67,11 @@ public record MonthlyUse(
   /// @param writeCount writes and lists, which stores bill alike
   /// @param bytes sent and received
   public record Traffic(long writeCount, long readCount, long bytes) {
+    Traffic plus(Traffic other) {
+      return new Traffic(
+          writeCount + other.writeCount, readCount + other.readCount, bytes + other.bytes);
+    }
+
     /// {@return the price of the requests alone}
     public double dollars() {
       return (writeCount * DOLLARS_A_THOUSAND_WRITES + readCount * DOLLARS_A_THOUSAND_READS) / 1000;
@@ -74,9 +83,56 @@ public record MonthlyUse(
     return !store.location().startsWith("file:");
   }
 
-  /// {@return the requests of three agents, before there are backups to measure}
-  public static MonthlyUse ofNewRepository(Settings.Schedule schedule, AgentSettings agent) {
-    return estimate(schedule, agent, USUAL_MACHINES, listing(0, USUAL_MACHINES), 0, 0);
+  /// {@return the requests of three agents with the usual settings, for one cluster}
+  public static MonthlyUse ofNewRepository() {
+    return ofNew(Settings.Schedule.USUAL, AgentSettings.USUAL, USUAL_MACHINES);
+  }
+
+  /// {@return the requests for all configured clusters, before there are backups to measure} An
+  /// empty folder counts as one cluster.
+  public static MonthlyUse ofNewRepository(Settings settings) {
+    MonthlyUse one = ofNew(settings);
+    return settings.configured().names().stream()
+        .map(_ -> one)
+        .reduce(MonthlyUse::plus)
+        .orElse(one);
+  }
+
+  /// {@return the same, measured for those clusters that have backups}
+  ///
+  /// @param catalog of the whole repository
+  public static MonthlyUse ofAll(Catalog catalog, Settings settings) throws IOException {
+    List<MonthlyUse> all = new ArrayList<>();
+    Set<String> saved = Set.copyOf(catalog.clusters());
+    for (String name : settings.configured().names()) {
+      all.add(
+          saved.contains(name)
+              ? of(catalog.ofCluster(Optional.of(name)), settings)
+              : ofNew(settings));
+    }
+    return all.stream().reduce(MonthlyUse::plus).orElseGet(() -> ofNew(settings));
+  }
+
+  /// A machine that has no member, and serves several clusters, is taken to be their only agent.
+  private static MonthlyUse ofNew(Settings settings) {
+    boolean isAlone = settings.configured().areSeveral() && settings.memberDir().isEmpty();
+    return ofNew(settings.schedule(), settings.agent(), isAlone ? 1 : USUAL_MACHINES);
+  }
+
+  private static MonthlyUse ofNew(Settings.Schedule schedule, AgentSettings agent, int machines) {
+    return estimate(schedule, agent, machines, listing(0, machines), 0, 0);
+  }
+
+  /// Both have the same settings.
+  private MonthlyUse plus(MonthlyUse other) {
+    return new MonthlyUse(
+        clusterCount + other.clusterCount,
+        Math.max(machineCount, other.machineCount),
+        growthBytes + other.growthBytes,
+        ticks.flatMap(own -> other.ticks.map(own::plus)),
+        quietTicks.flatMap(own -> other.quietTicks.map(own::plus)),
+        runs.plus(other.runs),
+        standby.flatMap(own -> other.standby.map(own::plus)));
   }
 
   /// @param catalog of one cluster
@@ -124,14 +180,15 @@ public record MonthlyUse(
   public String describeCost() {
     return String.format(
         Locale.ROOT,
-        "the requests of %s would cost about %.2f dollars in a month of constant writes%s, at Amazon S3's prices of %.3f dollars for 1,000 writes or lists and %.4f for 1,000 reads",
+        "the requests of %s%s would cost about %,.2f dollars in a month of constant writes%s, at Amazon S3's prices of %.3f dollars for 1,000 writes or lists and %.4f for 1,000 reads",
         machineCount == 1 ? "one agent" : machineCount + " agents",
+        clusterCount == 1 ? "" : " for all " + clusterCount + " clusters",
         dollarsWith(ticks),
         quietTicks.isEmpty()
             ? ""
             : String.format(
                 Locale.ROOT,
-                ", or %.2f if only keys of backup.may-wait change",
+                ", or %,.2f if only keys of backup.may-wait change",
                 dollarsWith(quietTicks)),
         DOLLARS_A_THOUSAND_WRITES,
         DOLLARS_A_THOUSAND_READS);
@@ -162,6 +219,7 @@ public record MonthlyUse(
     long runs = machines * times(schedule.every());
     Traffic lists = repeated(listing, Math.min(runs, machines * times(AGENT_LISTING)));
     return new MonthlyUse(
+        1,
         machines,
         baseBytes + segmentBytes,
         agent

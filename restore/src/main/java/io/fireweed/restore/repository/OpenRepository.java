@@ -88,11 +88,7 @@ public record OpenRepository(
             keys.withIdentityFile(HumanText.decode(in.readNBytes(MAX_IDENTITY_BYTES), file), file);
       }
     }
-    List<String> names =
-        settings.stream()
-            .flatMap(all -> all.clusters().stream())
-            .map(Settings.Cluster::name)
-            .toList();
+    List<String> names = settings.map(all -> all.configured().names()).orElse(List.of());
     return new OpenRepository(
         new Repository(Stores.open(location, environment, persistence), keys),
         cluster.or(() -> names.stream().findFirst().filter(_ -> names.size() == 1)),

@@ -21,6 +21,7 @@ public final class AgentState {
   private final Path directory;
   private final DeletionCounter deletions;
   private final SpareTicks spares;
+  private final SnapshotSlots.User slots;
   private final Optional<Duration> tick;
   private volatile Optional<Joined> joined = Optional.empty();
   private volatile List<DivergedMember> divergedMembers = List.of();
@@ -29,7 +30,13 @@ public final class AgentState {
   public record Joined(ChangeFeed feed, Anchor anchor) {}
 
   /// @param directory for the journal
-  public AgentState(SharedWatch watch, Path directory, AgentSettings settings, SpareTicks spares) {
+  public AgentState(
+      SharedWatch watch,
+      Path directory,
+      AgentSettings settings,
+      SpareTicks spares,
+      SnapshotSlots.User slots) {
+    this.slots = slots;
     this.spares = spares;
     this.watch = watch;
     this.directory = directory;
@@ -113,6 +120,10 @@ public final class AgentState {
   public void leave() throws IOException {
     joined = Optional.empty();
     watch.leave(this);
+  }
+
+  public SnapshotSlots.User slots() {
+    return slots;
   }
 
   public SpareTicks spares() {

@@ -2,6 +2,7 @@
 ///
 /// [AgentState] records from which head the open watch continues. It also holds the [SpareTicks]
 /// for a slow store, the [DeletionCounter], and the last result of the [DivergenceSearch].
+/// The clusters of an agent share the [SnapshotSlots].
 @NullMarked
 package io.fireweed.archive.capture.continuous;
 

@@ -59,11 +59,14 @@ public record BackupJob(
   /// {@return the directory of one cluster, machine and repository}
   public static Path workspace(
       Path workDir, String cluster, String machine, Repository repository) {
+    return workspace(workDir, cluster, machine, repository.store().location());
+  }
+
+  /// @param location as the repository's store gives it
+  public static Path workspace(Path workDir, String cluster, String machine, String location) {
     return workDir.resolve(
         workspacePrefix(cluster, machine)
-            + Sha256Trailer.of(Bytes.ofUtf8(repository.store().location()).segment())
-                .slice(0, 6)
-                .toHex());
+            + Sha256Trailer.of(Bytes.ofUtf8(location).segment()).slice(0, 6).toHex());
   }
 
   /// {@return whether a folder is named like the directory of some job}

@@ -1,14 +1,19 @@
 package io.fireweed.archive.capture.save;
 
+import io.fireweed.archive.capture.continuous.AgentState;
+import io.fireweed.archive.capture.continuous.SnapshotSlots;
 import io.fireweed.archive.capture.run.BackupRun;
 import io.fireweed.archive.capture.run.HistoryWriter;
 import io.fireweed.archive.capture.run.ObservedCluster;
 import io.fireweed.archive.capture.run.SlowWork;
+import java.io.Closeable;
 import java.io.IOException;
 import java.util.Optional;
 
 /// One try to save all that a cluster has now, from one of its members.
 public final class SaveAttempt {
+  private final BackupRun run;
+  private final SnapshotSlots.User slots;
   private final HistoryWriter writer;
   private final ObservedCluster observed;
   private final WatchSaver watchSaver;
@@ -16,6 +21,8 @@ public final class SaveAttempt {
   private final SnapshotSaver snapshotSaver;
 
   public SaveAttempt(BackupRun run, ObservedCluster observed, SlowWork slow) {
+    this.run = run;
+    this.slots = run.findAgentState().map(AgentState::slots).orElseGet(SnapshotSlots.User::alone);
     this.writer = run.writer();
     this.observed = observed;
     this.watchSaver = new WatchSaver(run, observed);
@@ -38,7 +45,7 @@ public final class SaveAttempt {
     if (observed.continuesHead() && gap.isEmpty()) {
       doWhatIsDue();
     } else {
-      snapshotSaver.take(gap);
+      takeSnapshot(gap);
     }
     observed.joinWatch();
     verifier.fingerprint();
@@ -51,13 +58,35 @@ public final class SaveAttempt {
       observed.reached();
       verifier.followCompaction();
     }
-    if (verifier.isDue()
-        && (snapshotSaver.findBaseReason().isEmpty() || !observed.hasRoomForSnapshot())) {
+    if (verifier.isDue() && (!takesBase() || !observed.hasRoomForSnapshot())) {
       writer.publish("");
       verifier.verify();
     }
-    if (snapshotSaver.findBaseReason().isPresent()) {
-      snapshotSaver.take(Optional.empty());
+    if (takesBase()) {
+      takeSnapshot(Optional.empty());
     }
+  }
+
+  /// A base that is due only by its age is left to a later step while other clusters take theirs.
+  /// Waiting for them would hold up the segments.
+  private boolean takesBase() {
+    return snapshotSaver.findBaseReason().isPresent()
+        && (run.wantsBase()
+            || writer.head().findBaseWanted().isPresent()
+            || observed.freshness().findReason(writer.head()).isPresent()
+            || !slots.wouldWait(need()));
+  }
+
+  private void takeSnapshot(Optional<String> gap) throws IOException {
+    try (Closeable _ = slots.take(need(), run.progress())) {
+      snapshotSaver.take(gap);
+    }
+  }
+
+  private SnapshotSlots.Need need() {
+    return new SnapshotSlots.Need(
+        observed.now().member().isSmall() ? SnapshotSlots.Size.SMALL : SnapshotSlots.Size.LARGE,
+        run.workspace().scratch(),
+        observed.roomForSnapshot());
   }
 }

@@ -1,6 +1,7 @@
 package io.fireweed.cli.fireweed.agent;
 
 import io.fireweed.agent.status.AgentAlarm;
+import io.fireweed.agent.status.ClusterStatus.Source;
 import io.fireweed.agent.status.Coverage;
 import io.fireweed.agent.status.DrillRecord;
 import io.fireweed.archive.object.DbUsage;
@@ -29,12 +30,6 @@ import java.util.function.UnaryOperator;
 /// Prints a [Coverage]: a few lines and its alarms, or one line of JSON.
 record StatusPrinter(PrintStream out, WriteOut format, InstantSource clock) {
   private static final String HINT = "hint: ";
-
-  /// Who has told it.
-  enum Source {
-    AGENT,
-    REPOSITORY
-  }
 
   /// @param advice makes the commands in a line of hint whole
   void print(

@@ -1,10 +1,12 @@
 package io.fireweed.cli.fireweed.agent;
 
-import io.fireweed.agent.request.AgentCalls;
+import io.fireweed.agent.request.StatusReader;
+import io.fireweed.agent.status.ClusterStatus;
 import io.fireweed.agent.status.CopyFacts;
 import io.fireweed.agent.status.Coverage;
 import io.fireweed.agent.status.RepositoryFacts;
 import io.fireweed.archive.catalog.Catalog;
+import io.fireweed.archive.object.Repository;
 import io.fireweed.archive.settings.Settings;
 import io.fireweed.archive.store.Persistence;
 import io.fireweed.cli.command.ArgumentCount;
@@ -12,6 +14,7 @@ import io.fireweed.cli.command.Command;
 import io.fireweed.cli.command.Dialect;
 import io.fireweed.cli.command.ExitCode;
 import io.fireweed.cli.command.Failures;
+import io.fireweed.cli.command.Flag;
 import io.fireweed.cli.command.Invocation;
 import io.fireweed.cli.fireweed.flags.Configuration;
 import io.fireweed.cli.fireweed.flags.MachineFlag;
@@ -22,15 +25,18 @@ import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.FailureText;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.host.Errand;
-import io.fireweed.recovery.backup.MachineBackup;
 import io.fireweed.restore.plan.PendingRewind;
 import io.fireweed.restore.plan.Plans;
 import io.fireweed.restore.repository.OpenRepository;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
 
 /// `fireweed status [REPO]`.
 public final class StatusVerb {
@@ -43,8 +49,12 @@ public final class StatusVerb {
       of its quota or will be full within 30 days, of blocked maintenance, and of an open recovery
       plan that goes back in time. These warnings do not change the exit code.
 
+      --summary prints one line for each cluster, the worst first. It does not look for open plans, and
+      shows a store that does not answer as an alarm.
+
       Exit codes: 0 no alarm; 3 an alarm; 5 no backups in REPO; 6 the store did not answer.
       """;
+  private static final String SUMMARY = "summary";
   private static final Duration PLANS_LIMIT = Duration.ofSeconds(5);
 
   private StatusVerb() {}
@@ -55,81 +65,112 @@ public final class StatusVerb {
         "[REPO]",
         "Shows whether the backups are up to date, and any alarms",
         DETAILS,
-        RepositoryFlags.flags(MachineFlag.flag()),
+        RepositoryFlags.flags(
+            Flag.onOff(SUMMARY, "one line for each cluster, the worst first"), MachineFlag.flag()),
         new Command.Body.Leaf(new ArgumentCount.Between(0, 1), StatusVerb::run));
   }
 
   private static ExitCode run(Invocation call) throws IOException {
-    StatusPrinter printer =
-        new StatusPrinter(call.terminal().out(), WriteOut.of(call), call.clock());
-    return call.arguments().isEmpty()
-        ? ofConfiguration(call, printer)
-        : ofRepository(call, printer);
+    WriteOut _ = WriteOut.of(call);
+    return call.arguments().isEmpty() ? ofConfiguration(call) : ofRepository(call);
   }
 
-  private static ExitCode ofRepository(Invocation call, StatusPrinter printer) throws IOException {
-    ExitCode worst = ExitCode.DONE;
+  private static ExitCode ofRepository(Invocation call) throws IOException {
+    List<ClusterStatus> read = new ArrayList<>();
+    UnaryOperator<String> advice = hint -> Hints.filled(call, hint);
     try (OpenRepository access = RepositoryFlags.open(call)) {
       Catalog all = access.recentCatalog();
+      Instant now = call.now();
+      CopyFacts copy = CopyFacts.read(access.repository().store());
       for (String cluster : all.clusters()) {
         Coverage coverage =
-            CopyFacts.read(access.repository().store())
-                .over(
-                    RepositoryFacts.of(all.ofCluster(Optional.of(cluster)), cluster, call.now()),
-                    call.now());
-        printer.print(
-            coverage,
-            rewinds(call, access, coverage),
-            StatusPrinter.Source.REPOSITORY,
-            hint -> Hints.filled(call, hint));
-        worst = coverage.alarms().isEmpty() ? worst : ExitCode.DAMAGED;
+            copy.over(RepositoryFacts.of(all.ofCluster(Optional.of(cluster)), cluster, now), now);
+        read.add(new ClusterStatus(coverage, ClusterStatus.Source.REPOSITORY, now));
+        if (!call.isOn(SUMMARY)) {
+          print(call, read.getLast(), rewinds(call, access.repository(), coverage), advice);
+        }
       }
     }
-    return worst;
+    if (call.isOn(SUMMARY)) {
+      summarize(call, read, _ -> advice);
+    }
+    return exitCode(read);
   }
 
-  private static ExitCode ofConfiguration(Invocation call, StatusPrinter printer)
-      throws IOException {
+  private static ExitCode ofConfiguration(Invocation call) throws IOException {
     Settings settings = Configuration.read(call);
-    String machine = MachineFlag.id(call, settings);
-    ExitCode worst = ExitCode.DONE;
-    for (Settings.Cluster cluster : RepositoryFlags.clusters(call, settings)) {
-      for (String location : settings.repositories()) {
-        ExitCode code;
-        try (OpenRepository access =
-            RepositoryFlags.open(
-                call, Optional.of(location), Optional.of(settings), Persistence.NONE)) {
-          Optional<Coverage> told =
-              new AgentCalls(
-                      new MachineBackup(settings, cluster, machine, Map.of(), _ -> {}), location)
-                  .findCoverage(access.repository());
-          Coverage coverage =
-              told.isPresent()
-                  ? told.get()
-                  : CopyFacts.read(access.repository().store(), settings)
-                      .over(
-                          RepositoryFacts.read(access.repository(), cluster.name(), call.now()),
-                          call.now());
-          printer.print(
-              coverage,
-              rewinds(call, access, coverage),
-              told.isPresent() ? StatusPrinter.Source.AGENT : StatusPrinter.Source.REPOSITORY,
-              hint -> Hints.about(settings, cluster.name(), location, call, hint));
-          code = coverage.alarms().isEmpty() ? ExitCode.DONE : ExitCode.DAMAGED;
-        } catch (Fault | IOException failure) {
-          // The others are told all the same.
-          code = Failures.tell(failure, Dialect.FIREWEED, Hints.about(cluster.name(), call));
-        }
-        worst = worst == ExitCode.DONE ? code : worst;
+    List<String> clusters = RepositoryFlags.clusterNames(call, settings);
+    try (StatusReader reader =
+        new StatusReader(
+            settings,
+            MachineFlag.id(call, settings),
+            clusters,
+            location ->
+                RepositoryFlags.open(
+                    call, Optional.of(location), Optional.of(settings), Persistence.NONE),
+            call.clock())) {
+      if (call.isOn(SUMMARY)) {
+        List<ClusterStatus> read = reader.readAll();
+        summarize(
+            call,
+            read,
+            cluster -> hint -> Hints.about(settings, cluster, settings.repository(), call, hint));
+        return exitCode(read);
       }
+      ExitCode worst = ExitCode.DONE;
+      for (String cluster : clusters) {
+        for (String location : settings.repositories()) {
+          ExitCode code;
+          try {
+            ClusterStatus status = reader.read(cluster, location);
+            print(
+                call,
+                status,
+                rewinds(call, reader.repository(location), status.coverage()),
+                hint -> Hints.about(settings, cluster, location, call, hint));
+            code = exitCode(List.of(status));
+          } catch (Fault | IOException failure) {
+            // The others are told all the same.
+            code = Failures.tell(failure, Dialect.FIREWEED, Hints.about(cluster, call));
+          }
+          worst = worst == ExitCode.DONE ? code : worst;
+        }
+      }
+      return worst;
     }
-    return worst;
+  }
+
+  private static void print(
+      Invocation call,
+      ClusterStatus status,
+      List<PendingRewind> rewinds,
+      UnaryOperator<String> advice) {
+    new StatusPrinter(call.terminal().out(), WriteOut.of(call), InstantSource.fixed(status.time()))
+        .print(status.coverage(), rewinds, status.source(), advice);
+  }
+
+  /// @param advice by the name of a cluster
+  private static void summarize(
+      Invocation call, List<ClusterStatus> read, Function<String, UnaryOperator<String>> advice) {
+    List<ClusterStatus> summary = ClusterStatus.summarize(read);
+    switch (WriteOut.of(call)) {
+      case TABLE -> new SummaryPrinter(call.terminal().out()).print(summary);
+      case JSON ->
+          summary.forEach(
+              status -> print(call, status, List.of(), advice.apply(status.coverage().cluster())));
+    }
+  }
+
+  private static ExitCode exitCode(List<ClusterStatus> read) {
+    return read.stream().anyMatch(status -> status.state() == ClusterStatus.State.ALARM)
+        ? ExitCode.DAMAGED
+        : ExitCode.DONE;
   }
 
   /// The agent can answer without the store, so unreadable plans must not hide or hold up its
   /// answer. A store that the agent cannot reach is not asked.
   private static List<PendingRewind> rewinds(
-      Invocation call, OpenRepository access, Coverage coverage) {
+      Invocation call, Repository repository, Coverage coverage) {
     if (coverage.alarms().stream().anyMatch(one -> one.code() == Code.STORAGE_UNREACHABLE)) {
       return List.of();
     }
@@ -137,8 +178,7 @@ public final class StatusVerb {
       return new Errand<>(
               "plans-read",
               PLANS_LIMIT,
-              () ->
-                  PendingRewind.all(new Plans(access.repository(), coverage.cluster()), call.now()))
+              () -> PendingRewind.all(new Plans(repository, coverage.cluster()), call.now()))
           .await();
     } catch (Fault | IOException unread) {
       call.terminal()

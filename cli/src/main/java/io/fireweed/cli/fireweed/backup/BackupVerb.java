@@ -9,6 +9,7 @@ import io.fireweed.archive.object.StoredObject;
 import io.fireweed.archive.settings.Settings;
 import io.fireweed.cli.command.ArgumentCount;
 import io.fireweed.cli.command.Command;
+import io.fireweed.cli.command.CommandFailure;
 import io.fireweed.cli.command.Dialect;
 import io.fireweed.cli.command.ExitCode;
 import io.fireweed.cli.command.Failures;
@@ -71,7 +72,15 @@ public final class BackupVerb {
     WriteOut format = WriteOut.of(call);
     Settings settings = Configuration.read(call);
     ExitCode worst = ExitCode.DONE;
-    for (Settings.Cluster cluster : RepositoryFlags.clusters(call, settings)) {
+    for (String clusterName : RepositoryFlags.clusterNames(call, settings)) {
+      Settings.Cluster cluster;
+      try {
+        cluster = RepositoryFlags.cluster(settings, clusterName);
+      } catch (CommandFailure brokenFile) {
+        ExitCode code = Failures.tell(brokenFile, Dialect.FIREWEED, call.terminal());
+        worst = worst == ExitCode.DONE ? code : worst;
+        continue;
+      }
       boolean isFirstContent = false;
       for (String location : settings.repositories()) {
         boolean isSecond = !location.equals(settings.repository());

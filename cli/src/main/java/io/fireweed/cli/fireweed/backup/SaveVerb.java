@@ -6,6 +6,7 @@ import io.fireweed.archive.capture.job.BackupReport;
 import io.fireweed.archive.files.FileSelection;
 import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.settings.AgentSettings;
+import io.fireweed.archive.settings.ConfiguredClusters;
 import io.fireweed.archive.settings.Settings;
 import io.fireweed.cli.command.ArgumentCount;
 import io.fireweed.cli.command.Command;
@@ -164,7 +165,7 @@ public final class SaveVerb {
           Optional.empty(),
           call.terminal().environment(),
           Keys.NONE,
-          List.of(
+          ConfiguredClusters.of(
               new Settings.Cluster(
                   isRepository ? Settings.folderName(name, "--cluster") : name, client)),
           Optional.empty(),

@@ -3,6 +3,7 @@ package io.fireweed.cli.fireweed.doctor;
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.point.Scratch;
 import io.fireweed.archive.settings.Settings;
+import io.fireweed.archive.store.ObjectStore;
 import io.fireweed.cli.command.ExitCode;
 import io.fireweed.cli.command.Invocation;
 import io.fireweed.cli.command.ProgressLine;
@@ -18,6 +19,7 @@ import io.fireweed.format.text.Humanize;
 import io.fireweed.format.text.Json;
 import io.fireweed.recovery.machine.Machine;
 import io.fireweed.recovery.maintenance.MaintenanceAdvice;
+import io.fireweed.recovery.node.FleetReadiness;
 import io.fireweed.recovery.node.Readiness;
 import io.fireweed.recovery.saved.OtherRepository;
 import io.fireweed.restore.repository.MonthlyUse;
@@ -43,6 +45,9 @@ public final class ReadinessVerb {
       It also estimates the repository's growth and the requests in a month, with their price.
       For encrypted backups, give --identity.
 
+      With several clusters and no member, it checks each cluster's file and the storage, builds no
+      restore point, and gives the estimates for all clusters together.
+
       Exit codes without DIR: 0 ready; 3 not ready; 2 a mistake in the configuration.
 
       The JSON fields of both forms are listed in docs/reference/exit-codes-and-json.md.
@@ -53,6 +58,9 @@ public final class ReadinessVerb {
   static ExitCode run(Invocation call) throws IOException {
     WriteOut format = WriteOut.of(call);
     Settings settings = Configuration.read(call);
+    if (settings.configured().areSeveral() && settings.member().isEmpty()) {
+      return runForFleet(call, settings, format);
+    }
     Machine machine = NodeVerbs.machine(call, settings);
     List<Readiness.Item> items;
     try (OpenRepository access = RepositoryFlags.open(call)) {
@@ -66,6 +74,31 @@ public final class ReadinessVerb {
         addTo(json, items);
         out.println(json.end());
       }
+    }
+    return isReady(items) ? ExitCode.DONE : ExitCode.DAMAGED;
+  }
+
+  private static ExitCode runForFleet(Invocation call, Settings settings, WriteOut format)
+      throws IOException {
+    List<Readiness.Item> items = new ArrayList<>();
+    try (OpenRepository access = RepositoryFlags.open(call)) {
+      Catalog all = Catalog.readRecent(access.repository(), "");
+      items.addAll(FleetReadiness.examine(settings.configured(), all));
+      ObjectStore store = access.repository().store();
+      items.addAll(
+          examineStore(call, store, estimates(MonthlyUse.ofAll(all, settings), store, settings)));
+    }
+    PrintStream out = call.terminal().out();
+    if (format == WriteOut.JSON) {
+      Json json = new Json().beginObject();
+      addChecks(json.name("verdict").value(isReady(items) ? "backup-only" : "not-ready"), items);
+      out.println(json.end());
+    } else if (isReady(items)) {
+      printChecks(items, out);
+      out.println(
+          "verdict  ready for backups; no restore was tried, which drill: in the configuration does daily");
+    } else {
+      print(items, out);
     }
     return isReady(items) ? ExitCode.DONE : ExitCode.DAMAGED;
   }
@@ -93,7 +126,9 @@ public final class ReadinessVerb {
           .examine(
               catalog ->
                   Stream.concat(
-                          examineStore(call, catalog, settings).stream(),
+                          examineStore(
+                              call, catalog.repository().store(), estimates(catalog, settings))
+                              .stream(),
                           examineDb(catalog, settings))
                       .toList(),
               history,
@@ -157,12 +192,12 @@ public final class ReadinessVerb {
   }
 
   private static List<Readiness.Item> examineStore(
-      Invocation call, Catalog catalog, Settings settings) throws IOException {
-    StoreProbe.Report report = RepositoryFlags.probe(call, catalog.repository().store());
+      Invocation call, ObjectStore store, List<String> estimates) throws IOException {
+    StoreProbe.Report report = RepositoryFlags.probe(call, store);
     return Stream.concat(
             report.warnings().stream()
                 .map(finding -> Readiness.Item.warning(Readiness.Part.STORE, finding)),
-            Stream.concat(report.notes().stream(), estimates(catalog, settings).stream())
+            Stream.concat(report.notes().stream(), estimates.stream())
                 .map(line -> Readiness.Item.ok(Readiness.Part.STORE, line)))
         .toList();
   }
@@ -179,7 +214,16 @@ public final class ReadinessVerb {
   }
 
   private static List<String> estimates(Catalog catalog, Settings settings) throws IOException {
-    MonthlyUse use = MonthlyUse.of(catalog, settings);
+    ObjectStore store = catalog.repository().store();
+    List<String> lines = estimates(MonthlyUse.of(catalog, settings), store, settings);
+    if (settings.configured().names().size() > 1 && MonthlyUse.mayBeBilled(store)) {
+      lines.add(
+          MonthlyUse.ofAll(Catalog.readRecent(catalog.repository(), ""), settings).describeCost());
+    }
+    return lines;
+  }
+
+  private static List<String> estimates(MonthlyUse use, ObjectStore store, Settings settings) {
     List<String> lines = new ArrayList<>();
     if (settings.keep().isEmpty()) {
       lines.add(
@@ -187,7 +231,7 @@ public final class ReadinessVerb {
               + Humanize.bytes(use.growthBytes())
               + " a month; to limit that, set keep: {last: 10, daily: 7}");
     }
-    if (MonthlyUse.mayBeBilled(catalog.repository().store())) {
+    if (MonthlyUse.mayBeBilled(store)) {
       use.ticks()
           .ifPresent(
               ticks ->

@@ -12,6 +12,7 @@ import io.fireweed.cli.command.Flag;
 import io.fireweed.cli.command.Invocation;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Fault;
+import io.fireweed.format.fault.Finding;
 import io.fireweed.format.text.RawWords;
 import io.fireweed.host.RunsIn;
 import io.fireweed.restore.folder.LocationSearch;
@@ -173,21 +174,41 @@ public final class RepositoryFlags {
                         .formatted(Code.STORAGE_MISCONFIGURED.tag(), name, Failures.message(why))));
   }
 
-  /// {@return the configured clusters, or the one that the flag names}
+  /// {@return the configured clusters, or the one that the flag names} A broken file of one of them
+  /// is wrong usage.
   public static List<Settings.Cluster> clusters(Invocation call, Settings settings) {
+    return clusterNames(call, settings).stream().map(name -> cluster(settings, name)).toList();
+  }
+
+  /// {@return a cluster among the [#clusterNames]} A broken file is wrong usage.
+  public static Settings.Cluster cluster(Settings settings, String name) {
+    return settings.clusters().stream()
+        .filter(cluster -> cluster.name().equals(name))
+        .findFirst()
+        .orElseThrow(
+            () -> {
+              Finding mistake = settings.configured().findMistake(name).orElseThrow();
+              return new CommandFailure(
+                  ExitCode.USAGE, mistake.message() + "\nhint: " + mistake.hint());
+            });
+  }
+
+  /// {@return the names of the configured clusters, or the one that the flag names}
+  public static List<String> clusterNames(Invocation call, Settings settings) {
     String wanted = call.text(RepositoryFlags.CLUSTER);
-    List<Settings.Cluster> chosen =
-        settings.clusters().stream()
-            .filter(cluster -> wanted.isEmpty() || cluster.name().equalsIgnoreCase(wanted))
-            .toList();
+    List<String> all = settings.configured().names();
+    if (all.isEmpty()) {
+      throw new CommandFailure(
+          ExitCode.USAGE,
+          "the configuration has no clusters yet\nhint: put a file NAME.yaml with its endpoints into "
+              + settings.configured().folder().orElseThrow().path());
+    }
+    List<String> chosen =
+        all.stream().filter(name -> wanted.isEmpty() || name.equalsIgnoreCase(wanted)).toList();
     if (chosen.isEmpty()) {
       throw new CommandFailure(
           ExitCode.USAGE,
-          "the configuration has no cluster %s, only %s"
-              .formatted(
-                  wanted,
-                  String.join(
-                      ", ", settings.clusters().stream().map(Settings.Cluster::name).toList())));
+          "the configuration has no cluster %s, only %s".formatted(wanted, String.join(", ", all)));
     }
     return chosen;
   }

@@ -72,7 +72,7 @@ public record Hints(Action verb) implements Action {
   public static Invocation about(
       Settings settings, String cluster, String location, Invocation call) {
     Map<String, String> flags = new HashMap<>();
-    if (settings.clusters().size() > 1) {
+    if (settings.configured().areSeveral()) {
       flags.put(RepositoryFlags.CLUSTER, cluster);
     }
     if (settings.second().equals(Optional.of(location))) {

@@ -1,7 +1,7 @@
 package io.fireweed.cli.fireweed.page;
 
+import io.fireweed.agent.page.ConfiguredRoster;
 import io.fireweed.agent.page.Shelf;
-import io.fireweed.agent.request.AgentCalls;
 import io.fireweed.archive.settings.Settings;
 import io.fireweed.archive.store.Persistence;
 import io.fireweed.archive.store.Stores;
@@ -15,17 +15,14 @@ import io.fireweed.cli.fireweed.hint.CallContext;
 import io.fireweed.cli.fireweed.hint.Hints;
 import io.fireweed.cli.fireweed.hint.UndoCommand;
 import io.fireweed.format.text.RawWords;
-import io.fireweed.recovery.backup.MachineBackup;
 import io.fireweed.restore.repository.OpenRepository;
 import io.fireweed.undo.changes.CommandWords;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 
@@ -52,7 +49,7 @@ final class PageRepositories implements Closeable {
         all.add(
             new Shelf(
                 RepositoryFlags.open(call),
-                List.of(),
+                List::of,
                 cluster ->
                     voice(
                         cluster.isEmpty()
@@ -68,8 +65,11 @@ final class PageRepositories implements Closeable {
 
   private void openConfigured(Invocation call) throws IOException {
     Settings settings = Configuration.read(call);
-    String machine = MachineFlag.id(call, settings);
-    List<Settings.Cluster> clusters = RepositoryFlags.clusters(call, settings);
+    ConfiguredRoster configured = new ConfiguredRoster(settings, MachineFlag.id(call, settings));
+    List<String> chosen =
+        call.findText(RepositoryFlags.CLUSTER).filter(name -> !name.isEmpty()).isPresent()
+            ? RepositoryFlags.clusterNames(call, settings)
+            : List.of();
     for (String location :
         call.isOn(Configuration.SECOND)
             ? List.of(settings.repository())
@@ -77,23 +77,20 @@ final class PageRepositories implements Closeable {
       OpenRepository open =
           RepositoryFlags.open(
               call, Optional.of(location), Optional.of(settings), Persistence.NONE);
-      Map<String, Shelf.Voice> voices = new LinkedHashMap<>();
       all.add(
           new Shelf(
-              open,
-              clusters.stream().map(Settings.Cluster::name).toList(),
-              name -> Objects.requireNonNull(voices.get(name))));
-      for (Settings.Cluster cluster : clusters) {
-        AgentCalls agent =
-            new AgentCalls(
-                new MachineBackup(settings, cluster, machine, Map.of(), _ -> {}), location);
-        // The agent of the demo is in this process, where its lock cannot be tried.
-        voices.put(
-            cluster.name(),
-            voice(
-                Hints.about(settings, cluster.name(), location, call),
-                call.isOn("demo") ? Optional::empty : () -> agent.findCoverage(open.repository())));
-      }
+              // A folder with one cluster may get more.
+              chosen.isEmpty() && settings.configured().areSeveral()
+                  ? new OpenRepository(open.repository(), Optional.empty())
+                  : open,
+              chosen.isEmpty() ? configured : () -> chosen,
+              name ->
+                  voice(
+                      Hints.about(settings, name, location, call),
+                      // The agent of the demo is in this process, where its lock cannot be tried.
+                      call.isOn("demo")
+                          ? Optional::empty
+                          : configured.informant(name, open.repository()))));
     }
   }
 

@@ -100,11 +100,10 @@ public final class PointsVerb {
           .flatMap(texts -> texts)
           .forEach(text -> call.terminal().err().println("warning: " + text));
       if (call.arguments().isEmpty() && access.cluster().isEmpty()) {
-        Configuration.read(call).clusters().stream()
-            .filter(cluster -> !all.clusters().contains(cluster.name()))
+        Configuration.read(call).configured().names().stream()
+            .filter(cluster -> !all.clusters().contains(cluster))
             .forEach(
-                cluster ->
-                    problems.add(Code.BACKUPS_NOT_FOUND.tag(cluster.name() + " has no backups")));
+                cluster -> problems.add(Code.BACKUPS_NOT_FOUND.tag(cluster + " has no backups")));
       }
       for (String cluster : all.clusters()) {
         Catalog catalog = all.ofCluster(Optional.of(cluster));

@@ -187,7 +187,7 @@ public final class RestoreVerb implements Action {
             search,
             LocksFlag.policy(call, bump));
     Optional<Settings.Member> own =
-        settings.filter(found -> found.clusters().size() == 1).flatMap(Settings::member);
+        settings.filter(found -> !found.configured().areSeveral()).flatMap(Settings::member);
     if (own.isPresent() && search.isPresent() && !call.isGiven("evidence")) {
       restore.compareWith(own.get(), search.get());
     }

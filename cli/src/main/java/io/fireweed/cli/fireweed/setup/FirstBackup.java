@@ -41,9 +41,9 @@ final class FirstBackup {
     this.settings = Configuration.read(init.call());
     this.err = init.call().terminal().err();
     this.isNew = init.draft().isPresent();
-    String name = settings.clusters().getFirst().name();
+    String name = settings.configured().names().stream().findFirst().orElse("");
     // The repository may already know this cluster under another name than the flag gives.
-    if (settings.clusters().size() == 1
+    if (!settings.configured().areSeveral()
         && !init.call().findText(RepositoryFlags.CLUSTER).orElse(name).equalsIgnoreCase(name)) {
       err.println("note: --cluster is ignored, because this cluster is already called " + name);
       this.call = Hints.with(Map.of(RepositoryFlags.CLUSTER, name), init.call());

@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.object.Repository;
-import io.fireweed.archive.settings.AgentSettings;
 import io.fireweed.archive.settings.KeysAddition;
 import io.fireweed.archive.settings.Settings;
 import io.fireweed.archive.settings.WritingKeys;
@@ -307,10 +306,14 @@ public final class InitVerb {
   private static void printCost(Invocation call, ObjectStore store, Optional<Settings> settings) {
     if (MonthlyUse.mayBeBilled(store)) {
       MonthlyUse use =
-          MonthlyUse.ofNewRepository(
-              settings.map(Settings::schedule).orElse(Settings.Schedule.USUAL),
-              settings.map(Settings::agent).orElse(AgentSettings.USUAL));
-      call.terminal().err().println("note: " + use.describeCost());
+          settings.isPresent()
+              ? MonthlyUse.ofNewRepository(settings.get())
+              : MonthlyUse.ofNewRepository();
+      boolean hasNoClusters =
+          settings.filter(all -> all.configured().names().isEmpty()).isPresent();
+      call.terminal()
+          .err()
+          .println("note: " + (hasNoClusters ? "for each cluster, " : "") + use.describeCost());
     }
   }
 

@@ -3,6 +3,7 @@ package io.fireweed.cli.fireweed.agent;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fireweed.agent.status.ClusterStatus;
 import io.fireweed.agent.status.RepositoryFacts;
 import io.fireweed.archive.object.DbUsage;
 import io.fireweed.archive.object.EtcdWarning;
@@ -48,7 +49,7 @@ class StatusPrinterTest {
         .print(
             RepositoryFacts.nothing("prod", "file:/b").withFindings(List.of(warnings), List.of()),
             List.of(),
-            StatusPrinter.Source.AGENT,
+            ClusterStatus.Source.AGENT,
             hint -> hint);
     List<String> lines = out.toString(UTF_8).lines().toList();
     assertThat(lines).filteredOn(line -> line.startsWith("warning")).hasSize(warnings.length);

@@ -1,0 +1,60 @@
+package io.fireweed.agent;
+
+import io.fireweed.archive.capture.watch.SharedWatch;
+import io.fireweed.archive.settings.Settings;
+import io.fireweed.net.tls.TlsFiles;
+import io.fireweed.recovery.backup.MachineBackup;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+
+/// One reading of a cluster's settings, with the watch that was opened by them. Each loop changes
+/// to a newer reading between two steps, so that certificates and credentials are renewed.
+final class ClusterSetup {
+  private final Setup shared;
+  private final Settings.Cluster cluster;
+  private final FileContents certificates;
+  private final SharedWatch watch;
+  private final Agent.Host host;
+
+  ClusterSetup(Setup shared, Settings.Cluster cluster, SharedWatch watch, Agent.Host host) {
+    this.shared = shared;
+    this.cluster = cluster;
+    this.certificates = FileContents.of(certificatesOf(cluster));
+    this.watch = watch;
+    this.host = host;
+  }
+
+  /// {@return whether a new reading would change nothing}
+  boolean isSameAs(Setup otherShared, Settings.Cluster other) {
+    return shared.equals(otherShared)
+        && cluster.equals(other)
+        && certificates.equals(FileContents.of(certificatesOf(other)));
+  }
+
+  private static List<Path> certificatesOf(Settings.Cluster cluster) {
+    TlsFiles tls = cluster.client().tls();
+    return Stream.concat(
+            tls.authority().stream(),
+            tls.identity().stream().flatMap(own -> Stream.of(own.certificate(), own.key())))
+        .toList();
+  }
+
+  Setup shared() {
+    return shared;
+  }
+
+  Settings.Cluster cluster() {
+    return cluster;
+  }
+
+  SharedWatch watch() {
+    return watch;
+  }
+
+  /// Its alarms about settings reach the log through the repository.
+  MachineBackup backup() {
+    return new MachineBackup(
+        shared.settings(), cluster, host.machine(), host.environment(), _ -> {});
+  }
+}

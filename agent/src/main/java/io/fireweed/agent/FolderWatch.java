@@ -1,0 +1,71 @@
+package io.fireweed.agent;
+
+import io.fireweed.archive.settings.ClusterFile;
+import io.fireweed.archive.settings.ClusterFolder;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/// Notices the changes in a [ClusterFolder]. Each cluster has its own [FileWatch], so a file that
+/// is being written delays no other. For one thread.
+final class FolderWatch {
+  private final Map<String, Entry> entries = new TreeMap<>();
+
+  /// @param read the files that were read again; they may say the same as before
+  /// @param removed the names that have no file any more
+  record Changes(List<ClusterFile> read, List<String> removed) {}
+
+  private static final class Entry {
+    final FileWatch watch = new FileWatch();
+    List<Path> named = List.of();
+
+    /// A broken file is read at every look: a missing certificate or a right may be all it lacks.
+    boolean isDue = true;
+  }
+
+  /// @param known the files that were read at the start
+  FolderWatch(List<ClusterFile> known) {
+    known.forEach(file -> entries.put(file.name(), new Entry()));
+  }
+
+  /// Has every file read again, since the variables in it may have other values.
+  void forget() {
+    entries.values().forEach(entry -> entry.isDue = true);
+  }
+
+  /// Looks at the folder. The time between two calls is how long a change must stand.
+  Changes look(ClusterFolder folder) throws IOException {
+    SortedMap<String, List<Path>> listed = folder.list();
+    listed.keySet().forEach(name -> entries.computeIfAbsent(name, _ -> new Entry()));
+    List<ClusterFile> read = new ArrayList<>();
+    List<String> removed = new ArrayList<>();
+    entries.forEach(
+        (name, entry) -> {
+          List<Path> files = listed.getOrDefault(name, List.of());
+          entry.watch.look(Stream.concat(files.stream(), entry.named.stream()).toList());
+          if (files.isEmpty() && entry.watch.isSteady()) {
+            removed.add(name);
+          } else if (entry.watch.hasChanged() || (entry.isDue && entry.watch.isSteady())) {
+            read.add(read(entry, folder, name, files));
+          }
+        });
+    removed.forEach(entries::remove);
+    return new Changes(read, removed);
+  }
+
+  private static ClusterFile read(
+      Entry entry, ClusterFolder folder, String name, List<Path> files) {
+    entry.watch.noteReading();
+    ClusterFile file = folder.read(name, files);
+    entry.isDue = file instanceof ClusterFile.Broken;
+    if (file instanceof ClusterFile.Usable usable) {
+      entry.named = usable.named();
+    }
+    return file;
+  }
+}

@@ -1,0 +1,348 @@
+package io.fireweed.agent;
+
+import io.fireweed.agent.monitor.AlarmWatch;
+import io.fireweed.agent.monitor.Event;
+import io.fireweed.agent.monitor.WarningWatch;
+import io.fireweed.agent.status.AgentAlarm;
+import io.fireweed.agent.status.Coverage;
+import io.fireweed.agent.status.RepositoryFacts;
+import io.fireweed.archive.capture.job.BackupJob;
+import io.fireweed.archive.capture.watch.SharedWatch;
+import io.fireweed.archive.settings.Settings;
+import io.fireweed.format.fault.Fault;
+import io.fireweed.format.fault.Finding;
+import io.fireweed.recovery.backup.ThisMachine;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Semaphore;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/// One cluster of an agent: its settings, its loops for each repository, and its alarms. It has no
+/// loops until it has usable settings.
+///
+/// Only the agent's main thread changes it. Any thread may ask for its [#coverages].
+final class ServedCluster {
+  /// After its loops could not be opened, which can keep the main thread waiting for a lock.
+  private static final Duration OPENING_PAUSE = Duration.ofSeconds(30);
+
+  private final String name;
+  private final Surroundings around;
+  private final List<AlarmWatch> alarmWatches;
+  private final WarningWatch warningWatch = new WarningWatch();
+  private volatile Optional<ClusterSetup> setup = Optional.empty();
+  private volatile List<ClusterLoops> loops = List.of();
+  private volatile Optional<MaintenanceLoop> maintenance = Optional.empty();
+  private volatile List<AgentAlarm> fileAlarms = List.of();
+  private volatile List<AgentAlarm> openingAlarms = List.of();
+  private long openingNanos = System.nanoTime();
+
+  /// What all clusters of an agent share.
+  ///
+  /// @param drillTurn of all drills of this process, of which one runs at a time
+  record Surroundings(
+      Agent.Host host,
+      List<Destination> destinations,
+      Semaphore drillTurn,
+      Overlay overlay,
+      Audience audience) {}
+
+  /// Adds what the agent knows beyond one cluster.
+  interface Overlay {
+    /// @param listedNanos when the listing of the repository began
+    Coverage over(Coverage own, long listedNanos);
+  }
+
+  /// Hears the events of all clusters.
+  interface Audience {
+    /// @param event with a hint that is whole
+    /// @param status supplies the cluster's status in the first repository
+    void hear(Event event, Supplier<Coverage> status);
+  }
+
+  ServedCluster(String name, Surroundings around) {
+    this.name = name;
+    this.around = around;
+    this.alarmWatches = around.destinations().stream().map(_ -> new AlarmWatch()).toList();
+  }
+
+  String name() {
+    return name;
+  }
+
+  /// Takes new settings.
+  ///
+  /// @return whether running loops must change to them
+  boolean configure(Setup shared, Settings.Cluster cluster) {
+    if (setup.filter(present -> present.isSameAs(shared, cluster)).isPresent()) {
+      return false;
+    }
+    renew(shared, cluster);
+    return !loops.isEmpty();
+  }
+
+  /// Keeps the cluster's own settings, and connects again with other shared ones.
+  void renew(Setup shared) {
+    setup.ifPresent(present -> renew(shared, present.cluster()));
+  }
+
+  private void renew(Setup shared, Settings.Cluster cluster) {
+    SharedWatch watch = new SharedWatch(around.host().clock(), this::watchEnded);
+    setup = Optional.of(new ClusterSetup(shared, cluster, watch, around.host()));
+    loops.forEach(ClusterLoops::renew);
+    maintenance.ifPresent(MaintenanceLoop::wake);
+  }
+
+  /// Raises an alarm, and goes on with the old settings if there are any.
+  void refuse(Finding mistake) {
+    fileAlarms =
+        List.of(
+            setup.isEmpty()
+                ? AgentAlarm.ofUnusedFile(mistake)
+                : AgentAlarm.of(
+                    AgentAlarm.Kind.SETTINGS,
+                    mistake.withMessage(
+                        "the cluster keeps its old settings, because the new ones cannot be used: "
+                            + mistake.message())));
+  }
+
+  void endFileAlarm() {
+    fileAlarms = List.of();
+  }
+
+  /// Makes the loops, if it has settings, without starting them.
+  ///
+  /// @throws io.fireweed.format.fault.RefusedException if another agent serves this cluster
+  void open() throws IOException {
+    if (setup.isEmpty()) {
+      return;
+    }
+    List<ClusterLoops> opened = new ArrayList<>();
+    try {
+      for (Destination destination : around.destinations()) {
+        opened.add(
+            new ClusterLoops(
+                placeIn(destination), around.drillTurn(), event -> announce(destination, event)));
+      }
+    } catch (IOException | RuntimeException failure) {
+      for (ClusterLoops unused : opened) {
+        unused.abandon();
+      }
+      throw failure;
+    }
+    maintenance = Optional.of(new MaintenanceLoop(opened.getFirst().place(), this::stepNow));
+    loops = List.copyOf(opened);
+  }
+
+  /// Opens and starts the loops of a cluster that was added to a running agent, unless they run. A
+  /// failure is an alarm of this cluster.
+  void joinIfDue() {
+    if (!loops.isEmpty() || setup.isEmpty() || System.nanoTime() - openingNanos < 0) {
+      return;
+    }
+    try {
+      open();
+      openingAlarms = List.of();
+      around.host().log().accept(name, "the cluster is added");
+      startCapture();
+      start();
+    } catch (Fault | IOException failure) {
+      openingNanos = System.nanoTime() + OPENING_PAUSE.toNanos();
+      openingAlarms =
+          List.of(AgentAlarm.of(AgentAlarm.Kind.FAILING, failure, "check backup.work-dir"));
+    }
+  }
+
+  private Place placeIn(Destination destination) {
+    return new Place(
+        name,
+        destination,
+        BackupJob.workspace(
+            ThisMachine.workDir(setup.orElseThrow().shared().settings()),
+            name,
+            around.host().machine(),
+            destination.shown()),
+        () -> setup.orElseThrow(),
+        around.host(),
+        text -> log(destination, text));
+  }
+
+  private void log(Destination destination, String text) {
+    String lead = around.destinations().size() > 1 ? destination.shown() + ": " : "";
+    around.host().log().accept(name, lead + advice(destination, text));
+  }
+
+  private String advice(Destination destination, String text) {
+    return around.host().advice().of(name, destination.location(), text);
+  }
+
+  void startCapture() {
+    loops.forEach(ClusterLoops::startCapture);
+  }
+
+  /// Starts every loop except those that back up.
+  void start() {
+    loops.forEach(ClusterLoops::start);
+    maintenance.ifPresent(MaintenanceLoop::start);
+  }
+
+  void stepNow() {
+    loops.forEach(ClusterLoops::stepNow);
+  }
+
+  /// Has every loop begin a round now.
+  void wake() {
+    loops.forEach(ClusterLoops::renew);
+  }
+
+  private void watchEnded(String why) {
+    around.host().log().accept(name, "note: " + why);
+    stepNow();
+    // It finds out whether the watched member is being defragmented.
+    maintenance.ifPresent(MaintenanceLoop::wake);
+  }
+
+  void answerMail() {
+    loops.forEach(one -> one.answerMail(() -> coverage(one)));
+  }
+
+  /// Makes a work directory again that was deleted, and has the loops begin anew in it.
+  void regainWorkDirectory() {
+    if (loops.stream().filter(ClusterLoops::regainsWorkDirectory).count() > 0) {
+      renew(setup.orElseThrow().shared());
+    }
+  }
+
+  boolean isAlive() {
+    return loops.stream().allMatch(ClusterLoops::isAlive)
+        && maintenance.stream().allMatch(MaintenanceLoop::isAlive);
+  }
+
+  /// {@return whether the repositories have all its writes, whatever alarms the agent has}
+  boolean isCovered() {
+    return !loops.isEmpty() && loops.stream().allMatch(one -> one.coverage().isCovered());
+  }
+
+  /// {@return its status in each repository}
+  List<Coverage> coverages() {
+    List<ClusterLoops> all = loops;
+    return all.isEmpty()
+        ? unknown().stream().map(none -> none.with(fileAlarms).with(openingAlarms)).toList()
+        : all.stream().map(this::coverage).toList();
+  }
+
+  private List<Coverage> unknown() {
+    return around.destinations().stream()
+        .map(destination -> RepositoryFacts.nothing(name, destination.shown()))
+        .toList();
+  }
+
+  private Coverage coverage(ClusterLoops one) {
+    long listedNanos = one.listedNanos();
+    return maintenance
+        .orElseThrow()
+        .into(around.overlay().over(withCurrentWarnings(one), listedNanos).with(fileAlarms));
+  }
+
+  /// A repository that gets no backups has outdated warnings, so those of the other one count.
+  private Coverage withCurrentWarnings(ClusterLoops one) {
+    Coverage own = one.coverage();
+    return Stream.concat(Stream.of(own), loops.stream().map(ClusterLoops::coverage))
+        .filter(
+            any -> any.alarms().stream().noneMatch(alarm -> alarm.kind() == AgentAlarm.Kind.BEHIND))
+        .findFirst()
+        .map(current -> own.withFindings(current.warnings(), own.alarms()))
+        .orElse(own);
+  }
+
+  /// What a [#review] has found.
+  ///
+  /// @param alarms the word of each raised kind
+  /// @param isInformed whether enough is known for the absence of alarms to mean that all is well
+  record Review(List<String> alarms, boolean isInformed) {}
+
+  /// Announces the alarms and warnings that have begun or ended.
+  Review review() {
+    List<Coverage> coverages = coverages();
+    Instant now = around.host().clock().instant();
+    boolean isInformed = !loops.isEmpty();
+    for (int i = 0; i < coverages.size(); i++) {
+      Destination destination = around.destinations().get(i);
+      isInformed = isInformed && loops.get(i).isInformed(coverages.get(i));
+      alarmWatches.get(i).changes(coverages.get(i), now).forEach(e -> announce(destination, e));
+    }
+    announceWarnings(coverages, now);
+    return new Review(
+        coverages.stream()
+            .flatMap(coverage -> coverage.alarms().stream())
+            .map(alarm -> alarm.kind().word())
+            .distinct()
+            .toList(),
+        isInformed);
+  }
+
+  /// Announces the end of all its alarms and warnings, which nobody would hear of otherwise.
+  void announceRemoval() {
+    List<Coverage> none = unknown();
+    Instant now = around.host().clock().instant();
+    for (int i = 0; i < none.size(); i++) {
+      Destination destination = around.destinations().get(i);
+      alarmWatches.get(i).endAll(none.get(i), now).forEach(event -> announce(destination, event));
+    }
+    announceWarnings(none, now);
+    around
+        .host()
+        .log()
+        .accept(name, "the cluster is removed, because its file is gone; its backups stay");
+  }
+
+  private void announceWarnings(List<Coverage> coverages, Instant now) {
+    warningWatch
+        .changes(coverages, now)
+        .forEach(event -> announce(around.destinations().getFirst(), event));
+  }
+
+  private void announce(Destination destination, Event event) {
+    log(destination, event.printed());
+    String label = "hint: ";
+    around
+        .audience()
+        .hear(
+            new Event(
+                event.change(),
+                event.kind(),
+                event.code(),
+                event.cluster(),
+                event.repository(),
+                event.text(),
+                event.hint().isEmpty()
+                    ? ""
+                    : advice(destination, label + event.hint()).substring(label.length()),
+                event.time()),
+            () -> coverages().getFirst());
+  }
+
+  void stop() {
+    maintenance.ifPresent(MaintenanceLoop::stop);
+    loops.forEach(ClusterLoops::stop);
+  }
+
+  /// @param left supplies the time that remains until it must have stopped
+  void awaitEnd(Supplier<Duration> left) throws IOException {
+    for (ClusterLoops one : loops) {
+      one.awaitEnd(left);
+    }
+    maintenance.ifPresent(loop -> loop.awaitEnd(left.get()));
+  }
+
+  /// Releases loops that were never started.
+  void abandon() throws IOException {
+    for (ClusterLoops one : loops) {
+      one.abandon();
+    }
+  }
+}
