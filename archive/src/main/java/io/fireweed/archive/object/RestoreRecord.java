@@ -19,6 +19,7 @@ import java.util.Optional;
 /// @param peerUrls the first of each new member; empty if not told
 /// @param droppedLocks a bit for each key with a lease, set if the key was left out; empty without
 ///     `--drop-stale-locks`
+/// @param exported stands for the rows in the file of an extract; empty if not told
 public record RestoreRecord(
     String history,
     long revision,
@@ -32,7 +33,8 @@ public record RestoreRecord(
     List<String> sawAccounts,
     Position last,
     List<String> peerUrls,
-    Bytes droppedLocks) {
+    Bytes droppedLocks,
+    Bytes exported) {
   public RestoreRecord {
     peerUrls = List.copyOf(peerUrls);
     saw = List.copyOf(saw);
@@ -58,7 +60,8 @@ public record RestoreRecord(
             findBytes(label, "tip"),
             findBytes(label, "tip-puts")),
         label.all("peer-url"),
-        findBytes(label, "dropped-locks"));
+        findBytes(label, "dropped-locks"),
+        findBytes(label, "exported"));
   }
 
   /// @param serial how many restores were recorded before
@@ -75,7 +78,8 @@ public record RestoreRecord(
         .with("tip-puts", last.tipPuts())
         .withAll("peer-url", peerUrls)
         .withAll(
-            "dropped-locks", droppedLocks.isEmpty() ? List.of() : List.of(droppedLocks.toHex()));
+            "dropped-locks", droppedLocks.isEmpty() ? List.of() : List.of(droppedLocks.toHex()))
+        .withAll("exported", exported.isEmpty() ? List.of() : List.of(exported.toHex()));
   }
 
   /// {@return whether it records a snapshot file, whose cluster was not known yet}
@@ -83,12 +87,23 @@ public record RestoreRecord(
     return clusterId == 0;
   }
 
+  /// {@return this record of an extract, with the digest of the keys in its file}
+  public RestoreRecord exporting(Bytes digest) {
+    return with(clusterId, startRevision, digest);
+  }
+
   /// {@return this record of an extract, completed with the cluster that was started from the file}
-  public RestoreRecord withClusterId(long id) {
+  ///
+  /// @param start where that cluster began, which is higher if the restoring tool has bumped again
+  public RestoreRecord claimedBy(long id, long start) {
+    return with(id, start, exported);
+  }
+
+  private RestoreRecord with(long id, long start, Bytes digest) {
     return new RestoreRecord(
         history,
         revision,
-        startRevision,
+        start,
         id,
         time,
         saw,
@@ -98,12 +113,15 @@ public record RestoreRecord(
         sawAccounts,
         last,
         peerUrls,
-        droppedLocks);
+        droppedLocks,
+        digest);
   }
 
   /// {@return whether both tell of the same call of `restore` or `extract`}
   public boolean isSameCall(RestoreRecord other) {
-    return time.equals(other.time) && startRevision == other.startRevision;
+    return time.equals(other.time)
+        && (startRevision == other.startRevision
+            || (!exported.isEmpty() && exported.equals(other.exported)));
   }
 
   /// {@return whether the newest point was restored} Otherwise writes were given up deliberately.

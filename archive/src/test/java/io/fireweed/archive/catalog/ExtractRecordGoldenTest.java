@@ -27,7 +27,7 @@ class ExtractRecordGoldenTest {
       assertThat(extract.revision()).isEqualTo(9);
       assertThat(extract.startRevision()).isEqualTo(1_000_000_009);
       assertThat(catalog.restores().values())
-          .containsExactly(extract.withClusterId(0x6a46c2b4195fb46cL));
+          .containsExactly(extract.claimedBy(0x6a46c2b4195fb46cL, extract.startRevision()));
     }
   }
 }

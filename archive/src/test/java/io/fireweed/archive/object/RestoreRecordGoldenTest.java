@@ -44,7 +44,7 @@ class RestoreRecordGoldenTest {
     assertThat(RestoreRecord.of(OLDEST).label(0).find("dropped-locks")).isEmpty();
     RestoreRecord record = RestoreRecord.of(OLDEST.with("dropped-locks", "0502"));
     assertThat(record.droppedLocks().toArray()).containsExactly(5, 2);
-    Label copy = record.withClusterId(8).label(0);
+    Label copy = record.claimedBy(8, record.startRevision()).label(0);
     assertThat(copy.text("dropped-locks")).isEqualTo("0502");
     assertThat(copy.format()).isEqualTo(1);
   }

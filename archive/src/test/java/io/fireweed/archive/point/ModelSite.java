@@ -312,6 +312,7 @@ final class ModelSite implements AutoCloseable {
                     List.of(),
                     made.tip(writing.keys(), revision),
                     List.of(),
+                    Bytes.EMPTY,
                     Bytes.EMPTY)
                 .label(fresh()));
     return made;

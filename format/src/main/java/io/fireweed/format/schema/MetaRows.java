@@ -51,12 +51,17 @@ public final class MetaRows {
   /// another log: it counts only where 3.4 cannot have run since.
   public OptionalLong termOfIndex() {
     boolean mayBeStale =
-        cluster
-            .flatMap(rows -> rows.find(ClusterKey.CLUSTER_VERSION.bytes()))
-            .flatMap(version -> EtcdVersion.find(Bytes.of(version).toUtf8()))
+        clusterVersion()
             .filter(version -> version.compareTo(EtcdRelease.V3_5.version()) < 0)
             .isPresent();
     return mayBeStale ? OptionalLong.empty() : term();
+  }
+
+  /// {@return the version that the members have agreed on, if the db has a readable one}
+  public Optional<EtcdVersion> clusterVersion() {
+    return cluster
+        .flatMap(rows -> rows.find(ClusterKey.CLUSTER_VERSION.bytes()))
+        .flatMap(version -> EtcdVersion.find(Bytes.of(version).toUtf8()));
   }
 
   public Optional<ConfStateRow> confState() {

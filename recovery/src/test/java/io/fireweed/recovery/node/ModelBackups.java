@@ -173,6 +173,7 @@ final class ModelBackups implements BackupView {
                     List.of(),
                     new Position(revision, Bytes.EMPTY, Bytes.EMPTY, Bytes.EMPTY),
                     List.of(),
+                    Bytes.EMPTY,
                     Bytes.EMPTY)
                 .label(catalog.nextRestoreSerial()));
     catalog = Catalog.read(world.repository, "");

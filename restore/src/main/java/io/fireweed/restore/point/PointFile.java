@@ -1,5 +1,8 @@
 package io.fireweed.restore.point;
 
+import io.fireweed.archive.capture.snapshot.ExtractClaim;
+import io.fireweed.archive.catalog.Catalog;
+import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.point.AutoBump;
 import io.fireweed.archive.point.BuiltPoint;
 import io.fireweed.archive.point.PointRequest;
@@ -10,6 +13,7 @@ import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.schema.ClusterId;
+import io.fireweed.format.schema.SnapshotImage;
 import io.fireweed.host.verify.Examination;
 import io.fireweed.restore.cluster.Bump;
 import io.fireweed.restore.directory.RevisionCeiling;
@@ -19,6 +23,8 @@ import io.fireweed.restore.history.History;
 import io.fireweed.restore.locks.LockSearch;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
@@ -130,12 +136,27 @@ public final class PointFile implements AutoCloseable {
     return source instanceof Source.Given(_, OpenPoint point) ? point.taken() : Optional.empty();
   }
 
-  /// {@return a snapshot with the time at which it was taken: that of its name, or else that of the
-  /// store or disk; nothing for a point of a repository}
-  public Optional<ListedFile> findListed() throws IOException {
-    return source instanceof Source.Given(PointName.OnDisk name, _)
-        ? Optional.of(ListedFile.ofLocal(name.file(), opener.clock().instant()))
-        : taken().map(TakenFile::listed);
+  /// {@return when the point was saved} That of a snapshot is the time in its name, or else that of
+  /// the store or disk.
+  public Instant time() throws IOException {
+    return switch (source) {
+      case Source.Given(PointName.OnDisk name, _) ->
+          ListedFile.ofLocal(name.file(), opener.clock().instant()).time();
+      case Source.Given(_, OpenPoint point) -> point.taken().orElseThrow().listed().time();
+      case Source.Saved(_, RepositoryPoint point) ->
+          point.built().chain().needed().stream()
+              .filter(name -> name.to() <= revision())
+              .map(ObjectName::time)
+              .max(Comparator.naturalOrder())
+              .orElseGet(() -> point.built().chain().base().time());
+    };
+  }
+
+  /// {@return the backups of the point's cluster, if it is of a repository}
+  public Optional<Catalog> findCatalog() {
+    return source instanceof Source.Saved(_, RepositoryPoint point)
+        ? Optional.of(point.catalog())
+        : Optional.empty();
   }
 
   /// Tells the listener of the point's stale locks.
@@ -190,23 +211,29 @@ public final class PointFile implements AutoCloseable {
   /// can start a cluster at that revision. Later bumps then go beyond it. The snapshot stands, so a
   /// store that can only be read fails nothing.
   ///
+  /// @param snapshot the file, by whose keys a cluster is recognized that was bumped again
   /// @return whether it is written down
-  public boolean recordSnapshot(long startRevision, LeftOut leftOut) {
+  public boolean recordSnapshot(Path snapshot, long startRevision, LeftOut leftOut) {
     if (!(source instanceof Source.Saved(_, RepositoryPoint point))) {
       return false;
     }
     try (DbFile db = DbFile.open(opener.disk(), file());
-        ReadTx rows = db.read()) {
+        ReadTx rows = db.read();
+        SnapshotImage image = SnapshotImage.open(opener.disk(), snapshot);
+        ReadTx exported = image.db().read()) {
       RepositoryRestore restore = new RepositoryRestore(point.catalog(), point.built());
       restore.record(
-          restore.describe(
-              rows,
-              UNKNOWN_CLUSTER,
-              List.of(),
-              startRevision,
-              0,
-              leftOut.locks(),
-              opener.clock().instant()));
+          restore
+              .describe(
+                  rows,
+                  UNKNOWN_CLUSTER,
+                  List.of(),
+                  startRevision,
+                  0,
+                  leftOut.locks(),
+                  opener.clock().instant())
+              .exporting(
+                  ExtractClaim.digest(point.catalog().repository().keys(), exported, revision())));
       return true;
     } catch (Fault | IOException failure) {
       opener.listener().hear(new PointRemark.NotRecorded(failure));

@@ -197,7 +197,8 @@ public record RepositoryRestore(Catalog catalog, BuiltPoint point) {
             .toList(),
         last(rows),
         members.stream().map(member -> member.peerUrls().getFirst().text()).toList(),
-        dropped.map(DroppedLocks::bits).orElse(Bytes.EMPTY));
+        dropped.map(DroppedLocks::bits).orElse(Bytes.EMPTY),
+        Bytes.EMPTY);
   }
 
   /// A disk may have given the point more changes of users than the backups know of.

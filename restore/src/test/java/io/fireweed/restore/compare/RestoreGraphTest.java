@@ -37,6 +37,7 @@ class RestoreGraphTest {
         List.of(),
         new Position(revision, Bytes.EMPTY, Bytes.EMPTY, Bytes.EMPTY),
         List.of(),
+        Bytes.EMPTY,
         Bytes.EMPTY);
   }
 

@@ -1,6 +1,7 @@
 package io.fireweed.undo.extract;
 
 import io.fireweed.archive.point.BuiltPoint;
+import io.fireweed.restore.files.ServerToken;
 import io.fireweed.restore.folder.TakenFile;
 import io.fireweed.restore.snapshot.Cut;
 import io.fireweed.restore.snapshot.WrittenSnapshot;
@@ -13,6 +14,7 @@ import java.util.Optional;
 /// @param built how far the point is proven and what it lacks, if it is of a repository
 /// @param taken which file the point is, if it is of a folder of snapshots
 /// @param isRecorded whether the repository was told of the bump
+/// @param token which saved token fits, if the point is of k3s or RKE2 and tokens are saved
 public record ExtractReport(
     Path output,
     Cut cut,
@@ -20,4 +22,5 @@ public record ExtractReport(
     long sourceRevision,
     Optional<BuiltPoint> built,
     Optional<TakenFile> taken,
-    boolean isRecorded) {}
+    boolean isRecorded,
+    Optional<ServerToken> token) {}

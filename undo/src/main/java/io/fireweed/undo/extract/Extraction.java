@@ -1,5 +1,6 @@
 package io.fireweed.undo.extract;
 
+import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.point.PointRequest;
 import io.fireweed.archive.point.Scratch;
 import io.fireweed.format.disk.AtomicFile;
@@ -7,6 +8,8 @@ import io.fireweed.format.disk.Disk;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.schema.Revision;
 import io.fireweed.restore.cluster.Bump;
+import io.fireweed.restore.files.ServerToken;
+import io.fireweed.restore.files.TokenSearch;
 import io.fireweed.restore.history.History;
 import io.fireweed.restore.history.Moment;
 import io.fireweed.restore.locks.LockPolicy;
@@ -69,11 +72,14 @@ public record Extraction(
       } finally {
         opener.listener().stepsEnded();
       }
+      Optional<ServerToken> token = findToken(disk, source, snapshot);
       AtomicFile.publish(disk, file, output);
       source.checkQuota(snapshot.contents().status().sizeBytes());
       // A cluster with some of the keys does not go on from the one that was saved.
       boolean isRecorded =
-          cut.isBumped() && keys.isAll() && source.recordSnapshot(cut.startRevision(), leftOut);
+          cut.isBumped()
+              && keys.isAll()
+              && source.recordSnapshot(output, cut.startRevision(), leftOut);
       return new ExtractReport(
           output,
           cut,
@@ -81,7 +87,19 @@ public record Extraction(
           source.contents().hashKv().hashRevision(),
           source.built(),
           source.taken(),
-          isRecorded);
+          isRecorded,
+          token);
+    }
+  }
+
+  private static Optional<ServerToken> findToken(
+      Disk disk, PointFile source, WrittenSnapshot snapshot) throws IOException {
+    Optional<Catalog> catalog = source.findCatalog();
+    if (catalog.isEmpty()) {
+      return Optional.empty();
+    }
+    try (History written = History.open(disk, snapshot.examination(), History.Trust.NONE)) {
+      return TokenSearch.find(written, catalog.get(), source.built().orElseThrow());
     }
   }
 

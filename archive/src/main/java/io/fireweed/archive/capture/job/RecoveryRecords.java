@@ -63,6 +63,10 @@ public interface RecoveryRecords {
   /// @param seenIds those of all clusters whose backups the operator could choose from
   /// @param isDisputed whether another of those has `originId` too, as wiped members and copies do
   record Restored(RestoreRecord record, long originId, Set<Long> seenIds, boolean isDisputed) {
+    public Restored withRecord(RestoreRecord other) {
+      return new Restored(other, originId, seenIds, isDisputed);
+    }
+
     public static Optional<Restored> find(Catalog catalog, long clusterId) throws IOException {
       return catalog.restores().sequencedValues().reversed().stream()
           .filter(record -> record.clusterId() == clusterId)

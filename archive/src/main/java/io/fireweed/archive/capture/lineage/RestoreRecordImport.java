@@ -42,16 +42,29 @@ public final class RestoreRecordImport {
     if (own.folders().isEmpty() || known.stream().anyMatch(taken::hasBumpOf)) {
       return own;
     }
-    Optional<RecoveryRecords.Restored> made =
+    List<RecoveryRecords.Restored> candidates =
         run.job().recoveryRecords().restores(clusterId).stream()
-            .filter(
-                one ->
-                    taken.hasBumpOf(one.record()) || (known.isEmpty() && !one.record().isExtract()))
             .filter(
                 one ->
                     !one.record().isExtract()
                         || recorded.stream().noneMatch(one.record()::isSameCall))
-            .findFirst();
+            .toList();
+    Optional<RecoveryRecords.Restored> made =
+        candidates.stream()
+            .filter(
+                one ->
+                    taken.hasBumpOf(one.record()) || (known.isEmpty() && !one.record().isExtract()))
+            .findFirst()
+            .or(
+                () ->
+                    candidates.stream()
+                        .flatMap(
+                            one ->
+                                taken
+                                    .findBumpedAgain(one.record(), clusterId, run.keys())
+                                    .map(one::withRecord)
+                                    .stream())
+                        .findFirst());
     if (made.isEmpty()) {
       return own;
     }
@@ -91,7 +104,8 @@ public final class RestoreRecordImport {
             restore.sawAccounts(),
             restore.last(),
             restore.peerUrls(),
-            restore.droppedLocks());
+            restore.droppedLocks(),
+            restore.exported());
     ObjectName _ = own.repository().put(origin.get().path(), copy.label(own.nextRestoreSerial()));
     run.note("the restore that made this cluster is known from the other repository");
     return run.readCatalog();

@@ -25,6 +25,7 @@ import io.fireweed.format.bbolt.ReadTx;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.schema.BumpRecord;
 import io.fireweed.format.schema.EtcdBucket;
+import io.fireweed.format.schema.EtcdRelease;
 import io.fireweed.format.schema.MemberId;
 import io.fireweed.format.schema.MetaRows;
 import io.fireweed.format.schema.Revision;
@@ -129,6 +130,14 @@ public final class TakenSnapshot implements AutoCloseable {
     return ExtractClaim.hasBumpOf(restore, tx);
   }
 
+  /// {@return the record of an unclaimed extract as its cluster would claim it, if this has the
+  /// extract's keys below a further bump}
+  public Optional<RestoreRecord> findBumpedAgain(RestoreRecord extract, long clusterId, Keys keys) {
+    return extract.isExtract() && ExtractClaim.hasFurtherBump(extract, keys, tx)
+        ? Optional.of(ExtractClaim.claimedBy(extract, clusterId, tx))
+        : Optional.empty();
+  }
+
   public boolean claimExtract(Catalog catalog, long clusterId) throws IOException {
     return ExtractClaim.claim(catalog, clusterId, tx);
   }
@@ -138,6 +147,15 @@ public final class TakenSnapshot implements AutoCloseable {
     return Stream.of(EtcdBucket.MEMBERS, EtcdBucket.MEMBERS_REMOVED)
         .flatMap(name -> tx.findBucket(name.bytes()).stream())
         .anyMatch(rows -> rows.find(member.key().segment()).isPresent());
+  }
+
+  /// {@return the release of its cluster, as far as the db tells it}
+  public EtcdRelease release() {
+    MetaRows rows = MetaRows.of(tx);
+    return rows.clusterVersion()
+        .flatMap(EtcdRelease::of)
+        .or(() -> rows.schemaVersion().flatMap(EtcdRelease::of))
+        .orElse(EtcdRelease.V3_4);
   }
 
   public Users users() {

@@ -1,25 +1,35 @@
 package io.fireweed.cli.fireweed.restore;
 
+import io.fireweed.archive.catalog.Moment;
 import io.fireweed.cli.command.Terminal;
 import io.fireweed.cli.fireweed.output.PointQuality;
+import io.fireweed.cli.fireweed.output.StoredText;
 import io.fireweed.cli.fireweed.output.WriteOut;
+import io.fireweed.format.fault.Code;
 import io.fireweed.format.schema.AlarmRow;
 import io.fireweed.format.schema.hash.HashKv;
 import io.fireweed.format.text.Humanize;
 import io.fireweed.format.text.Json;
 import io.fireweed.format.text.Printable;
+import io.fireweed.format.text.ShellWord;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.host.verify.Examination;
 import io.fireweed.restore.directory.RevisionCeiling;
+import io.fireweed.restore.files.ServerToken;
 import io.fireweed.restore.snapshot.Cut;
 import io.fireweed.restore.snapshot.WrittenSnapshot;
 import io.fireweed.undo.extract.ExtractReport;
 import java.io.PrintStream;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Optional;
 
 /// Prints what `fireweed extract` has written, and how that differs from the point.
 record ExtractPrinter(Terminal terminal, WriteOut format) {
   void print(ExtractReport report) {
     remarks(report, terminal.err());
+    report.token().ifPresent(token -> tell(token, terminal.err()));
     switch (format) {
       case TABLE -> table(report, terminal.out());
       case JSON -> terminal.out().println(json(report));
@@ -62,6 +72,47 @@ record ExtractPrinter(Terminal terminal, WriteOut format) {
     }
   }
 
+  private static void tell(ServerToken token, PrintStream err) {
+    switch (token) {
+      case ServerToken.Fits(
+              String machine,
+              Path path,
+              Instant savedAt,
+              Moment moment,
+              boolean isNewest) -> {
+        err.println(
+            "note: k3s or RKE2 needs the token that machine %s saved as %s at %s%s"
+                .formatted(
+                    StoredText.shown(machine),
+                    StoredText.shown(path.toString()),
+                    savedAt.truncatedTo(ChronoUnit.SECONDS),
+                    isNewest ? "" : "; its newer token does not fit this snapshot"));
+        err.println(
+            "hint: get it with: fireweed files restore REPO@%s %s --machine %s --root DIR"
+                .formatted(
+                    moment.word(),
+                    StoredText.shown(ShellWord.of(path)),
+                    StoredText.shown(ShellWord.of(machine))));
+      }
+      case ServerToken.NoneFits(int tokenCount, Optional<String> unread) -> {
+        unread.ifPresent(
+            why ->
+                err.println(
+                    "warning: "
+                        + Code.CHECK_SKIPPED.tag(
+                            "some saved files were not searched for the token of k3s or RKE2: "
+                                + why)));
+        if (tokenCount > 0) {
+          err.println(
+              "warning: no saved token fits this snapshot (%d tried), and k3s or RKE2 cannot use it without the server token of its time"
+                  .formatted(tokenCount));
+          err.println(
+              "hint: look for that token elsewhere, or export a point from before or after the token was rotated");
+        }
+      }
+    }
+  }
+
   private static void table(ExtractReport report, PrintStream out) {
     Cut cut = report.cut();
     Examination.Contents contents = report.snapshot().contents();
@@ -94,9 +145,20 @@ record ExtractPrinter(Terminal terminal, WriteOut format) {
     json.name("hash_kv").value(hash.unsignedHash());
     json.name("sha256").value(report.snapshot().digest().toHex());
     json.name("recorded").value(report.isRecorded());
+    report.token().ifPresent(token -> describe(json, token));
     report
         .built()
         .ifPresent(point -> PointQuality.describe(json, point, terminal.clock().instant()));
     return json.end();
+  }
+
+  private static void describe(Json json, ServerToken token) {
+    json.name("token").beginObject().name("fits").value(token instanceof ServerToken.Fits);
+    if (token instanceof ServerToken.Fits fitting) {
+      json.name("machine").value(fitting.machine());
+      json.name("path").value(fitting.path().toString());
+      json.name("time").value(fitting.savedAt().toString());
+    }
+    json.end();
   }
 }

@@ -45,12 +45,14 @@ public record ExtractVerb(Disk disk) implements Action {
       left out and marked as compacted, so that watchers list again. A bump of all keys is recorded
       in REPO, so that the next one goes beyond it.
 
+      For a point of k3s or RKE2 in a REPO, it says which of the saved tokens fits the snapshot.
+
       With --prefix or --namespace the snapshot has only the keys that fit both, without older
       versions, without users and roles, and with only the leases that they hang on. It stands at
       the revision of the point.
 
       JSON, stable: output, revision, start_revision, compact_revision (0 for none), keys,
-      size, hash_kv, sha256, recorded; from a REPO also point.
+      size, hash_kv, sha256, recorded; from a REPO also point, and for k3s and RKE2 token.
 
       Exit codes: 0 written; 2 wrong usage; 3 the point is damaged, or was written although it lacks
       something; 4 FILE exists, the revision is compacted or still to come, the log of a directory

@@ -18,12 +18,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// A cluster that etcd's own tool restores from `fireweed extract --bump` continues the backups.
 @Slow
 class ExtractedClusterIT extends SuccessorScenarios {
-  private Path extract(String point, String name) {
-    Path file = site.folder.resolve(name);
-    m1.fireweed("extract " + point + " --bump auto --output " + file + identity).ends(0);
-    return file;
-  }
-
   @ParameterizedTest
   @ValueSource(strings = {FIRST_TOKEN, "new"})
   void threeAgentsWithoutTheIdentityGoOnWithoutAnAlarm(String token) throws IOException {

@@ -57,29 +57,40 @@ public abstract class SuccessorScenarios extends Scenarios {
     site.all().forEach(site::backup);
   }
 
+  /// {@return a file with a point and an automatic bump}
+  public Path extract(String point, String name) {
+    Path file = site.folder.resolve(name);
+    m1.fireweed("extract " + point + " --bump auto --output " + file + identity).ends(0);
+    return file;
+  }
+
   /// Replaces the directories of some machines as etcd's guide says, and starts their members.
-  public void restoreByEtcd(Path snapshot, String token, List<Box> boxes) {
-    restoreDirectoriesByEtcd(snapshot, token, boxes);
+  public void restoreByEtcd(Path snapshot, String token, List<Box> boxes, String... flags) {
+    restoreDirectoriesByEtcd(snapshot, token, boxes, flags);
     boxes.forEach(Box::start);
     boxes.forEach(Box::header);
   }
 
-  public void restoreDirectoriesByEtcd(Path snapshot, String token, List<Box> boxes) {
+  public void restoreDirectoriesByEtcd(
+      Path snapshot, String token, List<Box> boxes, String... flags) {
     boxes.forEach(Box::wipe);
     site.clock.catchUp();
     for (Box box : boxes) {
       box.kind
           .programs()
           .offlineTool(
-              List.of(
-                  "snapshot",
-                  "restore",
-                  snapshot.toString(),
-                  "--name=" + box.name,
-                  "--data-dir=" + box.data,
-                  "--initial-cluster=" + site.initialCluster(box),
-                  "--initial-cluster-token=" + token,
-                  "--initial-advertise-peer-urls=" + box.peerUrl))
+              Stream.concat(
+                      Stream.of(
+                          "snapshot",
+                          "restore",
+                          snapshot.toString(),
+                          "--name=" + box.name,
+                          "--data-dir=" + box.data,
+                          "--initial-cluster=" + site.initialCluster(box),
+                          "--initial-cluster-token=" + token,
+                          "--initial-advertise-peer-urls=" + box.peerUrl),
+                      Stream.of(flags))
+                  .toList())
           .requireSuccess();
     }
   }
