@@ -8,6 +8,7 @@
 /// | `history` | reads the keys of a db at any revision |
 /// | `snapshot` | writes a part of a db as a new snapshot |
 /// | `folder` | lists and reads the snapshots that another tool keeps in a folder |
+/// | `imports` | stores a snapshot as the first backup of a cluster |
 /// | `packed` | unpacks compressed snapshots |
 /// | `directory`, `doctor`, `inspect` | examine a data directory or one of its files |
 /// | `migrate` | changes the storage version of a db |

@@ -51,7 +51,7 @@ public record Overview(
     CURRENT,
     /// A restored cluster has replaced the folder's cluster.
     REPLACED,
-    /// The cluster contradicted the folder's backups.
+    /// The cluster contradicted the folder's backups, or they are an imported snapshot.
     ENDED,
     /// No machine writes to the folder, and no reason is recorded.
     ABANDONED
@@ -330,7 +330,9 @@ public record Overview(
         .isPresent()) {
       return State.CURRENT;
     }
-    return catalog.isContradicted(folder) ? State.ENDED : State.ABANDONED;
+    return catalog.isContradicted(folder) || folder.head().filter(Head::isOfImport).isPresent()
+        ? State.ENDED
+        : State.ABANDONED;
   }
 
   /// {@return the time up to which a chain has every write} The head's time counts only if the

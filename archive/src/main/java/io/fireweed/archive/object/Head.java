@@ -260,6 +260,10 @@ public final class Head {
     return label.number("cluster-id");
   }
 
+  public boolean isOfImport() {
+    return HistoryRecord.isImport(history(), clusterId());
+  }
+
   public Position position() {
     return Position.of(label);
   }

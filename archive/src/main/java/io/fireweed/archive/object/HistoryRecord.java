@@ -44,6 +44,12 @@ public record HistoryRecord(
     return HexFormat.of().toHexDigits(new SecureRandom().nextLong());
   }
 
+  /// {@return whether a history holds an imported snapshot} A snapshot has no cluster id, so the id
+  /// of the history stands in for it.
+  public static boolean isImport(String history, long clusterId) {
+    return HexFormat.of().toHexDigits(clusterId).equals(history);
+  }
+
   public static HistoryRecord of(Label label) {
     return new HistoryRecord(
         idOf(label, "history"),

@@ -15,7 +15,7 @@ final class CommandGuide {
               "copy"),
           topic("Look at the past", "ls", "get", "log", "diff", "serve", "ui", "usage"),
           topic("Undo", "changes", "put-back"),
-          topic("Recover", "node", "recover", "restore", "extract", "files"),
+          topic("Recover", "node", "recover", "restore", "import", "extract", "files"),
           topic("Repair", "salvage", "accept", "inspect", "v2"),
           topic("Other", "version", "completion"));
 
@@ -132,6 +132,8 @@ final class CommandGuide {
       fireweed restore s3://backups/etcd@latest --members members.yaml --output-dir restored
       # Preview the restore of a snapshot file
       fireweed restore backup.db --members m1=http://10.0.0.1:2380 --dry-run
+      # Make a snapshot the first backup of the cluster etcd
+      fireweed import backup.db s3://backups/etcd --cluster etcd --identity recovery-kit.txt
       # Export the state of ten minutes ago
       fireweed extract 's3://backups/etcd@10m ago' --bump auto --output snapshot.db
       # List the saved files of every machine

@@ -10,6 +10,7 @@ import io.fireweed.cli.fireweed.agent.RunVerb;
 import io.fireweed.cli.fireweed.agent.StatusVerb;
 import io.fireweed.cli.fireweed.backup.AcceptVerb;
 import io.fireweed.cli.fireweed.backup.BackupVerb;
+import io.fireweed.cli.fireweed.backup.ImportVerb;
 import io.fireweed.cli.fireweed.backup.SaveVerb;
 import io.fireweed.cli.fireweed.doctor.DoctorVerb;
 import io.fireweed.cli.fireweed.drill.DrillVerb;
@@ -84,6 +85,7 @@ public final class Fireweed {
                 KitVerb.command(),
                 DrillVerb.command(),
                 SaveVerb.command(),
+                ImportVerb.command(),
                 BackupVerb.command(),
                 RunVerb.command(),
                 StatusVerb.command(),

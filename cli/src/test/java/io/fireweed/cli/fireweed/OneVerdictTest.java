@@ -101,7 +101,8 @@ class OneVerdictTest {
     return target;
   }
 
-  /// FILE stands for the damaged file, DIR for a directory with it as its db, NEW for a new name.
+  /// FILE stands for the damaged file, DIR for a directory with it as its db, NEW for a new name,
+  /// and REPO for an empty repository.
   private static final List<String> CALLS =
       List.of(
           "fireweed verify FILE",
@@ -114,6 +115,7 @@ class OneVerdictTest {
           "fireweed inspect FILE --bucket key",
           "fireweed drill FILE --etcd none",
           "fireweed extract FILE --output NEW",
+          "fireweed import FILE REPO --cluster a",
           "fireweed serve FILE",
           "fireweed restore FILE --skip-hash-check --members a=http://h:1 --output-dir NEW",
           "fireweed restore FILE --skip-hash-check --members a=http://h:1 --output-dir NEW --plan",
@@ -140,7 +142,15 @@ class OneVerdictTest {
     Path directory = scratch.resolve("dir");
     Files.createDirectories(directory.resolve("member/snap"));
     Path file = DAMAGES.get(damage).make(directory.resolve("member/snap/db"));
-    FireweedRun run = run(call.replace("FILE", file.toString()).replace("DIR", "" + directory));
+    Path repository = scratch.resolve("repository");
+    if (call.contains("REPO")) {
+      run("fireweed init " + repository).requireExit(0);
+    }
+    FireweedRun run =
+        run(
+            call.replace("REPO", "" + repository)
+                .replace("FILE", file.toString())
+                .replace("DIR", "" + directory));
     assertThat(run.exitCode()).as("%s", run).isEqualTo(DAMAGED);
     assertThat(run.out() + run.err()).contains(file.toString());
     assertThat(scratch.resolve("new/a")).doesNotExist();

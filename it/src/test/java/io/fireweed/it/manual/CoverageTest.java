@@ -37,6 +37,7 @@ class CoverageTest {
     "docs/restore/deleted-data.md, EmergencyPageIT UndoPageIT",
     "docs/restore/export.md, ExtractPageIT",
     "docs/restore/go-back.md, RecoverPageIT",
+    "docs/restore/import.md, ../node/pods/PodsIT",
     "docs/restore/members.md, EmergencyPageIT RecoverPageIT",
     "docs/restore/patroni.md, ../patroni/PatroniIT",
     "docs/restore/prepare.md, RecoverPageIT",

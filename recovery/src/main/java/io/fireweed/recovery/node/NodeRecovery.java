@@ -355,6 +355,9 @@ public final class NodeRecovery {
                 + Peer.names(plan.opening().members())
                 + plan.opening().founder().map(name -> ", founded by " + name).orElse(""));
     tellOfRewind(plan);
+    plan.opening()
+        .findUnguarded()
+        .ifPresent(text -> node.waiter().warn(Code.OLD_CLUSTER_NOT_GUARDED, text));
     PlanRole role = new ReportPhase(node, plan).carryOut();
     return new BuildPhase(
             node,

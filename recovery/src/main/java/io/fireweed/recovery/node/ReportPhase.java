@@ -44,6 +44,7 @@ import io.fireweed.restore.salvage.UncommittedTail;
 import java.io.IOException;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -291,8 +292,12 @@ final class ReportPhase {
                 .flatMap(voter -> voter.clientUrls().stream())
                 .toList(),
             ClientProbe.Wait.BRIEFLY)) {
-      Optional<ClientProbe.Responder> serving =
-          probe.findServing(plan.opening().oldClusters()::contains);
+      // The cluster of an imported snapshot is known only by the ids of its members.
+      Set<Long> old = new HashSet<>(plan.opening().oldClusters());
+      plan.opening().oldVoters().stream()
+          .flatMap(voter -> probe.find(voter.id()).stream())
+          .forEach(member -> old.add(member.clusterId()));
+      Optional<ClientProbe.Responder> serving = probe.findServing(old::contains);
       if (serving.isPresent()) {
         throw new RefusedException(
             Code.REPLACED_CLUSTER_RUNNING,

@@ -57,7 +57,7 @@ public record PodFacts(
     /// A first backup that is not complete yet.
     FIRST_BACKUP_BEGUN,
     OWN_BACKUPS,
-    /// The backups of a cluster with another name, or at other addresses.
+    /// An imported snapshot, or the backups of a cluster with another name or at other addresses.
     FOREIGN_BACKUPS
   }
 

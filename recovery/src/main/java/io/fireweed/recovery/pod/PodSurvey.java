@@ -149,7 +149,9 @@ public record PodSurvey(
   private static Stored stored(Machine machine, Catalog catalog, Plans plans, Source source) {
     Optional<Head> last = findLastHead(catalog, machine.cluster().name());
     if (last.isPresent()) {
-      return isOfThesePods(last.get(), machine) ? Stored.OWN_BACKUPS : Stored.FOREIGN_BACKUPS;
+      return !last.get().isOfImport() && isOfThesePods(last.get(), machine)
+          ? Stored.OWN_BACKUPS
+          : Stored.FOREIGN_BACKUPS;
     }
     if (catalog.clusters().contains(machine.cluster().name())) {
       return Stored.FIRST_BACKUP_BEGUN;

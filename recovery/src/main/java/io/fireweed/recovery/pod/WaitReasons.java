@@ -12,6 +12,7 @@ import io.fireweed.recovery.machine.Machine;
 import io.fireweed.recovery.probe.Network;
 import io.fireweed.restore.plan.Peer;
 import io.fireweed.restore.plan.Plan;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -231,17 +232,41 @@ record WaitReasons(
               + "To move a cluster here, set cluster.name to its name; see: fireweed status REPO");
     }
     List<String> voters = last.get().notes(Head.VOTER);
+    if (last.get().isOfImport()) {
+      return importedSnapshot(last.get(), voters);
+    }
     return new Finding(
         Code.REPOSITORY_IN_USE,
         "no cluster is founded, because the repository holds the backups of a cluster at "
             + ListText.of(last.get().listedAddresses().stream().sorted().toList()),
         separate
-            + "To move that cluster here, stop it for good, and write a plan: fireweed recover REPO --members %s --lost %s; then run this once: fireweed node recover"
-                .formatted(
-                    machine.member().pods().stream()
-                        .map(Settings.Pod::toString)
-                        .collect(Collectors.joining(",")),
-                    voters.isEmpty() ? "NAMES" : ShellWord.of(String.join(",", voters))));
+            + "To move that cluster here, stop it for good, and "
+            + howToMoveIn(
+                " --lost "
+                    + (voters.isEmpty() ? "NAMES" : ShellWord.of(String.join(",", voters)))));
+  }
+
+  private Finding importedSnapshot(Head head, List<String> voters) {
+    return new Finding(
+        Code.RECOVERY_NEEDED,
+        "the repository holds an imported snapshot of %s, at revision %d, and no cluster has started from it yet"
+            .formatted(head.reached().truncatedTo(ChronoUnit.SECONDS), head.revision()),
+        KitSecret.findHint(machine.environment())
+                .map(hint -> "first " + hint + NEXT_HINT)
+                .orElse("")
+            + "stop the snapshot's old cluster for good, and "
+            + howToMoveIn(
+                voters.isEmpty() ? "" : " --lost " + ShellWord.of(String.join(",", voters))));
+  }
+
+  /// @param lost the flag that names the old members, with a blank before it
+  private String howToMoveIn(String lost) {
+    return "write a plan: fireweed recover REPO --members %s%s; then run this once: fireweed node recover"
+        .formatted(
+            machine.member().pods().stream()
+                .map(Settings.Pod::toString)
+                .collect(Collectors.joining(",")),
+            lost);
   }
 
   private Optional<Head> findLastHead() {

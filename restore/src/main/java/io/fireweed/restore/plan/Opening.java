@@ -1,6 +1,7 @@
 package io.fireweed.restore.plan;
 
 import io.fireweed.archive.catalog.ClusterGenerations;
+import io.fireweed.archive.object.HistoryRecord;
 import io.fireweed.archive.object.Label;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.peers.InitialCluster;
@@ -132,6 +133,19 @@ public record Opening(
     return scope == Scope.WHOLE_CLUSTER
         ? generations.unlessOfTheOnlyCluster(history)
         : Optional.of(history);
+  }
+
+  /// {@return a warning if the plan restores an imported snapshot, and so lacks the id of the old
+  /// cluster}
+  public Optional<String> findUnguarded() {
+    return oldClusters.stream().anyMatch(cluster -> HistoryRecord.isImport(history, cluster))
+        ? Optional.of(
+            "the backup is an imported snapshot, which has no cluster id, so the guard cannot block the old cluster; make sure that its members never start again"
+                + (oldVoters.isEmpty()
+                    ? ""
+                    : ". Their addresses are probed only during the recovery: "
+                        + String.join(", ", Peer.peerUrls(oldVoters))))
+        : Optional.empty();
   }
 
   /// {@return the revision to go back to}

@@ -5,6 +5,7 @@ import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.object.Repository;
 import io.fireweed.archive.settings.Settings;
+import io.fireweed.archive.settings.WritingKeys;
 import io.fireweed.archive.store.Persistence;
 import io.fireweed.archive.store.Stores;
 import io.fireweed.format.datadir.MemberDir;
@@ -17,6 +18,7 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -25,17 +27,22 @@ import java.util.Optional;
 ///
 /// @param cluster the one that is meant, if that was said
 /// @param configured the names that the settings have
+/// @param kitRecipients the public keys in the recovery kits that were given
 public record OpenRepository(
-    Repository repository, Optional<String> cluster, List<String> configured)
+    Repository repository,
+    Optional<String> cluster,
+    List<String> configured,
+    List<String> kitRecipients)
     implements AutoCloseable {
   private static final int MAX_IDENTITY_BYTES = 1 << 20;
 
   public OpenRepository {
     configured = List.copyOf(configured);
+    kitRecipients = List.copyOf(kitRecipients);
   }
 
   public OpenRepository(Repository repository, Optional<String> cluster) {
-    this(repository, cluster, List.of());
+    this(repository, cluster, List.of(), List.of());
   }
 
   /// {@return whether a word is a store's location, or a directory with backups}
@@ -82,17 +89,30 @@ public record OpenRepository(
       Persistence persistence)
       throws IOException {
     Keys keys = settings.map(Settings::keys).orElse(Keys.NONE);
+    List<String> recipients = new ArrayList<>();
     for (String file : identities) {
       try (InputStream in = Files.newInputStream(RawWords.path(file))) {
-        keys =
-            keys.withIdentityFile(HumanText.decode(in.readNBytes(MAX_IDENTITY_BYTES), file), file);
+        String text = HumanText.decode(in.readNBytes(MAX_IDENTITY_BYTES), file);
+        keys = keys.withIdentityFile(text, file);
+        recipients.addAll(WritingKeys.recipientsInKit(text));
       }
     }
     List<String> names = settings.map(all -> all.configured().names()).orElse(List.of());
     return new OpenRepository(
         new Repository(Stores.open(location, environment, persistence), keys),
         cluster.or(() -> names.stream().findFirst().filter(_ -> names.size() == 1)),
-        names);
+        names,
+        recipients);
+  }
+
+  /// {@return the repository, which encrypts to the recipients of the settings, or else of the
+  /// kits}
+  public Repository forWriting() {
+    Keys keys = repository.keys();
+    for (String recipient : keys.hasRecipient() ? List.<String>of() : kitRecipients) {
+      keys = keys.withRecipient(recipient, "a recipient in the recovery kit");
+    }
+    return new Repository(repository.store(), keys);
   }
 
   /// {@return what it holds: of the cluster that is meant, or of all}

@@ -101,6 +101,7 @@ public record CallContext(Invocation call) {
       case "recover" ->
           words.stream().dropWhile(List.of("status", "cancel")::contains).limit(1).toList();
       case "diff" -> Stream.of(0, 1).flatMap(at -> findPlace(at).stream()).distinct().toList();
+      case "import" -> List.of(findPlace(0).orElse(words.getLast()));
       default -> words.isEmpty() ? List.of() : findPlace(0).stream().toList();
     };
   }

@@ -32,7 +32,9 @@ import java.util.Set;
 public record Hints(Action verb) implements Action {
   /// These print no keys or values. Of every other verb, results and errors stay as they are.
   private static final Set<String> WITHOUT_DATA =
-      Set.of("backup", "doctor", "expire", "node", "pin", "points", "recover", "save", "verify");
+      Set.of(
+          "backup", "doctor", "expire", "import", "node", "pin", "points", "recover", "save",
+          "verify");
 
   @Override
   public ExitCode run(Invocation call) {

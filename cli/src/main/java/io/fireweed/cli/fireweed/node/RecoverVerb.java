@@ -322,6 +322,15 @@ public final class RecoverVerb {
                   call.terminal()
                       .err()
                       .println("warning: " + Code.WRITES_MISSING.tag(StoredText.shown(text))));
+      draft
+          .opening()
+          .findUnguarded()
+          .ifPresent(
+              text ->
+                  call.terminal()
+                      .err()
+                      .println(
+                          "warning: " + Code.OLD_CLUSTER_NOT_GUARDED.tag(StoredText.shown(text))));
       new SuccessorSearch(backups, plans)
           .findWarning(call.findText("history"), call.now())
           .ifPresent(

@@ -11,14 +11,19 @@ import io.fireweed.cli.fireweed.Fireweed;
 import io.fireweed.client.ClientOptions;
 import io.fireweed.client.EtcdClient;
 import io.fireweed.client.RangeQuery;
+import io.fireweed.fixtures.ClusterPlan;
+import io.fireweed.fixtures.EtcdCluster;
+import io.fireweed.fixtures.EtcdPrograms;
 import io.fireweed.fixtures.FreePorts;
 import io.fireweed.fixtures.ProgramRun;
+import io.fireweed.fixtures.RealEtcd;
 import io.fireweed.fixtures.Slow;
 import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.wire.Bytes;
+import io.fireweed.it.manual.Page;
 import io.fireweed.recovery.machine.StartPermit;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -276,6 +281,93 @@ class PodsIT {
     release = second;
     verify("moved");
     release.awaitNoAlarm();
+  }
+
+  /// The commands are those of the manual, on the volumes of a cluster that had no backups.
+  @Test
+  void threePodsStartFromImportedVolumesWithTheirLogins() throws Exception {
+    long oldRevision = leaveOldVolumes();
+    for (String heading : List.of("Salvage the volumes", "Import the snapshot")) {
+      Page.of("docs/restore/import.md").steps().stream()
+          .filter(step -> step.heading().equals(heading) && step.command().startsWith("fireweed "))
+          .forEach(step -> runOnWorkstation(step.command()));
+    }
+
+    release.scale(3);
+    List<String> commands = release.pod(0).awaitAlarm(Code.RECOVERY_NEEDED, "imported snapshot");
+    assertThat(release.pods()).allSatisfy(pod -> assertThat(pod.data).doesNotExist());
+    assertThat(commands).hasSize(2);
+    Files.copy(kit, release.identity);
+    release.pod(0).exec(commands.getFirst()).requireSuccess();
+    assertThat(release.pod(0).exec(commands.getLast() + " --timeout 4m").requireSuccess().out())
+        .contains(Code.OLD_CLUSTER_NOT_GUARDED.tag());
+
+    acknowledged.add(Bytes.ofUtf8("/shop/lock"));
+    assertThat(verify("imported")).isGreaterThan(oldRevision + 1_000_000_000);
+    String endpoint = " --endpoints " + release.pod(2).clientUrl;
+    assertThat(etcdctl("get /shop/lock --user shop:secret" + endpoint).requireSuccess().out())
+        .contains("held");
+    assertThat(etcdctl("get /shop/lock" + endpoint).exitCode()).isNotZero();
+    String root = " --user root:" + LoopbackRelease.ROOT.password() + endpoint;
+    String lease = etcdctl("lease list" + root).requireSuccess().out().lines().toList().getLast();
+    assertThat(etcdctl("lease timetolive --keys " + lease + root).requireSuccess().out())
+        .contains("TTL(86400s)", "/shop/lock");
+    release.awaitNoAlarm();
+    release.pod(0).exec("doctor").requireSuccess();
+  }
+
+  /// Runs a cluster with a user and a lease, and kills it. {@return its last revision}
+  private long leaveOldVolumes() throws IOException {
+    Path volumes = Files.createDirectories(folder.resolve("old"));
+    EtcdPrograms programs = EtcdPrograms.find("3.5").orElse(release.etcd);
+    try (EtcdCluster old =
+            EtcdCluster.start(programs, ClusterPlan.of(3), volumes, "--bcrypt-cost=4");
+        EtcdClient client = EtcdClient.open(ClientOptions.of(old.clientUrls().getFirst()))) {
+      long revision = client.put(Bytes.ofUtf8("/shop/price"), Bytes.EMPTY);
+      acknowledged.add(Bytes.ofUtf8("/shop/price"));
+      String lease =
+          old.etcdctl("lease", "grant", "86400").requireSuccess().out().split(" ", -1)[1];
+      for (String words :
+          List.of(
+              "put /shop/lock held --lease " + lease,
+              "role add shop",
+              "role grant-permission shop read /shop/ --prefix",
+              "user add shop:secret",
+              "user grant-role shop shop",
+              "user add root:" + LoopbackRelease.ROOT.password(),
+              "auth enable")) {
+        old.etcdctl(words.split(" ")).requireSuccess();
+      }
+      old.members().forEach(RealEtcd::kill);
+      for (int i = 0; i < old.members().size(); i++) {
+        Files.move(old.members().get(i).dataDirectory(), folder.resolve("old-" + i));
+      }
+      return revision + 1;
+    }
+  }
+
+  private ProgramRun etcdctl(String line) {
+    return release.etcd.etcdctl(List.of(line.split(" ")));
+  }
+
+  /// Runs a command of the manual with this test's places, and without a configuration.
+  private void runOnWorkstation(String command) {
+    Map<String, Object> places =
+        Map.of("s3://backups/etcd", repository, "recovery-kit.txt", kit, "etcd", "prod");
+    String[] words =
+        Stream.of(command.split(" "))
+            .skip(1)
+            .map(
+                word ->
+                    word.matches("old-\\d|.*\\.db")
+                        ? folder.resolve(word)
+                        : places.getOrDefault(word, word))
+            .map(Object::toString)
+            .toArray(String[]::new);
+    Terminal terminal = new Terminal(System.out, System.out, false, Map.of());
+    assertThat(new CommandLine(Fireweed.program(), Dialect.FIREWEED, terminal).run(words))
+        .as(command)
+        .isZero();
   }
 
   @Test
