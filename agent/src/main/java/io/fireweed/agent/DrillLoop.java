@@ -6,6 +6,7 @@ import io.fireweed.agent.status.Drills;
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.copy.CopyState;
 import io.fireweed.archive.settings.AgentSettings;
+import io.fireweed.archive.settings.WatchSettings;
 import io.fireweed.archive.store.Persistence;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.restore.repository.OpenRepository;
@@ -30,6 +31,7 @@ final class DrillLoop {
   private final Semaphore turn;
   private final Worker worker = new Worker("drills", this::round, () -> {});
   private final FailureTracker failing;
+  private final WatchedDrills watched;
   private boolean hasWaited;
 
   /// When this agent last drilled, should it be unable to record that.
@@ -41,6 +43,7 @@ final class DrillLoop {
     this.repositoryLoop = repositoryLoop;
     this.turn = turn;
     this.failing = new FailureTracker(place.log(), "recording a drill");
+    this.watched = new WatchedDrills(place, turn, failing, worker::isStopping);
   }
 
   void start() {
@@ -80,6 +83,13 @@ final class DrillLoop {
     Optional<AgentSettings.Drill> wanted = place.settings().agent().drill();
     if (wanted.isEmpty() || !place.setup().canRead()) {
       return LOOK;
+    }
+    Optional<WatchSettings> watch = place.settings().agent().watch();
+    if (watch.isPresent()) {
+      if (watched.look(watch.get(), wanted.get())) {
+        repositoryLoop.wake();
+      }
+      return Collections.min(List.of(watch.get().every(), wanted.get().every()));
     }
     Duration every = wanted.get().every();
     Duration soon = Collections.min(List.of(FIRST_LOOK, every));

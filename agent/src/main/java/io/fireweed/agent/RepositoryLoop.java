@@ -4,8 +4,10 @@ import io.fireweed.agent.monitor.Event;
 import io.fireweed.agent.status.AgentAlarm;
 import io.fireweed.agent.status.Coverage;
 import io.fireweed.agent.status.RepositoryFacts;
+import io.fireweed.agent.status.WatchFacts;
 import io.fireweed.archive.capture.continuous.DeletionBurst;
 import io.fireweed.archive.settings.Settings;
+import io.fireweed.archive.settings.WatchSettings;
 import io.fireweed.archive.store.Persistence;
 import io.fireweed.restore.repository.OpenRepository;
 import java.io.IOException;
@@ -13,6 +15,7 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -92,7 +95,16 @@ final class RepositoryLoop {
     Settings.Schedule schedule = place.settings().schedule();
     long beganNanos = System.nanoTime();
     try (OpenRepository open = place.open(Persistence.NONE)) {
-      Coverage read = RepositoryFacts.read(open.repository(), place.cluster(), place.now());
+      Optional<WatchSettings> watch = place.settings().agent().watch();
+      Coverage read =
+          watch.isPresent()
+              ? WatchFacts.read(
+                  open.repository().store(),
+                  watch.get(),
+                  place.cluster(),
+                  place.workspace(),
+                  place.now())
+              : RepositoryFacts.read(open.repository(), place.cluster(), place.now());
       Set<AgentAlarm.Kind> before = lastKinds;
       lastKinds = read.alarms().stream().map(AgentAlarm::kind).collect(Collectors.toSet());
       boolean isConfirmed =
@@ -104,13 +116,16 @@ final class RepositoryLoop {
         hasRead = true;
         listedNanos = beganNanos;
       }
-      // Only its own retention deletes from a protected copy.
-      if (place.settings().agent().copy().isEmpty()) {
+      // Only its own retention deletes from a protected copy, and a watched folder is only read.
+      if (place.settings().agent().copy().isEmpty() && watch.isEmpty()) {
         pins.update(open, this::wake);
       }
       boolean _ = failing.succeeded();
       if (!isConfirmed) {
         return Collections.min(List.of(CONFIRMATION_PAUSE, schedule.every()));
+      }
+      if (watch.isPresent()) {
+        return watch.get().every();
       }
       Duration period =
           lastKinds.isEmpty() && place.setup().captures()

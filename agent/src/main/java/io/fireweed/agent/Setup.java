@@ -97,6 +97,8 @@ final class Setup {
             settings.agent().listen(),
             "copy.from",
             settings.agent().copy().map(CopySettings::from),
+            "watch",
+            settings.agent().watch().isPresent(),
             "capture",
             settings.agent().capture(),
             "standby.dir",

@@ -9,7 +9,7 @@
 /// | [CaptureLoop] | backs up; its [CaptureAlarms] raise `failing`, `spool` and `cluster` |
 /// | [RepositoryLoop] | reads the repository, and updates the [BurstPins] |
 /// | [CopyLoops] | keep a protected copy; all clusters share them |
-/// | [DrillLoop] | runs a drill when one is due |
+/// | [DrillLoop] | runs a drill when one is due; [WatchedDrills] do so in a folder of snapshots |
 /// | [StandbyLoop] | keeps the standby up to date |
 /// | [MaintenanceLoop], one for each cluster | compacts, defragments and disarms NOSPACE |
 ///

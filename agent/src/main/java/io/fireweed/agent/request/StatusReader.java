@@ -5,10 +5,14 @@ import io.fireweed.agent.status.ClusterStatus;
 import io.fireweed.agent.status.CopyFacts;
 import io.fireweed.agent.status.Coverage;
 import io.fireweed.agent.status.RepositoryFacts;
+import io.fireweed.agent.status.WatchFacts;
+import io.fireweed.archive.capture.job.BackupJob;
 import io.fireweed.archive.object.Repository;
 import io.fireweed.archive.settings.Settings;
+import io.fireweed.archive.settings.WatchSettings;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.host.Waiting;
+import io.fireweed.recovery.backup.ThisMachine;
 import io.fireweed.restore.repository.OpenRepository;
 import java.io.Closeable;
 import java.io.IOException;
@@ -65,9 +69,17 @@ public final class StatusReader implements Closeable {
       return told.get();
     }
     Repository repository = survey.open().repository();
+    Optional<WatchSettings> watch = settings.agent().watch();
     Coverage listed =
-        CopyFacts.read(repository.store(), settings)
-            .over(RepositoryFacts.read(repository, cluster, clock.instant()), clock.instant());
+        watch.isPresent()
+            ? WatchFacts.read(
+                repository.store(),
+                watch.get(),
+                cluster,
+                BackupJob.workspace(ThisMachine.workDir(settings), cluster, machine, repository),
+                clock.instant())
+            : CopyFacts.read(repository.store(), settings)
+                .over(RepositoryFacts.read(repository, cluster, clock.instant()), clock.instant());
     return new ClusterStatus(
         listed.with(
             settings.configured().findMistake(cluster).map(AgentAlarm::ofUnusedFile).stream()

@@ -54,7 +54,7 @@ public final class Scratch implements AutoCloseable {
   }
 
   /// @param roomHint the advice for the operator if the disk is too small
-  Scratch(Path parent, String roomHint) throws IOException {
+  public Scratch(Path parent, String roomHint) throws IOException {
     this.roomHint = roomHint;
     removeLeftovers(parent);
     this.device = Room.device(parent);
@@ -113,7 +113,7 @@ public final class Scratch implements AutoCloseable {
     return root.resolve(name);
   }
 
-  void requireRoom(long bytes, String what) throws IOException {
+  public void requireRoom(long bytes, String what) throws IOException {
     Room.require(root.resolveSibling(""), bytes, what, roomHint);
   }
 

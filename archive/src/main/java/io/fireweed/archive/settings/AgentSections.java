@@ -28,13 +28,18 @@ final class AgentSections {
   static AgentSettings read(Section top, Optional<Section> backup) {
     AgentSettings usual = AgentSettings.USUAL;
     Optional<CopySettings> copy = top.find("copy").map(part -> CopySettings.read(top, part));
+    Optional<WatchSettings> watch = WatchSettings.find(top);
     AgentSettings.Capture capture =
         top.find("capture")
             .map(AgentSections::capture)
-            .orElse(copy.isPresent() ? AgentSettings.Capture.OFF : usual.capture());
+            .orElse(
+                copy.isPresent() || watch.isPresent()
+                    ? AgentSettings.Capture.OFF
+                    : usual.capture());
     return new AgentSettings(
         capture,
         copy,
+        watch,
         backup.flatMap(part -> part.find("tick")).map(AgentSections::tick).orElse(usual.tick()),
         backup
             .flatMap(part -> part.find("may-wait"))
@@ -238,7 +243,7 @@ final class AgentSections {
     throw setting.mistake("a URL such as https://example.org/hook", "another text");
   }
 
-  private static Optional<AgentSettings.Drill> drill(Setting setting) {
+  static Optional<AgentSettings.Drill> drill(Setting setting) {
     Section drill =
         isOn(setting) || isOff(setting)
             ? new Section(setting, Map.of())

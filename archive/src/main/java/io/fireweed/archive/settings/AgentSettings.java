@@ -11,6 +11,7 @@ import java.util.Optional;
 /// What only `fireweed run` reads of the configuration.
 ///
 /// @param copy present if the repository is a protected copy, which this agent keeps
+/// @param watch present if the repository is a folder of another tool's snapshots
 /// @param tick how often new revisions are stored between two segments; nothing for never
 /// @param mayWait the prefixes of keys whose writes need not be in the next tick
 /// @param spoolBytes how much may wait on this machine for a store that is away
@@ -22,6 +23,7 @@ import java.util.Optional;
 public record AgentSettings(
     Capture capture,
     Optional<CopySettings> copy,
+    Optional<WatchSettings> watch,
     Optional<Duration> tick,
     List<String> mayWait,
     long spoolBytes,
@@ -36,6 +38,7 @@ public record AgentSettings(
   public static final AgentSettings USUAL =
       new AgentSettings(
           Capture.ON,
+          Optional.empty(),
           Optional.empty(),
           Optional.of(Duration.ofMillis(500)),
           List.of(),

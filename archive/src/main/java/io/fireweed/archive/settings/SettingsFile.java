@@ -97,6 +97,7 @@ public final class SettingsFile {
         "environment|env",
         "capture",
         "copy",
+        "watch",
         "listen",
         "notify",
         "drill",
@@ -126,8 +127,8 @@ public final class SettingsFile {
     Optional<Setting> encryption = top.find("encryption");
     List<String> places = locations(top);
     Map<String, String> environment = environment(top);
-    Keys keys = encryption.isPresent() ? keys(encryptionOf(encryption.get())) : Keys.NONE;
-    // A machine that keeps a copy calls no member, so it needs no endpoints.
+    Keys keys = encryption.isPresent() ? keys(encryptionOf(encryption.get()), top) : Keys.NONE;
+    // A machine that keeps a copy or watches snapshots calls no member, so it needs no endpoints.
     Optional<ClientOptions> usual =
         plane
             .map(ControlPlane::client)
@@ -135,6 +136,7 @@ public final class SettingsFile {
                 () ->
                     top.find("kubeadm")
                         .or(() -> top.find("copy"))
+                        .or(() -> WatchSettings.findIn(top))
                         .map(_ -> ClientOptions.of(USUAL_ENDPOINT)));
     Map<String, Settings.Cluster> listed = clusters(top, usual);
     Optional<ClusterFolder> folder =
@@ -283,7 +285,7 @@ public final class SettingsFile {
     return all;
   }
 
-  private static Keys keys(Section encryption) throws IOException {
+  private static Keys keys(Section encryption, Section top) throws IOException {
     encryption.refuseBoth("link-key", "link-key-file");
     Keys keys = Keys.NONE;
     for (String name : List.of("identity-file", "link-key-file", "link-key")) {
@@ -300,7 +302,8 @@ public final class SettingsFile {
         keys = keys.withSecrets(text, setting.where());
       }
     }
-    if (encryption.values().keySet().equals(Set.of("identity-file")) && keys.hasLinkKey()) {
+    if (encryption.values().keySet().equals(Set.of("identity-file"))
+        && (keys.hasLinkKey() || WatchSettings.findIn(top).isPresent())) {
       // Enough to read. A backup refuses a link key without recipients, and never writes in the
       // clear.
       return keys;

@@ -19,6 +19,7 @@ import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -143,6 +144,35 @@ class SnapshotFolderVerbsTest {
     Files.delete(data);
     put("cluster/machine/" + Head.NAME, new byte[1]);
     assertThat(run("points", "file:" + folder).out()).doesNotContain(OLDER);
+  }
+
+  @Test
+  void initWatchesOneSeriesAndItsConfigurationNeverWrites() throws IOException {
+    Path file = scratch.resolve("fireweed.yaml");
+    Object[] init = {"init", "--watch", folder, "-c", file};
+    run(init).requireExit(5, Code.BACKUPS_NOT_FOUND);
+    Path main = put("main/" + OLDER, SNAPSHOT);
+    Path events = put("events/" + NEWER, SNAPSHOT);
+    run(init).requireExit(4, Code.SEVERAL_SERIES);
+    Files.delete(events);
+    assertThat(run("init", "--watch", folder, "-c", file, "--dry-run").requireExit(0).out())
+        .contains("max-age: 30h");
+    assertThat(file).doesNotExist();
+    run(init).requireExit(3, Code.BACKUP_BEHIND);
+    assertThat(run("points", "-c", file).requireExit(0).out()).contains(OLDER);
+    for (String verb : List.of("backup", "init", "expire --keep-last=1", "doctor")) {
+      Object[] words =
+          Stream.concat(Stream.of(verb.split(" ", -1)), Stream.of("-c", file.toString())).toArray();
+      assertThat(run(words).requireExit(2).err()).contains("watches the snapshots");
+    }
+    try (Stream<Path> files = Files.walk(folder)) {
+      assertThat(files.filter(Files::isRegularFile)).containsExactly(main);
+    }
+    String text = Files.readString(file);
+    for (String wrong : List.of("capture: on", "keep: {last: 1}", "standby: /x")) {
+      Files.writeString(file, text + wrong);
+      assertThat(run("points", "-c", file).requireExit(2).err()).contains(wrong.split(":", -1)[0]);
+    }
   }
 
   @Test

@@ -15,7 +15,7 @@ class CoverageTest {
 
   @ParameterizedTest
   @CsvSource({
-    "README.md, ToolPagesIT",
+    "README.md, ToolPagesIT ../snapshots/LayoutsIT",
     "CONTRIBUTING.md, WorkedExampleTest",
     "docs/ansible.md, ../rollout/AnsibleIT ../rollout/Controller",
     "docs/kubernetes.md, ../kubeadm/KubeadmIT ../kubeadm/RealNodesStory ../kubeadm/DaemonSetIT",
@@ -26,6 +26,7 @@ class CoverageTest {
     "docs/backup/retention.md, AgentPageIT BackupPageIT ToolPagesIT",
     "docs/backup/copy.md, ../node/ordinary/ProtectedCopyIT",
     "docs/restore/from-the-copy.md, ../node/ordinary/ProtectedCopyIT",
+    "docs/backup/snapshots.md, ../snapshots/LayoutsIT ../snapshots/LastNightIT",
     "docs/backup/usage.md, UsagePageIT",
     "docs/backup/by-hand.md, BackupPageIT",
     "docs/backup/setup.md, BackupPageIT ../discover/DiscoverIT",

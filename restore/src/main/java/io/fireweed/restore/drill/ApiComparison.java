@@ -12,6 +12,7 @@ import io.fireweed.format.bbolt.Bucket;
 import io.fireweed.format.bbolt.Cursor;
 import io.fireweed.format.bbolt.ReadTx;
 import io.fireweed.format.fault.NotFoundException;
+import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.peers.NewMember;
 import io.fireweed.format.peers.PeerUrl;
 import io.fireweed.format.schema.EtcdBucket;
@@ -84,11 +85,16 @@ final class ApiComparison {
 
   /// Authentication is enabled and nobody gave a password: the revision is all that is told.
   private StepResult withoutPassword(EtcdClient client, Endpoint endpoint) {
+    String reason = "needs a password: give --user root:PASSWORD (compared: files, health%s)";
     Differences differences = new Differences();
-    compareRevision(client.status(endpoint), true, differences);
+    try {
+      compareRevision(client.status(endpoint), true, differences);
+    } catch (RefusedException needsLogin) {
+      // etcd 3.6 tells its status only to a user.
+      return new StepResult.Skipped(reason.formatted(""));
+    }
     return differences.isEmpty()
-        ? new StepResult.Skipped(
-            "needs a password: give --user root:PASSWORD (compared: files, health, revision)")
+        ? new StepResult.Skipped(reason.formatted(", revision"))
         : differences.result("");
   }
 

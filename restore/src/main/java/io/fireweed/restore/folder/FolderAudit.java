@@ -3,6 +3,7 @@ package io.fireweed.restore.folder;
 import io.fireweed.archive.point.Scratch;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.fault.CorruptException;
+import io.fireweed.format.fault.FailureText;
 import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.fault.UnsupportedException;
 import io.fireweed.format.schema.SnapshotImage;
@@ -49,10 +50,10 @@ public record FolderAudit(List<Result> results) {
       try (Scratch scratch = reader.scratches().next()) {
         results.add(reader.read(file, scratch, plain -> examine(file, plain)));
       } catch (CorruptException | UnsupportedException damage) {
-        results.add(new Result.Damaged(file, reader.describe(file, damage)));
+        results.add(new Result.Damaged(file, reader.describe(file, FailureText.of(damage))));
       } catch (NotFoundException unread) {
         if (reader.store().exists(file.name())) {
-          results.add(new Result.Damaged(file, reader.describe(file, unread)));
+          results.add(new Result.Damaged(file, reader.describe(file, FailureText.of(unread))));
         }
       }
     }

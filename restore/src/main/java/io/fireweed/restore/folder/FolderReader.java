@@ -8,14 +8,12 @@ import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.FailureText;
-import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.fault.UnsupportedException;
 import io.fireweed.format.schema.SnapshotImage;
 import io.fireweed.format.text.ShellWord;
 import io.fireweed.host.Progress;
 import io.fireweed.host.Retry;
-import io.fireweed.host.Room;
 import io.fireweed.host.verify.Examination;
 import io.fireweed.restore.packed.Packing;
 import io.fireweed.restore.packed.Unpacking;
@@ -67,15 +65,20 @@ public record FolderReader(
   }
 
   /// Hears what an operator should know.
+  @FunctionalInterface
   public interface Listener {
     void note(String text);
 
     /// A file that was meant cannot be used.
-    void damaged(String text);
+    default void damaged(String text) {
+      note(text);
+    }
 
-    Progress progress();
+    default Progress progress() {
+      return Progress.NONE;
+    }
 
-    void stepsEnded();
+    default void stepsEnded() {}
   }
 
   /// What is done with a plain file.
@@ -99,7 +102,7 @@ public record FolderReader(
         folder.findLaterWrites(file).ifPresent(listener::note);
         return fetched;
       } catch (CorruptException | UnsupportedException | NotFoundException unusable) {
-        damage.add(describe(file, unusable));
+        damage.add(describe(file, FailureText.of(unusable)));
         listener.damaged(damage.getLast());
       }
     }
@@ -175,6 +178,11 @@ public record FolderReader(
         : OptionalLong.empty();
   }
 
+  /// {@return whether a file has been replaced or deleted since it was listed}
+  public boolean hasChanged(ListedFile file) throws IOException {
+    return store.findDated(file.name()).filter(now -> !differs(file, now)).isEmpty();
+  }
+
   /// The list of a bucket has finer times than the answer about one object.
   private static boolean differs(ListedFile file, ObjectStore.Dated now) {
     return now.entry().sizeBytes() != file.sizeBytes()
@@ -184,8 +192,7 @@ public record FolderReader(
   }
 
   /// {@return a failure to read a file, in words that begin with its name}
-  public String describe(ListedFile file, Fault failure) {
-    String text = FailureText.of(failure);
+  public String describe(ListedFile file, String text) {
     String cause =
         text.startsWith(folder.where(file))
             ? text.substring(folder.where(file).length())
@@ -202,7 +209,7 @@ public record FolderReader(
     }
     Path fetched = scratch.fresh("fetched");
     Path unpacked = scratch.fresh("unpacked");
-    Path source = fetch(file, sizeBytes, fetched);
+    Path source = fetch(file, sizeBytes, scratch, fetched);
     try {
       Optional<Packing> packing = Packing.find(source);
       if (packing.isEmpty()) {
@@ -211,7 +218,7 @@ public record FolderReader(
       new Unpacking(source, packing.get())
           .into(
               bytes -> {
-                requireRoom(unpacked, bytes, "the unpacked " + file.shownName());
+                scratch.requireRoom(bytes, "the unpacked " + file.shownName());
                 return new Unpacking.Target(
                     unpacked.resolveSibling(""), scratch.disk().create(unpacked));
               },
@@ -238,7 +245,8 @@ public record FolderReader(
   }
 
   /// {@return the file itself if it is local and not encrypted, or else its content at `target`}
-  private Path fetch(ListedFile file, long sizeBytes, Path target) throws IOException {
+  private Path fetch(ListedFile file, long sizeBytes, Scratch scratch, Path target)
+      throws IOException {
     String where = folder.where(file);
     try (BufferedInputStream stored = new BufferedInputStream(store.open(file.name()))) {
       stored.mark(Packing.HEAD_BYTES);
@@ -247,7 +255,7 @@ public record FolderReader(
       if (!isEncrypted && store.location().startsWith(FILE_SCHEME)) {
         return Path.of(store.location().substring(FILE_SCHEME.length())).resolve(file.name());
       }
-      requireRoom(target, sizeBytes, file.shownName());
+      scratch.requireRoom(sizeBytes, file.shownName());
       try (InputStream in = isEncrypted ? AgeFile.decrypt(stored, keys, where) : stored;
           OutputStream out = Files.newOutputStream(target)) {
         byte[] piece = new byte[PIECE_BYTES];
@@ -268,14 +276,6 @@ public record FolderReader(
     } finally {
       listener.stepsEnded();
     }
-  }
-
-  private static void requireRoom(Path file, long bytes, String what) throws IOException {
-    Room.require(
-        file.resolveSibling("").resolveSibling(""),
-        bytes,
-        what,
-        "name a folder with room: TMPDIR=DIR fireweed ...");
   }
 
   /// A SHA-256 is cheaper than an examination, which follows when the point is opened.

@@ -22,6 +22,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// Finds out whether a location holds the snapshots of another tool.
 ///
@@ -51,7 +52,7 @@ public interface LocationSearch {
         Persistence persistence) {
       String place = location.orElseGet(() -> settings.orElseThrow().repository());
       boolean isRepository =
-          settings.stream()
+          settings.filter(all -> all.agent().watch().isEmpty()).stream()
               .flatMap(all -> all.repositories().stream())
               .anyMatch(repository -> Stores.isSame(repository, place));
       return Optional.of(
@@ -79,14 +80,18 @@ public interface LocationSearch {
     String place = access.get().location();
     try (ObjectStore store =
         Stores.open(place, access.get().environment(), access.get().persistence())) {
-      List<ObjectStore.Dated> listing = hasMark(store) ? List.of() : store.listDated();
-      return listing.stream().map(file -> file.entry().name()).anyMatch(LocationSearch::rulesOut)
-          ? Optional.empty()
-          : Optional.of(
-                  SnapshotFolder.of(
-                      Stores.isLocation(place) ? store.location() : place, listing, now))
-              .filter(folder -> !folder.series().isEmpty());
+      return Optional.of(list(store, Stores.isLocation(place) ? store.location() : place, now))
+          .filter(folder -> !folder.series().isEmpty());
     }
+  }
+
+  /// {@return the snapshots in a store; none if it is a repository or a data directory}
+  ///
+  /// @param shown the location, as messages show it
+  static SnapshotFolder list(ObjectStore store, String shown, Instant now) throws IOException {
+    List<ObjectStore.Dated> listing = hasMark(store) ? List.of() : store.listDated();
+    boolean isRuledOut = listing.stream().anyMatch(file -> rulesOut(file.entry().name()));
+    return SnapshotFolder.of(shown, isRuledOut ? List.of() : listing, now);
   }
 
   /// {@return a folder with only the object that a location names, if there is one} A local path
@@ -120,6 +125,21 @@ public interface LocationSearch {
     }
   }
 
+  /// {@return whether a directory has snapshots among its own files} It looks no deeper, because a
+  /// mistyped word may be `/`.
+  static boolean hasSnapshotsOnTop(String directory) throws IOException {
+    if (Stores.isLocation(directory) || !mayBeFolder(directory)) {
+      return false;
+    }
+    FileNames names = new FileNames(List.of());
+    try (Stream<Path> files = Files.list(RawWords.path(directory))) {
+      return files
+          .filter(Files::isRegularFile)
+          .anyMatch(
+              file -> names.role(String.valueOf(file.getFileName())) == FileNames.Role.SNAPSHOT);
+    }
+  }
+
   private static boolean isEncrypted(Path file) throws IOException {
     if (!Files.isRegularFile(file) || !Files.isReadable(file)) {
       return false;
@@ -138,6 +158,7 @@ public interface LocationSearch {
       return !location.isEmpty()
           && !RawWords.isGarbled(location)
           && Files.isDirectory(path)
+          && Files.isReadable(path)
           && !Files.exists(MemberDir.of(path).memberDir())
           && !Files.exists(path.resolve("wal"))
           && !path.toAbsolutePath().normalize().endsWith("member/snap")

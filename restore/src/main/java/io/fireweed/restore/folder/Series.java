@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.StringJoiner;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 
 /// The snapshots of one subfolder. Folders that are named after a time do not divide a series.
 ///
@@ -24,6 +25,9 @@ public record Series(String folder, List<ListedFile> files) {
       Pattern.compile(
           "(?i)[\\d\\W_]+|(mon|tues?|wed(nes)?|thu(rs)?|fri|sat(ur)?|sun)(day)?"
               + "|jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec");
+
+  private static final Duration RECENT_GAPS = Duration.ofDays(7);
+  private static final Duration TOGETHER = Duration.ofMinutes(5);
 
   public Series {
     files = List.copyOf(files);
@@ -85,6 +89,18 @@ public record Series(String folder, List<ListedFile> files) {
                         DurationText.printGo(limit), newest().shownName(), newest().describeTime()),
                 "check the job that takes the snapshots, and its upload"))
         .filter(_ -> Duration.between(fresh, now).compareTo(limit) > 0);
+  }
+
+  /// {@return how long no new snapshot may come, by the longest recent gap} A week of gaps includes
+  /// a weekend without snapshots. Those that several nodes take together count as one.
+  public Optional<Duration> suggestMaxAge() {
+    Instant since = newest().time().minus(RECENT_GAPS);
+    return IntStream.range(1, files.size())
+        .filter(at -> files.get(at).time().isAfter(since))
+        .mapToObj(at -> Duration.between(files.get(at - 1).time(), files.get(at).time()))
+        .filter(gap -> gap.compareTo(TOGETHER) >= 0)
+        .max(Comparator.naturalOrder())
+        .map(gap -> Duration.ofHours(Math.max(2, Math.round(gap.toMinutes() * 1.25 / 60 + 0.25))));
   }
 
   /// {@return the folder, as a message may show it}

@@ -145,8 +145,10 @@ public record SnapshotFolder(
         Code.SEVERAL_SERIES,
         "%s has %d series of snapshots side by side, which may be of different clusters: %s"
             .formatted(location, rivals.size(), names(rivals)),
-        "name one of these subfolders, or one file; list them with: fireweed points "
-            + ShellWord.of(location));
+        rivals.getLast().folder().contains("*")
+            ? "name one file, or give each cluster a folder of its own"
+            : "name one subfolder, such as "
+                + ShellWord.of(Stores.below(location, rivals.getLast().shownFolder())));
   }
 
   private NotFoundException none(String limit) {

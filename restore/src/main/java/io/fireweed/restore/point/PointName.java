@@ -1,7 +1,6 @@
 package io.fireweed.restore.point;
 
 import io.fireweed.archive.catalog.Moment;
-import io.fireweed.archive.store.Stores;
 import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.disk.FileKind;
@@ -176,7 +175,7 @@ public sealed interface PointName {
     }
     Optional<InRepository> name = findInRepository(word, otherwise, now);
     if (name.isEmpty()) {
-      refuseWholeFolder(word, search, now);
+      refuseWholeFolder(word);
       return Optional.empty();
     }
     Optional<SnapshotFolder> folder = search.findFolder(name.get().location(), now);
@@ -185,9 +184,8 @@ public sealed interface PointName {
   }
 
   /// A directory that is named as a point is otherwise taken for that of a member.
-  private static void refuseWholeFolder(String word, LocationSearch search, Instant now)
-      throws IOException {
-    if (!Stores.isLocation(word) && search.findFolder(Optional.of(word), now).isPresent()) {
+  private static void refuseWholeFolder(String word) throws IOException {
+    if (LocationSearch.hasSnapshotsOnTop(word)) {
       throw new NotFoundException(
           word + " is a folder of snapshots, and neither one snapshot nor a data directory",
           "name one of its files, or the newest as " + ShellWord.of(word + "@latest"));

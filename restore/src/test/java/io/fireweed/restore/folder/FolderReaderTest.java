@@ -7,7 +7,6 @@ import io.fireweed.archive.point.Scratch;
 import io.fireweed.archive.store.ObjectStore;
 import io.fireweed.archive.store.Stores;
 import io.fireweed.fixtures.Fixtures;
-import io.fireweed.host.Progress;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -43,26 +42,12 @@ class FolderReaderTest {
 
   private TakenFile take(Path place, Closeable whileWaiting) throws IOException {
     FolderReader.Listener listener =
-        new FolderReader.Listener() {
-          @Override
-          public void note(String text) {
-            try {
-              whileWaiting.close();
-            } catch (IOException e) {
-              throw new UncheckedIOException(e);
-            }
+        _ -> {
+          try {
+            whileWaiting.close();
+          } catch (IOException e) {
+            throw new UncheckedIOException(e);
           }
-
-          @Override
-          public void damaged(String text) {}
-
-          @Override
-          public Progress progress() {
-            return Progress.NONE;
-          }
-
-          @Override
-          public void stepsEnded() {}
         };
     Instant now = Files.getLastModifiedTime(place.resolve("1767225601.db")).toInstant();
     try (ObjectStore store = Stores.open(place.toString(), Map.of())) {

@@ -169,6 +169,25 @@ class SnapshotFolderTest {
   }
 
   @Test
+  void theSuggestedLimitIsAQuarterAboveTheLongestRecentGap() {
+    Function<List<Long>, Optional<Long>> hours =
+        minutes ->
+            folder(
+                    minutes.stream()
+                        .map(at -> (1767225600 + 60 * at) + ".db")
+                        .toArray(String[]::new))
+                .newest()
+                .series()
+                .suggestMaxAge()
+                .map(Duration::toHours);
+    assertThat(hours.apply(List.of(0L, 1L, 2L))).isEmpty();
+    assertThat(hours.apply(List.of(0L, 30L, 60L))).contains(2L);
+    assertThat(hours.apply(List.of(0L, 1L, 720L, 721L))).contains(15L);
+    assertThat(hours.apply(List.of(0L, 1440L, 2880L))).contains(30L);
+    assertThat(hours.apply(List.of(0L, 3 * 1440L, 4 * 1440L))).contains(90L);
+  }
+
+  @Test
   void theZoneOfAWriterMakesNoSnapshotTooOldAndACopyMakesNoneFresh() {
     Duration limit = Duration.ofHours(1);
     Function<String, Optional<Finding>> tooOld =

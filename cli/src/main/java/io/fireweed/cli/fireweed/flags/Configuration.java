@@ -13,12 +13,33 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Set;
 
 /// The flag `--config`, and the file that it names.
 public final class Configuration {
   public static final String FLAG = "config";
 
   public static final String SECOND = "second-repository";
+
+  /// The flag with which `init` writes a configuration that watches snapshots.
+  public static final String WATCH = "watch";
+
+  /// The commands that never write to a watched folder, which stands in place of the repository.
+  private static final Set<String> READING_VERBS =
+      Set.of(
+          "run",
+          "status",
+          "points",
+          "verify",
+          "drill",
+          "ls",
+          "get",
+          "log",
+          "diff",
+          "put-back",
+          "serve",
+          "restore",
+          "extract");
 
   /// One way to read the file.
   public interface Reading<T> {
@@ -35,6 +56,12 @@ public final class Configuration {
   /// {@return what the file says; a mistake in it counts as wrong usage}
   public static Settings read(Invocation call) throws IOException {
     Settings settings = read(call, KubeadmSettings::read);
+    if (settings.agent().watch().isPresent() && !onlyReads(call)) {
+      throw new CommandFailure(
+          ExitCode.USAGE,
+          call.text(FLAG)
+              + " watches the snapshots of another tool, and cannot be used for this command\nhint: name another configuration with -c");
+    }
     return !call.isGiven(SECOND) || !call.isOn(SECOND)
         ? settings
         : settings
@@ -45,6 +72,11 @@ public final class Configuration {
                         ExitCode.USAGE,
                         "--%s requires two places under repositories:, but %s has only one"
                             .formatted(SECOND, call.text(FLAG))));
+  }
+
+  private static boolean onlyReads(Invocation call) {
+    String verb = call.path().get(1).name();
+    return READING_VERBS.contains(verb) || (verb.equals("init") && call.isGiven(WATCH));
   }
 
   /// {@return the same for a command that needs this machine's member, if manifests tell of that}

@@ -156,7 +156,11 @@ public final class RepositoryFlags {
           .filter(
               settings ->
                   settings.repositories().stream()
-                      .anyMatch(place -> Stores.isSame(place, location)));
+                      .anyMatch(
+                          place ->
+                              Stores.isSame(place, location)
+                                  || (settings.agent().watch().isPresent()
+                                      && Stores.isWithin(location, place))));
     } catch (IOException | Fault | CommandFailure unusable) {
       return Optional.empty();
     }

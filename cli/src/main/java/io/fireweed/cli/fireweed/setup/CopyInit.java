@@ -39,12 +39,10 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
@@ -191,7 +189,8 @@ record CopyInit(Invocation call, String from, String to) {
             ? Map.of()
             : StoreVariables.choose(to, shell, StoreVariables.OF_THE_UNITS, warnings::add);
     warnings.forEach(text -> call.terminal().err().println("warning: " + text));
-    noteVariables(
+    MachineInit.noteVariables(
+        call,
         Stream.concat(ofSource.keySet().stream(), ofCopy.keySet().stream()).distinct().toList());
     SettingsEdit edit =
         old.withRepository(to).withCopySource(from, ofSource).withVariables(_ -> false, ofCopy);
@@ -203,14 +202,6 @@ record CopyInit(Invocation call, String from, String to) {
     return call.allPaths(RepositoryFlags.IDENTITY).stream()
         .findFirst()
         .map(path -> path.toAbsolutePath().normalize());
-  }
-
-  private void noteVariables(Collection<String> names) {
-    if (!names.isEmpty()) {
-      call.terminal()
-          .err()
-          .println("note: the configuration gets this shell's " + String.join(", ", names));
-    }
   }
 
   private ExitCode copy(WriteOut format, Optional<Settings> settings) throws IOException {
@@ -290,34 +281,12 @@ record CopyInit(Invocation call, String from, String to) {
                 yaml.append(
                     ConfigurationDraft.line(
                         "machine-id", Settings.folderName(id, "--machine-id"))));
-    Map<String, String> variables = variables();
-    noteVariables(variables.keySet());
-    if (!variables.isEmpty()) {
-      yaml.append("environment:\n");
-      variables.forEach(
-          (name, value) ->
-              yaml.append(
-                  ConfigurationDraft.line(
-                      "  " + name, call.isOn(DryRunFlag.NAME) ? MachineInit.HIDDEN : value)));
-    }
-    return yaml.toString();
+    return yaml + MachineInit.environmentSection(call, List.of(from, to));
   }
 
   private String shown(String place) {
     return call.isOn(DryRunFlag.NAME)
         ? CallContext.tellable(place).orElse(MachineInit.HIDDEN)
         : place;
-  }
-
-  private Map<String, String> variables() {
-    Map<String, String> variables = new TreeMap<>();
-    Set<String> warnings = new TreeSet<>();
-    for (String place : List.of(from, to)) {
-      variables.putAll(
-          StoreVariables.choose(
-              place, call.terminal().environment(), StoreVariables.OF_THE_UNITS, warnings::add));
-    }
-    warnings.forEach(text -> call.terminal().err().println("warning: " + text));
-    return variables;
   }
 }

@@ -74,6 +74,10 @@ public final class InitVerb {
       recovery kit, which must then stay on this machine, for a daily drill of the copy. With
       --replace, a machine that keeps a copy goes on with these two places and its other settings.
 
+      With --watch and no REPO, the agent drills the newest of another tool's snapshots every day, and
+      raises an alarm if that fails or no new one comes. It needs no etcd, and only reads the location.
+      Exit code 3: set up, but the newest snapshot is damaged or too old.
+
       With --restore-machine, this machine gets the configuration and the files that a member has
       saved in REPO; different files are kept beside them as .NAME.before-1. The configuration then
       names REPO and this shell's credentials. Use it before node recover, if the repository has moved.
@@ -107,6 +111,10 @@ public final class InitVerb {
             "",
             "set this machine up to keep REPO as a protected copy of this `repository`"),
         Flag.string(
+            Configuration.WATCH,
+            "",
+            "set this machine up to drill the snapshots that another tool keeps at this `location`"),
+        Flag.string(
             RestoredInit.FLAG,
             "",
             "give this machine the saved configuration and files of the member or machine with this `name`"),
@@ -119,10 +127,10 @@ public final class InitVerb {
             "with --restore-machine: the `id` of the history to use, if REPO holds conflicting backups"),
         Flag.onOff(
             MachineInit.ENABLE,
-            "with --discover, --kubeadm or --copy-from: enable and start the agent"),
+            "with --discover, --kubeadm, --copy-from or --watch: enable and start the agent"),
         Flag.onOff(
             DryRunFlag.NAME,
-            "with --discover, --kubeadm or --copy-from: print the configuration, and write nothing"),
+            "with --discover, --kubeadm, --copy-from or --watch: print the configuration, and write nothing"),
         Flag.onOff("encrypt", "encrypt the backups, to a new key unless --recipient names yours"),
         Flag.strings(RECIPIENT, "", "encrypt to this public `key` of age; may be repeated"),
         Flag.onOff(
@@ -133,12 +141,12 @@ public final class InitVerb {
         Flag.onOff(MachineInit.GUARD, "for kubeadm: enable the guard before the kubelet"),
         Flag.repeated(
                 RepositoryFlags.IDENTITY,
-                "with --discover or --kubeadm: take the keys for writing from this recovery kit `file`; if repeated, from the last kit, and check with all identities. With --copy-from: drill with it. With --restore-machine: decrypt with it")
+                "with --discover or --kubeadm: take the keys for writing from this recovery kit `file`; if repeated, from the last kit, and check with all identities. With --copy-from or --watch: drill with it. With --restore-machine: decrypt with it")
             .orShort("i"),
         Flag.string(
             RepositoryFlags.CLUSTER,
             "",
-            "with --discover, --kubeadm or --restore-machine: the `name` of the cluster"),
+            "with --discover, --kubeadm, --watch or --restore-machine: the `name` of the cluster"),
         MachineFlag.flag(),
         Flag.string(
                 OUTPUT, "", "write the recovery kit to this new `file` (default standard output)")
@@ -149,6 +157,9 @@ public final class InitVerb {
     WriteOut format = WriteOut.of(call);
     if (call.isGiven(CopyInit.FLAG)) {
       return CopyInit.of(call).run(format);
+    }
+    if (call.isGiven(Configuration.WATCH)) {
+      return WatchInit.of(call).run(format);
     }
     if (call.isGiven(RestoredInit.FLAG)) {
       return RestoredInit.of(call).run(format);

@@ -38,10 +38,13 @@ import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.util.Collection;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
@@ -312,11 +315,35 @@ record MachineInit(Invocation call, Optional<ConfigurationDraft> draft) {
             call.terminal().environment(),
             StoreVariables.OF_THE_UNITS,
             text -> err.println("warning: " + text));
-    if (!variables.isEmpty()) {
-      err.println(
-          "note: the configuration gets this shell's " + String.join(", ", variables.keySet()));
-    }
+    noteVariables(call, variables.keySet());
     return variables;
+  }
+
+  /// {@return the section `environment` with this shell's variables for some places, if it has any}
+  static String environmentSection(Invocation call, List<String> places) {
+    Map<String, String> variables = new TreeMap<>();
+    Set<String> warnings = new TreeSet<>();
+    for (String place : places) {
+      variables.putAll(
+          StoreVariables.choose(
+              place, call.terminal().environment(), StoreVariables.OF_THE_UNITS, warnings::add));
+    }
+    warnings.forEach(text -> call.terminal().err().println("warning: " + text));
+    noteVariables(call, variables.keySet());
+    StringBuilder yaml = new StringBuilder(variables.isEmpty() ? "" : "environment:\n");
+    variables.forEach(
+        (name, value) ->
+            yaml.append(
+                ConfigurationDraft.line("  " + name, call.isOn(DryRunFlag.NAME) ? HIDDEN : value)));
+    return yaml.toString();
+  }
+
+  static void noteVariables(Invocation call, Collection<String> names) {
+    if (!names.isEmpty()) {
+      call.terminal()
+          .err()
+          .println("note: the configuration gets this shell's " + String.join(", ", names));
+    }
   }
 
   /// Prints the configuration without its secrets, for `--dry-run`.

@@ -1,0 +1,146 @@
+package io.fireweed.agent;
+
+import io.fireweed.agent.status.DrillRecord;
+import io.fireweed.archive.settings.AgentSettings;
+import io.fireweed.format.disk.Disk;
+import io.fireweed.format.disk.LocalDisk;
+import io.fireweed.format.wire.Bytes;
+import io.fireweed.host.Room;
+import io.fireweed.restore.drill.Difference;
+import io.fireweed.restore.drill.Drill;
+import io.fireweed.restore.drill.DrillPlan;
+import io.fireweed.restore.drill.DrillReport;
+import io.fireweed.restore.drill.DrillStep;
+import io.fireweed.restore.drill.DrillWatch;
+import io.fireweed.restore.drill.StepResult;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// The part of an agent's drill that does not depend on where its db comes from: it starts one
+/// member, runs the operator's command, and puts the result into the log and a record.
+record DrillTrial(Place place, AgentSettings.Drill settings) {
+  static final String ROOM_HINT = "free some, or name another disk as backup.work-dir";
+
+  private static final DrillWatch NOBODY =
+      new DrillWatch() {
+        @Override
+        public void begin(String what) {}
+
+        @Override
+        public void update(String step, long done, long total, Unit unit) {}
+      };
+
+  static Path folderOf(Place place) {
+    return place.workspace().resolve("drill");
+  }
+
+  /// Removes what an earlier drill has left.
+  void clearFolder() throws IOException {
+    Disk disk = new LocalDisk();
+    if (disk.exists(folderOf(place))) {
+      disk.deleteTree(folderOf(place));
+    }
+    disk.createDirectories(folderOf(place));
+  }
+
+  /// @param db the file of the source
+  DrillReport run(DrillPlan.Source source, Path db, long revision) throws IOException {
+    Room.require(folderOf(place), Files.size(db), "the member of a drill", ROOM_HINT);
+    return new Drill(new LocalDisk(), NOBODY).run(plan(source, revision));
+  }
+
+  /// {@return how long the member took to be restored and started}
+  static Duration timeToServe(DrillReport report) {
+    return report.steps().stream()
+        .filter(
+            step -> step.kind() == DrillStep.Kind.RESTORE || step.kind() == DrillStep.Kind.START)
+        .map(DrillStep::took)
+        .reduce(Duration.ZERO, Duration::plus);
+  }
+
+  /// Logs the result, and returns its record.
+  DrillRecord conclude(
+      Instant time,
+      long startNanos,
+      long revision,
+      Duration age,
+      Duration restoring,
+      Optional<String> failure) {
+    Duration took = Duration.ofNanos(System.nanoTime() - startNanos);
+    place
+        .log()
+        .accept(
+            failure
+                .map(text -> "drill failed: " + text)
+                .orElse(
+                    String.format(
+                        Locale.ROOT,
+                        "drill passed: revision %d, %.1f s old, served after %.1f s",
+                        revision,
+                        age.toMillis() / 1e3,
+                        restoring.toMillis() / 1e3)));
+    return new DrillRecord(
+        place.host().machine(), time, settings.every(), revision, age, restoring, took, failure);
+  }
+
+  private DrillPlan plan(DrillPlan.Source source, long revision) {
+    DrillPlan.EtcdChoice etcd =
+        settings
+            .etcd()
+            .<DrillPlan.EtcdChoice>map(DrillPlan.EtcdChoice.Given::new)
+            .orElse(
+                new DrillPlan.EtcdChoice.OnPath(
+                    place.host().environment().getOrDefault("PATH", ""), place.host().ownEtcd()));
+    return new DrillPlan(
+        source,
+        folderOf(place),
+        DrillPlan.Remains.REMOVED,
+        etcd,
+        place.clusterSetup().cluster().client().login(),
+        settings.timeout(),
+        new DrillPlan.Trial.OneMember(
+            settings.command(),
+            Map.of(
+                "FIREWEED_CLUSTER",
+                place.cluster(),
+                "FIREWEED_REVISION",
+                Long.toString(revision))));
+  }
+
+  /// A step that was left out has shown nothing, so the drill has not passed.
+  Optional<String> findFailure(DrillReport report) {
+    for (DrillStep step : report.steps()) {
+      List<String> told =
+          switch (step.result()) {
+            case StepResult.Passed _ -> List.of();
+            case StepResult.Skipped(String reason) ->
+                List.of(
+                    step.kind() == DrillStep.Kind.READ_API
+                        ? "authentication is on; set cluster.user, so that the member can be read back"
+                        : reason);
+            case StepResult.Different(List<Difference> differences, long count) ->
+                Stream.concat(
+                        Stream.of(count + " differences"),
+                        differences.stream().map(Difference::message))
+                    .toList();
+            case StepResult.Damaged(String reason, List<String> findings) ->
+                Stream.concat(Stream.of(reason), findings.stream()).toList();
+            case StepResult.Unhealthy(String reason, List<String> log) ->
+                Stream.concat(Stream.of(reason), log.stream()).toList();
+          };
+      if (!told.isEmpty()) {
+        told.forEach(line -> place.log().accept("drill: " + Bytes.ofUtf8(line)));
+        return Optional.of(step.kind().words() + ": " + told.getFirst());
+      }
+    }
+    return Optional.empty();
+  }
+}

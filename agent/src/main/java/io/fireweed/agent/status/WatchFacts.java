@@ -1,0 +1,74 @@
+package io.fireweed.agent.status;
+
+import io.fireweed.archive.settings.WatchSettings;
+import io.fireweed.archive.store.ObjectStore;
+import io.fireweed.format.fault.NotFoundException;
+import io.fireweed.format.fault.RefusedException;
+import io.fireweed.restore.folder.LocationSearch;
+import io.fireweed.restore.folder.Series;
+import io.fireweed.restore.folder.SnapshotFolder;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/// Works out the [Coverage] of a folder of another tool's snapshots.
+///
+/// A listing shows no revisions. So the stored point is the last snapshot that has passed a drill,
+/// and the base is the newest snapshot.
+public final class WatchFacts {
+  private WatchFacts() {}
+
+  /// @param workspace holds the [WatchState]
+  public static Coverage read(
+      ObjectStore store, WatchSettings settings, String cluster, Path workspace, Instant now)
+      throws IOException {
+    SnapshotFolder folder = LocationSearch.list(store, store.location(), now);
+    Optional<WatchState> state = WatchState.find(workspace);
+    List<AgentAlarm> alarms = new ArrayList<>();
+    Optional<Instant> newest = Optional.empty();
+    try {
+      Series series = folder.newest().series();
+      newest = Optional.of(series.newest().time());
+      series
+          .findTooOld(settings.maxAge(), now)
+          .ifPresent(old -> alarms.add(AgentAlarm.of(AgentAlarm.Kind.BEHIND, old)));
+    } catch (NotFoundException none) {
+      alarms.add(AgentAlarm.of(AgentAlarm.Kind.BEHIND, none, ""));
+    } catch (RefusedException several) {
+      alarms.add(AgentAlarm.of(AgentAlarm.Kind.REPOSITORY, several, ""));
+    }
+    Optional<DrillRecord> drill = state.map(WatchState::drill);
+    drill
+        .flatMap(record -> record.findAlarm(now))
+        .map(WatchFacts::ofWatcher)
+        .ifPresent(alarms::add);
+    Optional<Coverage.Mark> passed = state.flatMap(WatchState::passed);
+    return new Coverage(
+        cluster,
+        store.location(),
+        passed,
+        passed,
+        Optional.empty(),
+        newest,
+        Optional.empty(),
+        0,
+        0,
+        0,
+        drill,
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
+        List.of(),
+        alarms);
+  }
+
+  /// The usual hint for an overdue drill speaks of records in a repository.
+  private static AgentAlarm ofWatcher(AgentAlarm alarm) {
+    return alarm.kind() == AgentAlarm.Kind.DRILL_OVERDUE
+        ? new AgentAlarm(alarm.kind(), alarm.text(), ServiceHints.HERE.readLog())
+        : alarm;
+  }
+}
