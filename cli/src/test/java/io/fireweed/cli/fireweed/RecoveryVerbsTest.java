@@ -35,10 +35,15 @@ class RecoveryVerbsTest {
 
   @Test
   void aDirectoryThatIsNoMembersIsCalledWhatItIs() throws IOException {
+    assertThat(FireweedRun.of("verify", scratch).requireExit(0).out()).contains("1 of 1 snapshot");
+    assertThat(FireweedRun.of("ls", scratch).requireExit(5).err())
+        .contains("is a folder of snapshots", scratch + "@latest");
+    Path other = Files.createDirectory(out("other"));
+    Path db = Files.createFile(other.resolve("db"));
     for (String verb : new String[] {"verify", "ls"}) {
-      assertThat(FireweedRun.of(verb, scratch).requireExit(5).err())
+      assertThat(FireweedRun.of(verb, other).requireExit(5).err())
           .contains("expected the data directory of a member, found a directory without one named")
-          .contains("hint: to look at a file in it, name the file: fireweed verify " + snapshot);
+          .contains("hint: to look at a file in it, name the file: fireweed verify " + db);
       assertThat(FireweedRun.of(verb, dirty.resolve("member")).requireExit(5).err())
           .contains("hint: this is the member directory itself: give the one that holds it");
     }
