@@ -243,6 +243,31 @@ slowStep('alarms, a recovery and a missing key are told in words', async () => {
   await visitor.stopAmending();
 });
 
+slowStep('a hundred clusters are counted, sorted and found, and leave room', async () => {
+  await visitor.amend('overview', ({ clusters: [real] }) => ({
+    clusters: [
+      { ...real, verdict: 'covered' },
+      ...Array.from({ length: 99 }, (_, index) => ({
+        ...real,
+        id: `tenant-${index}`,
+        name: `tenant-${index}`,
+        verdict: index === 77 ? 'alarm' : 'covered',
+      })),
+    ],
+  }));
+  await visitor.use(page.getByRole('link', { name: /^Overview/ }));
+  await page.reload();
+  await page.getByText('100 clusters').waitFor();
+  const links = page.getByRole('navigation', { name: 'Clusters' }).getByRole('link');
+  assert.match(await links.first().innerText(), /^tenant-77\s+Needs attention/);
+  assert.ok((await visitor.card('Verdict').boundingBox()).y < 500);
+  await auditIfSlow();
+  await page.getByRole('searchbox', { name: 'Find a cluster' }).fill('Tenant-42');
+  await links.nth(1).waitFor({ state: 'detached' });
+  assert.match(await links.first().innerText(), /^tenant-42/);
+  await visitor.stopAmending();
+});
+
 slowStep('the theme can be switched, and is remembered', async () => {
   await visitor.use(visitor.button('Switch to the dark theme'));
   await page.reload();

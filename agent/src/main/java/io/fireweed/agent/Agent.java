@@ -14,6 +14,7 @@ import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.FailureText;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.RefusedException;
+import io.fireweed.format.text.ListText;
 import io.fireweed.net.PortUrl;
 import io.fireweed.net.port.ListeningPorts;
 import io.fireweed.restore.repository.OpenRepository;
@@ -39,9 +40,6 @@ import java.util.function.Supplier;
 public final class Agent {
   private static final Duration MAIL = Duration.ofMillis(250);
   private static final int MAILS_A_SECOND = 4;
-
-  /// How many alarms the line for the service manager names.
-  private static final int MAX_NAMED_ALARMS = 10;
 
   private final Host host;
   private final Reloading reloading;
@@ -282,10 +280,7 @@ public final class Agent {
       review.alarms().forEach(kind -> raised.add(cluster.name() + ": " + kind));
     }
     if (!raised.isEmpty()) {
-      int moreCount = raised.size() - MAX_NAMED_ALARMS;
-      return "alarms: "
-          + String.join(", ", raised.stream().limit(MAX_NAMED_ALARMS).toList())
-          + (moreCount > 0 ? ", and " + moreCount + " more" : "");
+      return "alarms: " + ListText.ofFirst(raised);
     }
     // An empty folder may be a volume that is not mounted.
     if (clusters().isEmpty()) {

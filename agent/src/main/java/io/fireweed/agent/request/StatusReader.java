@@ -25,6 +25,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
+import java.util.stream.Stream;
 
 /// Reads the status of configured clusters: from this machine's agent, or else from the repository.
 ///
@@ -80,10 +81,12 @@ public final class StatusReader implements Closeable {
                 clock.instant())
             : CopyFacts.read(repository.store(), settings)
                 .over(RepositoryFacts.read(repository, cluster, clock.instant()), clock.instant());
+    // A broken file is the cause of the other alarms.
+    Stream<AgentAlarm> mistake =
+        settings.configured().findMistake(cluster).map(AgentAlarm::ofUnusedFile).stream();
     return new ClusterStatus(
-        listed.with(
-            settings.configured().findMistake(cluster).map(AgentAlarm::ofUnusedFile).stream()
-                .toList()),
+        listed.withFindings(
+            listed.warnings(), Stream.concat(mistake, listed.alarms().stream()).toList()),
         ClusterStatus.Source.REPOSITORY,
         clock.instant());
   }

@@ -15,6 +15,7 @@ import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.fault.UnavailableException;
+import io.fireweed.format.text.ListText;
 import io.fireweed.format.wire.Bytes;
 import java.io.IOException;
 import java.time.Duration;
@@ -248,7 +249,7 @@ public record Catalog(
                             one ->
                                 name.isEmpty() || one.isEmpty() || one.equalsIgnoreCase(name.get()))
                         .toList());
-    String found = Bytes.ofUtf8(String.join(", ", all)).toString();
+    String found = Bytes.ofUtf8(ListText.ofFirst(all)).toString();
     if (fitting.isEmpty()) {
       throw new NotFoundException(
           Code.BACKUPS_NOT_FOUND,

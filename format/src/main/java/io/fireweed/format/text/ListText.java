@@ -5,6 +5,8 @@ import java.util.stream.Collectors;
 
 /// Writes names, ids or addresses as part of a sentence.
 public final class ListText {
+  private static final int FEW = 10;
+
   private ListText() {}
 
   /// {@return the items with commas between them, or `none`}
@@ -12,5 +14,11 @@ public final class ListText {
     return items.isEmpty()
         ? "none"
         : items.stream().map(Object::toString).collect(Collectors.joining(", "));
+  }
+
+  /// {@return the same for a list that may be long} Items beyond the tenth are only counted.
+  public static String ofFirst(Collection<?> items) {
+    return of(items.stream().limit(FEW).toList())
+        + (items.size() > FEW ? ", and " + (items.size() - FEW) + " more" : "");
   }
 }

@@ -118,6 +118,8 @@ class FleetIT {
         .first()
         .asString()
         .contains("\"c07\"");
+    assertThat(machine.fireweed("status --cluster other").requireExit(2).err())
+        .contains("only c00, ", "c09, and 10 more");
     assertThat(List.of(health(""), health("?cluster=c07"), health("?cluster=c08")))
         .containsExactly(503, 503, 200);
   }

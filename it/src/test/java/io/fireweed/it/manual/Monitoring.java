@@ -46,7 +46,7 @@ final class Monitoring {
     try (JsonParser json = new JsonFactory().createParser(DASHBOARD.toFile())) {
       while (json.nextValue() != null) {
         if ("expr".equals(json.currentName())) {
-          queries.add(json.getText().replace("$cluster", ".*"));
+          queries.add(json.getText().replace("$cluster", ".*").replace("$__range", "6h"));
         }
       }
     }

@@ -55,7 +55,7 @@ public final class FleetReadiness {
               Readiness.Part.BACKUPS,
               new Finding(
                   Code.BACKUPS_NOT_FOUND,
-                  "there are no backups yet of " + ListText.of(unsaved),
+                  "there are no backups yet of " + ListText.ofFirst(unsaved),
                   "see why with: fireweed status -c FILE")));
     }
     return items;

@@ -11,6 +11,7 @@ import io.fireweed.archive.store.Stores;
 import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.text.HumanText;
+import io.fireweed.format.text.ListText;
 import io.fireweed.format.text.RawWords;
 import java.io.IOException;
 import java.io.InputStream;
@@ -148,7 +149,7 @@ public record OpenRepository(
           "%s: the configuration has several clusters (%s), and there are backups of %s only"
               .formatted(
                   repository.store().location(),
-                  String.join(", ", configured),
+                  ListText.ofFirst(configured),
                   one.clusters().getFirst()),
           "name one with --cluster");
     }

@@ -13,6 +13,7 @@ import io.fireweed.cli.command.Invocation;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.Finding;
+import io.fireweed.format.text.ListText;
 import io.fireweed.format.text.RawWords;
 import io.fireweed.host.RunsIn;
 import io.fireweed.restore.folder.LocationSearch;
@@ -212,7 +213,7 @@ public final class RepositoryFlags {
     if (chosen.isEmpty()) {
       throw new CommandFailure(
           ExitCode.USAGE,
-          "the configuration has no cluster %s, only %s".formatted(wanted, String.join(", ", all)));
+          "the configuration has no cluster %s, only %s".formatted(wanted, ListText.ofFirst(all)));
     }
     return chosen;
   }
