@@ -306,9 +306,13 @@ choose_flags() {
       # It lasts, and is to stay small: a young generation that caches hold, an old one that shrinks
       # again, and what the compilers took goes back to the system.
       choose_flags long
-      tuning="$tuning -Xmn12m -Xms24m -XX:MinHeapFreeRatio=10 -XX:MaxHeapFreeRatio=20
+      tuning="$tuning -XX:NewSize=12m -Xms24m -XX:MinHeapFreeRatio=10 -XX:MaxHeapFreeRatio=20
         -XX:MarkSweepDeadRatio=0 -XX:-ShrinkHeapInSteps -XX:+ExitOnOutOfMemoryError -XX:TrimNativeHeapInterval=10000
         -XX:FreqInlineSize=100 -Dio.netty.allocator.type=pooled -Dio.netty.leakDetection.level=disabled"
+      # For many clusters: each connection has a thread, whose caches of buffers would take 0.1 MB of
+      # the heap. Each collection visits all threads, so the young generation grows with the old one.
+      tuning="$tuning -Dio.netty.allocator.smallCacheSize=0 -Dio.netty.allocator.normalCacheSize=0
+        -XX:MaxNewSize=32m"
       export MALLOC_ARENA_MAX="${MALLOC_ARENA_MAX:-2}"
       ;;
     long) tuning="$tool_heap -XX:InlineSmallCode=500 $no_log" ;;

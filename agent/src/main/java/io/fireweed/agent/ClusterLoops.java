@@ -56,6 +56,11 @@ final class ClusterLoops {
     standby.ifPresent(StandbyLoop::start);
   }
 
+  /// Starts the drills, if new settings ask for them.
+  void startDrills() {
+    drills.start();
+  }
+
   Place place() {
     return place;
   }

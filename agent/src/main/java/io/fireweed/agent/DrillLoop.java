@@ -46,8 +46,11 @@ final class DrillLoop {
     this.watched = new WatchedDrills(place, turn, failing, worker::isStopping);
   }
 
+  /// Does nothing until the settings ask for drills. For the agent's main thread.
   void start() {
-    worker.start();
+    if (place.settings().agent().drill().isPresent()) {
+      worker.startOnce();
+    }
   }
 
   void wake() {

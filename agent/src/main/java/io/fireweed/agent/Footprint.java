@@ -5,13 +5,21 @@ package io.fireweed.agent;
 /// The serial collector lets its old generation grow up to the heap's limit before it looks for
 /// garbage there, and that limit is high for the rare step that needs it.
 final class Footprint {
-  private long heapBytes = Runtime.getRuntime().totalMemory();
+  /// A collection stops every cluster's ticks, with a hundred clusters for a quarter of a second.
+  private static final int REST_FACTOR = 100;
 
-  /// Collects if the heap has grown by an eighth since the last time.
+  private long heapBytes = Runtime.getRuntime().totalMemory();
+  private long restedNanos = System.nanoTime();
+
+  /// Collects if the heap has grown by an eighth since the last time. That takes at most a
+  /// hundredth of the time, unless the heap has grown by half.
   void trim() {
-    if (Runtime.getRuntime().totalMemory() > heapBytes + heapBytes / 8) {
+    long began = System.nanoTime();
+    long growthBytes = Runtime.getRuntime().totalMemory() - heapBytes;
+    if (growthBytes > heapBytes / (began - restedNanos < 0 ? 2 : 8)) {
       System.gc();
       heapBytes = Runtime.getRuntime().totalMemory();
+      restedNanos = began + REST_FACTOR * (System.nanoTime() - began);
     }
   }
 }

@@ -34,8 +34,11 @@ final class MaintenanceLoop {
     this.status = new MaintenanceStatus(place.log(), System::nanoTime);
   }
 
+  /// Does nothing until the settings ask for maintenance. For the agent's main thread.
   void start() {
-    worker.start();
+    if (!place.settings().agent().maintenance().equals(MaintenanceSettings.OFF)) {
+      worker.startOnce();
+    }
   }
 
   void wake() {

@@ -95,6 +95,8 @@ final class ServedCluster {
     setup = Optional.of(new ClusterSetup(shared, cluster, watch, around.host()));
     loops.forEach(ClusterLoops::renew);
     maintenance.ifPresent(MaintenanceLoop::wake);
+    loops.forEach(ClusterLoops::startDrills);
+    maintenance.ifPresent(MaintenanceLoop::start);
   }
 
   /// Raises an alarm, and goes on with the old settings if there are any.
@@ -251,7 +253,9 @@ final class ServedCluster {
   /// A repository that gets no backups has outdated warnings, so those of the other one count.
   private Coverage withCurrentWarnings(ClusterLoops one) {
     Coverage own = one.coverage();
-    return Stream.concat(Stream.of(own), loops.stream().map(ClusterLoops::coverage))
+    return Stream.concat(
+            Stream.of(own),
+            loops.stream().filter(other -> !other.equals(one)).map(ClusterLoops::coverage))
         .filter(
             any -> any.alarms().stream().noneMatch(alarm -> alarm.kind() == AgentAlarm.Kind.BEHIND))
         .findFirst()

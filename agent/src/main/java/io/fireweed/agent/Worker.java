@@ -46,6 +46,14 @@ final class Worker {
     thread.start();
   }
 
+  /// Starts a worker that has work only with some settings, unless it was started. A hundred idle
+  /// threads would cost memory, and time in every collection.
+  void startOnce() {
+    if (thread.getState() == Thread.State.NEW) {
+      start();
+    }
+  }
+
   /// Ends the pause, or spares it the next.
   void wake() {
     calls.release();
@@ -67,8 +75,9 @@ final class Worker {
     return isStopping;
   }
 
+  /// {@return false if its thread has ended}
   boolean isAlive() {
-    return thread.isAlive();
+    return thread.getState() != Thread.State.TERMINATED;
   }
 
   /// {@return whether it has ended within that time}

@@ -4,7 +4,6 @@ import io.fireweed.agent.status.ServiceHints;
 import io.fireweed.archive.object.HistoryRecord;
 import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.object.Label;
-import io.fireweed.format.disk.AtomicFile;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.disk.DiskFile;
 import io.fireweed.format.disk.FileOwner;
@@ -166,13 +165,18 @@ public final class Mailbox {
     return letters;
   }
 
+  /// An answer is not synced: nobody waits for it after a crash, and `status` asks for a hundred.
   private void write(Path target, Label answer, Consumer<Exception> failures) {
-    try (AtomicFile file = AtomicFile.create(disk, target)) {
-      file.file().write(answer.encode(Keys.NONE).buffer(), 0);
-      FileOwner.inherit(file.file().path());
-      file.publish();
+    Path unfinished = folder.resolve("new-" + target.getFileName());
+    try {
+      try (DiskFile file = disk.create(unfinished)) {
+        file.write(answer.encode(Keys.NONE).buffer(), 0);
+      }
+      FileOwner.inherit(unfinished);
+      disk.replace(unfinished, target);
     } catch (Fault | IOException failure) {
       try {
+        disk.delete(unfinished);
         // An empty file needs no room, and ends the wait of the command.
         disk.create(target).close();
       } catch (IOException also) {

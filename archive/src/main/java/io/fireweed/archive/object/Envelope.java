@@ -28,7 +28,7 @@ final class Envelope {
   static final int LABEL_MAGIC = 0x184d2a50;
 
   static final int BUFFER_BYTES = 1 << 17;
-  private static final int LEVEL = 1;
+  static final int LEVEL = 1;
 
   /// A thread of zstd compresses a base while the caller reads and encrypts, and a third thread
   /// digests and writes. The result is still a single frame.
@@ -76,7 +76,7 @@ final class Envelope {
     return new PackedObject(name, target, checksum.getValue());
   }
 
-  private static OutputStream encrypting(OutputStream stored, Keys keys) throws IOException {
+  static OutputStream encrypting(OutputStream stored, Keys keys) throws IOException {
     try {
       return Channels.newOutputStream(
           new StandardEncryptingChannelFactory()

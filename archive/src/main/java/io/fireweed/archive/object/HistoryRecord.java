@@ -7,6 +7,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /// How a history began.
 ///
@@ -32,6 +33,7 @@ public record HistoryRecord(
     Optional<ObjectName> restore,
     List<String> laterUsers) {
   private static final String ID = "[0-9a-f]{16}";
+  private static final Pattern ID_PATTERN = Pattern.compile(ID);
 
   public HistoryRecord {
     agrees = List.copyOf(agrees);
@@ -88,7 +90,7 @@ public record HistoryRecord(
   /// An id becomes part of paths.
   static String idOf(Label label, String field) {
     String id = label.text(field);
-    if (!id.matches(ID)) {
+    if (!ID_PATTERN.matcher(id).matches()) {
       throw label.malformed(field, "16 hexadecimal digits", id);
     }
     return id;

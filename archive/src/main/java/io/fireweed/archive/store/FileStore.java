@@ -13,7 +13,6 @@ import io.fireweed.format.fault.UnavailableException;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.host.WorkDiskErrors;
 import java.io.BufferedOutputStream;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -231,18 +230,30 @@ final class FileStore implements ObjectStore {
   @Override
   public void put(String name, Path file) throws IOException {
     try (FileChannel source = FileChannel.open(file)) {
-      write(name, () -> Channels.newInputStream(source.position(0)), this::replace);
+      write(name, out -> copy(source, out), this::replace);
     }
   }
 
   @Override
   public void put(String name, Bytes content) throws IOException {
-    write(name, () -> new ByteArrayInputStream(content.toArray()), this::replace);
+    write(name, out -> out.write(content.toArray()), this::replace);
   }
 
   @Override
   public boolean putIfAbsent(String name, Bytes content) throws IOException {
-    return write(name, () -> new ByteArrayInputStream(content.toArray()), this::link);
+    return write(name, out -> out.write(content.toArray()), this::link);
+  }
+
+  /// Writes an object from its first byte on, as often as it is asked to.
+  private interface Content {
+    void writeTo(OutputStream out) throws IOException;
+  }
+
+  private static void copy(FileChannel source, OutputStream out) throws IOException {
+    OutputStream buffered =
+        new BufferedOutputStream(out, Math.clamp(source.size(), 1, BUFFER_BYTES));
+    Channels.newInputStream(source.position(0)).transferTo(buffered);
+    buffered.flush();
   }
 
   /// Gives a finished file its name, and says whether that name now has its content.
@@ -268,7 +279,7 @@ final class FileStore implements ObjectStore {
     }
   }
 
-  private boolean write(String name, Step<InputStream> content, Naming naming) throws IOException {
+  private boolean write(String name, Content content, Naming naming) throws IOException {
     Path target = path(name);
     Path folder = requireNonNull(target.getParent());
     sweepOnce(folder);
@@ -280,10 +291,7 @@ final class FileStore implements ObjectStore {
         makeFolder(folder);
         try (PartFile part = PartFile.create(folder)) {
           handOver(part.path(), folder);
-          OutputStream out =
-              new BufferedOutputStream(Channels.newOutputStream(part.channel()), BUFFER_BYTES);
-          content.run().transferTo(out);
-          out.flush();
+          content.writeTo(Channels.newOutputStream(part.channel()));
           part.channel().force(true);
           boolean ours = naming.give(part.path(), target);
           disk.forceDirectory(folder);

@@ -8,6 +8,7 @@ import io.fireweed.archive.object.ObjectKind;
 import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.object.PackedObject;
 import io.fireweed.archive.object.Repository;
+import io.fireweed.archive.object.SmallObject;
 import io.fireweed.archive.object.StoredObject;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.RefusedException;
@@ -91,22 +92,29 @@ public final class OwnTicks {
     history = "";
   }
 
-  /// It counts before it is stored: a request that fails may have taken effect.
   void put(String of, PackedObject tick) throws IOException {
-    synchronized (this) {
-      if (replaced.size() > MAX_UNDELETED) {
-        throw new RefusedException(
-            Code.STORAGE_MISCONFIGURED,
-            "cannot delete "
-                + replaced.size()
-                + " ticks that an incremental backup has replaced, so no more ticks are written; other backups continue",
-            "allow these credentials to delete tick-*, or set backup.tick: off");
-      }
-      if (isAt(of)) {
-        ticks.add(tick.name());
-      }
-    }
+    count(of, tick.name());
     StoredObject _ = tick.putInto(repository.store(), machinePath + of + "/");
+  }
+
+  void put(String of, SmallObject tick) throws IOException {
+    count(of, tick.name());
+    repository.store().put(machinePath + of + "/" + tick.name(), tick.content());
+  }
+
+  /// A tick counts before it is stored: a request that fails may have taken effect.
+  private synchronized void count(String of, ObjectName tick) {
+    if (replaced.size() > MAX_UNDELETED) {
+      throw new RefusedException(
+          Code.STORAGE_MISCONFIGURED,
+          "cannot delete "
+              + replaced.size()
+              + " ticks that an incremental backup has replaced, so no more ticks are written; other backups continue",
+          "allow these credentials to delete tick-*, or set backup.tick: off");
+    }
+    if (isAt(of)) {
+      ticks.add(tick);
+    }
   }
 
   /// {@return the newest of a history that goes beyond its head, and not beyond a revision}

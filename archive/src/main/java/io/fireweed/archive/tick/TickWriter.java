@@ -5,6 +5,7 @@ import io.fireweed.archive.object.ObjectKind;
 import io.fireweed.archive.object.PackedObject;
 import io.fireweed.archive.object.Position;
 import io.fireweed.archive.object.Repository;
+import io.fireweed.archive.object.SmallObject;
 import io.fireweed.archive.rows.Chain;
 import io.fireweed.archive.rows.RowSource;
 import io.fireweed.archive.rows.SegmentReader;
@@ -113,10 +114,16 @@ public final class TickWriter {
             .with("member", anchor.member())
             .with("content", around.digest())
             .with("bytes", rows.size());
+    String history = anchor.head().history();
     try (InputStream body =
-            SegmentReader.body(around, new ByteArrayInputStream(rows.toByteArray()));
-        PackedObject packed = PackedObject.of(label, body, repository.keys(), scratch)) {
-      anchor.ticks().put(anchor.head().history(), packed);
+        SegmentReader.body(around, new ByteArrayInputStream(rows.toByteArray()))) {
+      if (rows.size() <= SmallObject.MAX_BODY_BYTES) {
+        anchor.ticks().put(history, SmallObject.of(label, body, repository.keys()));
+      } else {
+        try (PackedObject packed = PackedObject.of(label, body, repository.keys(), scratch)) {
+          anchor.ticks().put(history, packed);
+        }
+      }
     }
     return after;
   }

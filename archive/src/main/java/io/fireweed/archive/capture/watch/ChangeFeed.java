@@ -55,6 +55,10 @@ public final class ChangeFeed implements AutoCloseable {
   /// Reads are remembered for an hour.
   private static final int MAX_READS = 3600;
 
+  /// Those of saved revisions are remembered for five minutes. Only a capture that has turned to
+  /// its spool asks for them, and an hour of them takes 0.4 MB for each cluster.
+  private static final int MAX_SAVED_READS = 300;
+
   private final AnsweringMember member;
   private final GatheringWatch watch;
   private final Journal journal;
@@ -292,6 +296,15 @@ public final class ChangeFeed implements AutoCloseable {
                                     && later.compareTo(READ_EVERY.plus(READ_LIMIT)) <= 0)
                         .map(later -> Math.min(later.toNanos(), System.nanoTime() - read.nanos()))
                         .orElse(0L));
+  }
+
+  /// Forgets what is needed only for the revisions before a saved one.
+  void release(long saved) throws IOException {
+    journal.release(saved);
+    NavigableMap<Long, Read> old = reads.headMap(saved, false);
+    for (int count = old.size(); count > MAX_SAVED_READS; count--) {
+      old.pollFirstEntry();
+    }
   }
 
   /// {@return the highest revision that the cluster is known to have}

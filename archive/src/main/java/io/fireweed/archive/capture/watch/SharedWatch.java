@@ -89,7 +89,7 @@ public final class SharedWatch {
             .mapToLong(Map.Entry::getValue)
             .min();
     if (needed.isPresent()) {
-      feed.journal().release(needed.getAsLong());
+      feed.release(needed.getAsLong());
     } else if (!current.equals(Optional.of(feed))) {
       feed.journal().discard();
     }
