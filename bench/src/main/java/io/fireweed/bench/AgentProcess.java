@@ -43,7 +43,11 @@ final class AgentProcess implements AutoCloseable {
   }
 
   double residentMegabytes() {
-    return ProcessTimer.statusBytes(process.pid(), "VmRSS:") / 1e6;
+    return statusBytes("VmRSS:") / 1e6;
+  }
+
+  long statusBytes(String field) {
+    return ProcessTimer.statusBytes(process.pid(), field);
   }
 
   /// Says so if the figures are of an agent that has not simply followed.
@@ -51,8 +55,10 @@ final class AgentProcess implements AutoCloseable {
   public void close() throws IOException {
     String log = process.log();
     process.stop();
-    if (log.contains("warning") || log.contains("has ended")) {
-      IO.println("\nThe agent was disturbed:\n" + log);
+    List<String> troubles =
+        log.lines().filter(line -> line.contains("warning") || line.contains("has ended")).toList();
+    if (!troubles.isEmpty()) {
+      IO.println("\nThe agent was disturbed:\n" + String.join("\n", troubles));
     }
   }
 }

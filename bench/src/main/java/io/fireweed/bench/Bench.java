@@ -26,6 +26,7 @@ import java.util.Optional;
 /// | `agent harm` | `[name=number...]` | whether agents stall a cluster; see [AgentHarm] |
 /// | `recover` | `[rounds [installation] [row...]]` | a lost cluster returns; see [RecoverBench] |
 /// | `objects` | `[store] [name=number...]` | a million objects; see [ObjectsBench] |
+/// | `fleet` | `[name=number...]` | many clusters; see [FleetBench] |
 /// | `undo`, `ui` | `[rounds [installation]]` | see [UndoBench] and [UiBench] |
 /// | `replay` | `DIRECTORY OUTPUT` | one [ReplayPhase], which `offline` runs in JVMs of their own |
 public final class Bench {
@@ -127,6 +128,15 @@ public final class Bench {
         System.exit(0);
       }
     }
+    if (!words.isEmpty() && words.getFirst().equals("fleet")) {
+      Optional<Arguments> given =
+          Arguments.parse(words.subList(1, words.size()), FleetBench.USUAL, List.of());
+      if (given.isPresent()) {
+        machine();
+        new FleetBench(new Installation(root, work.resolve("fleet")), given.get()).run();
+        System.exit(0);
+      }
+    }
     if (!words.isEmpty() && words.getFirst().equals("objects")) {
       Optional<Arguments> given =
           Arguments.parse(words.subList(1, words.size()), ObjectsBench.USUAL, ObjectsBench.STORES);
@@ -141,6 +151,7 @@ public final class Bench {
         usage: ./dev bench offline [small|1.2g|8g] [rounds]  or  ./dev bench raft [forks]  or
                ./dev bench start|undo|ui [rounds [installation]]  or
                ./dev bench recover [rounds [installation] [backup|guide|lost|later|survive|standby...] [megabytes=2000] [members=1]]  or
+               ./dev bench fleet [clusters=100] [megabytes=1000] [warm=40] [seconds=30]  or
                ./dev bench objects [file|s3] [objects=1000000] [seconds=60]  or
                ./dev bench backup [rounds [installation] [runs|harm|replay|tenfold|file|s3|base...]]  or
                ./dev bench agent [rounds [installation] [lag|cost|latency|idle|flat|visitor|standby...]]  or
