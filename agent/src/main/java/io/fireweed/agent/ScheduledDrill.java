@@ -5,6 +5,7 @@ import io.fireweed.agent.status.DrillRecord;
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.Moment;
 import io.fireweed.archive.catalog.Overview;
+import io.fireweed.archive.point.BaseCheck;
 import io.fireweed.archive.point.BuiltPoint;
 import io.fireweed.archive.point.PointBuilder;
 import io.fireweed.archive.point.PointRequest;
@@ -74,8 +75,8 @@ record ScheduledDrill(Place place, AgentSettings.Drill settings, OpenRepository 
   private static BuiltPoint buildNewest(Catalog catalog, PointRequest.Shape shape, Scratch scratch)
       throws IOException {
     PointRequest request =
-        new PointRequest(
-            new Moment.Latest(), Optional.empty(), shape, PointRequest.Dissent.REFUSED);
+        new PointRequest(new Moment.Latest(), Optional.empty(), shape, PointRequest.Dissent.REFUSED)
+            .with(BaseCheck.FULL);
     return new PointBuilder(catalog, request, scratch, Progress.NONE).build();
   }
 

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.util.Optional;
+import java.util.OptionalInt;
 
 /// Writes the pieces of a snapshot stream and digests all but the last 32 bytes, which are the
 /// digest. A stream that just ends, however politely, is not a snapshot.
@@ -48,7 +49,8 @@ final class SnapshotReceiver {
               + ", found "
               + tail.digest().toHex());
     }
-    return new SnapshotTransfer(sizeBytes, tail.last(), storageVersion);
+    return new SnapshotTransfer(
+        sizeBytes, tail.last(), OptionalInt.of(tail.crc32c()), storageVersion);
   }
 
   private void add(ByteBuffer blob, TailDigest digest) throws IOException {

@@ -5,8 +5,9 @@ import io.fireweed.format.wire.Bytes;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
+import java.util.zip.CRC32C;
 
-/// SHA-256 of a stream without its last 32 bytes.
+/// SHA-256 and CRC-32C of a stream without its last 32 bytes. Both are fed the same buffers.
 ///
 /// Invariant: of what was taken, all but `held` is digested, and `held` is 32 bytes, or all there
 /// is.
@@ -17,10 +18,11 @@ final class TailDigest {
   private static final ByteBuffer NOTHING = ByteBuffer.wrap(new byte[0]);
 
   private final MessageDigest digest = Sha256Trailer.digest();
+  private final CRC32C checksum = new CRC32C();
   private ByteBuffer held = NOTHING;
 
-  /// The last bytes of a stream, and the digest of those before.
-  record Tail(Bytes digest, Bytes last) {}
+  /// The last bytes of a stream, and the digest and checksum of those before.
+  record Tail(Bytes digest, int crc32c, Bytes last) {}
 
   /// Takes the next bytes, which must lie in an array and stay as they are.
   void add(ByteBuffer piece) {
@@ -30,6 +32,7 @@ final class TailDigest {
       held = NOTHING;
       holdLast(both);
     } else {
+      checksum.update(held.duplicate());
       digest.update(held);
       holdLast(piece);
     }
@@ -37,7 +40,10 @@ final class TailDigest {
 
   /// {@return the outcome; nothing may be added any more}
   Tail finish() {
-    return new Tail(Bytes.of(digest.digest()), Bytes.of(MemorySegment.ofBuffer(held)));
+    return new Tail(
+        Bytes.of(digest.digest()),
+        (int) checksum.getValue(),
+        Bytes.of(MemorySegment.ofBuffer(held)));
   }
 
   /// Digests all of `bytes` but the last 32, which it keeps.
@@ -45,6 +51,7 @@ final class TailDigest {
     int ripe = Math.max(0, bytes.remaining() - Sha256Trailer.LENGTH);
     byte[] array = bytes.array();
     int start = bytes.arrayOffset() + bytes.position();
+    checksum.update(array, start, ripe);
     for (int at = 0; at < ripe; at += CALL_BYTES) {
       digest.update(array, start + at, Math.min(CALL_BYTES, ripe - at));
     }

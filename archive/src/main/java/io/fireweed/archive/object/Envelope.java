@@ -36,15 +36,41 @@ final class Envelope {
 
   private Envelope() {}
 
+  /// Writes the compressed body of an object.
+  interface Body {
+    void writeTo(OutputStream out) throws IOException;
+  }
+
+  /// {@return a body that compresses a stream}
+  static Body compressing(Label label, InputStream body) {
+    return out -> {
+      ZstdLibrary.load();
+      try (ZstdOutputStreamNoFinalizer packing = new ZstdOutputStreamNoFinalizer(out, LEVEL)) {
+        if (isBase(label)) {
+          packing.setWorkers(BASE_WORKERS);
+        }
+        copy(body, packing);
+      }
+    };
+  }
+
+  static void copy(InputStream in, OutputStream out) throws IOException {
+    byte[] piece = new byte[BUFFER_BYTES];
+    for (int count = in.read(piece); count >= 0; count = in.read(piece)) {
+      out.write(piece, 0, count);
+    }
+  }
+
+  private static boolean isBase(Label label) {
+    return label.kind().equals(ObjectKind.BASE.word());
+  }
+
   /// Writes the object into an existing, empty file.
-  static PackedObject pack(Label label, InputStream body, Keys keys, Path target)
-      throws IOException {
-    ZstdLibrary.load();
+  static PackedObject pack(Label label, Body body, Keys keys, Path target) throws IOException {
     MessageDigest digest = Sha256Trailer.digest();
     CRC32C checksum = new CRC32C();
     Bytes text =
         (keys.hasRecipient() ? label.with("link-key", keys.linkKey()) : label).encode(keys);
-    boolean isBase = label.kind().equals(ObjectKind.BASE.word());
     try (OutputStream file =
             new DigestOutputStream(
                 new BufferedOutputStream(
@@ -52,8 +78,8 @@ final class Envelope {
                         Files.newOutputStream(target, StandardOpenOption.WRITE), checksum),
                     BUFFER_BYTES),
                 digest);
-        OutputStream stored = isBase ? new WriteBehindOutput(file) : file) {
-      OutputStream plain = keys.hasRecipient() ? encrypting(stored, keys) : stored;
+        OutputStream stored = isBase(label) ? new WriteBehindOutput(file) : file;
+        OutputStream plain = keys.hasRecipient() ? encrypting(stored, keys) : stored) {
       plain.write(
           ByteBuffer.allocate(2 * Integer.BYTES)
               .order(ByteOrder.LITTLE_ENDIAN)
@@ -61,15 +87,7 @@ final class Envelope {
               .putInt(text.length())
               .array());
       plain.write(text.toArray());
-      try (ZstdOutputStreamNoFinalizer packing = new ZstdOutputStreamNoFinalizer(plain, LEVEL)) {
-        if (isBase) {
-          packing.setWorkers(BASE_WORKERS);
-        }
-        byte[] piece = new byte[BUFFER_BYTES];
-        for (int count = body.read(piece); count >= 0; count = body.read(piece)) {
-          packing.write(piece, 0, count);
-        }
-      }
+      body.writeTo(plain);
     }
     ObjectName name =
         ObjectName.of(label, Bytes.of(digest.digest()), keys.hasRecipient() ? ".zst.age" : ".zst");

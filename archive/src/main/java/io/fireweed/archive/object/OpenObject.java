@@ -11,6 +11,7 @@ import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.host.ReadAheadInput;
+import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -18,7 +19,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.channels.Channels;
 import java.nio.channels.ReadableByteChannel;
-import java.security.DigestInputStream;
+import java.security.DigestOutputStream;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 
@@ -37,7 +38,7 @@ public final class OpenObject extends InputStream {
   private InputStream body;
 
   OpenObject(InputStream source, ObjectName name, Keys keys, String where) throws IOException {
-    this.stored = new Stored(source);
+    this.stored = new Stored(source, name.kind());
     this.name = name;
     this.where = where;
     try {
@@ -55,7 +56,7 @@ public final class OpenObject extends InputStream {
       name.requireFits(label, where);
       this.body = new ZstdInputStreamNoFinalizer(plain, RecyclingBufferPool.INSTANCE);
     } catch (IOException | RuntimeException failure) {
-      source.close();
+      stored.release();
       throw translated(failure);
     }
   }
@@ -129,19 +130,24 @@ public final class OpenObject extends InputStream {
 
   @Override
   public void close() throws IOException {
-    try (InputStream _ = stored.source) {
+    try (Closeable _ = stored::release) {
       body.close();
     }
   }
 
   /// The stored bytes, digested on the way. A read fills its buffer, as the age library expects.
+  ///
+  /// Another thread digests a base, because that takes as long as its decompression.
   private static final class Stored implements ReadableByteChannel {
     private final InputStream source;
     private final MessageDigest digest = Sha256Trailer.digest();
     private final byte[] piece = new byte[1 << 15];
+    private final OutputStream digesting;
 
-    Stored(InputStream source) {
+    Stored(InputStream source, ObjectKind kind) {
       this.source = source;
+      OutputStream sink = new DigestOutputStream(OutputStream.nullOutputStream(), digest);
+      this.digesting = kind == ObjectKind.BASE ? new WriteBehindOutput(sink) : sink;
     }
 
     @Override
@@ -152,7 +158,7 @@ public final class OpenObject extends InputStream {
         if (count < 0) {
           return total == 0 ? -1 : total;
         }
-        digest.update(piece, 0, count);
+        digesting.write(piece, 0, count);
         target.put(piece, 0, count);
         total += count;
       }
@@ -160,8 +166,15 @@ public final class OpenObject extends InputStream {
     }
 
     Bytes digestOfAll() throws IOException {
-      new DigestInputStream(source, digest).transferTo(OutputStream.nullOutputStream());
+      source.transferTo(digesting);
+      digesting.close();
       return Bytes.of(digest.digest());
+    }
+
+    void release() throws IOException {
+      try (source) {
+        digesting.close();
+      }
     }
 
     @Override

@@ -157,7 +157,7 @@ public final class Audit {
 
   private void replay(BackupChain chain, Tally tally) throws IOException {
     try (Replay replay =
-        new Replay(catalog.repository(), ReplayPlan.of(chain), scratch, progress)) {
+        new Replay(catalog.repository(), ReplayPlan.of(chain), BaseCheck.FULL, scratch, progress)) {
       Examination base = Examination.of(replay.first().tx());
       if (!base.isSound()) {
         throw new UnusableObject(
@@ -268,7 +268,9 @@ public final class Audit {
       folder.requireOwn(repository.label(folder.path(), name), where(folder, name));
       scratch
           .disk()
-          .delete(UnpackedBase.of(repository, folder.path(), name, scratch, 0, progress).file());
+          .delete(
+              UnpackedBase.of(repository, folder.path(), name, BaseCheck.FULL, scratch, 0, progress)
+                  .file());
     } else {
       try (OpenObject object = repository.open(folder.path(), name)) {
         if (!name.kind().isHash()) {

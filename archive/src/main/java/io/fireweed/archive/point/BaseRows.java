@@ -45,7 +45,8 @@ public final class BaseRows implements AutoCloseable {
       Repository repository, Folder folder, ObjectName name, Scratch scratch, Progress progress)
       throws IOException {
     String where = repository.where(folder.path() + name);
-    UnpackedBase base = UnpackedBase.of(repository, folder.path(), name, scratch, 0, progress);
+    UnpackedBase base =
+        UnpackedBase.of(repository, folder.path(), name, BaseCheck.FAST, scratch, 0, progress);
     folder.requireOwn(base.label(), where);
     SnapshotImage image = SnapshotImage.open(scratch.disk(), base.file());
     try {

@@ -25,7 +25,7 @@ final class EarlierPoint extends Shortcut {
       if (from.isEmpty() || from.get().findMisfit(writer, plan).isPresent()) {
         return Optional.empty();
       }
-      ledger.addAll(writer.scratch().disk(), moved);
+      new KeptLedger(writer.scratch()).fill(ledger, moved);
       return Optional.of(writer.move(plan, from.get(), moved, ledger));
     } finally {
       Files.deleteIfExists(moved);

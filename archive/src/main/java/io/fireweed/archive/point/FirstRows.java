@@ -25,11 +25,15 @@ record FirstRows(Label label, BaseRest rest, ReadTx tx, long revision, Closeable
 
   /// {@return the base of a chain, from the store}
   static Source ofBase(
-      Repository repository, BackupChain chain, Scratch scratch, Progress progress) {
+      Repository repository,
+      BackupChain chain,
+      BaseCheck check,
+      Scratch scratch,
+      Progress progress) {
     return alsoBytes -> {
       UnpackedBase base =
           UnpackedBase.of(
-              repository, chain.folder().path(), chain.base(), scratch, alsoBytes, progress);
+              repository, chain.folder().path(), chain.base(), check, scratch, alsoBytes, progress);
       chain
           .folder()
           .requireOwn(base.label(), repository.where(chain.folder().path() + chain.base()));

@@ -29,6 +29,7 @@ public final class PointBuilder {
   private final Scratch scratch;
   private final Progress progress;
   private final ClusterGenerations generations;
+  private final QuotaCheck quota;
 
   /// A point, with the ledger and the witness results of its replay.
   ///
@@ -43,6 +44,14 @@ public final class PointBuilder {
   /// @param catalog of one cluster
   public PointBuilder(Catalog catalog, PointRequest request, Scratch scratch, Progress progress)
       throws IOException {
+    this(catalog, QuotaCheck.of(catalog), request, scratch, progress);
+  }
+
+  /// @param catalog may be a part of a cluster's catalog, without the heads that know the quota
+  public PointBuilder(
+      Catalog catalog, QuotaCheck quota, PointRequest request, Scratch scratch, Progress progress)
+      throws IOException {
+    this.quota = quota;
     this.catalog = catalog.reaching(request.moment());
     this.request = request.withPin(catalog);
     this.scratch = scratch;
@@ -125,6 +134,7 @@ public final class PointBuilder {
         generations,
         request,
         new PointChooser(catalog, generations, request),
+        quota,
         scratch,
         progress);
   }
@@ -138,8 +148,8 @@ public final class PointBuilder {
       ReplayPlan plan = chooser.plan();
       ClusterGeneration generation = chooser.generation();
       BackupChain chain = plan.chain();
-      try (Replay replay = new Replay(catalog.repository(), plan, scratch, progress)) {
-
+      try (Replay replay =
+          new Replay(catalog.repository(), plan, request.baseCheck(), scratch, progress)) {
         replay.run(request.shape(), progress);
         Optional<String> dissent = verifier.checkWitnesses(replay);
         if (dissent.isEmpty()) {
@@ -167,7 +177,8 @@ public final class PointBuilder {
       } catch (UnusableObject unusable) {
         if (listCount < MAX_LISTS && isDeletedTick(plan, unusable)) {
           Catalog fresh = catalog.readAgain();
-          return new PointBuilder(fresh, request, scratch, progress).build(listCount + 1, ending);
+          return new PointBuilder(fresh, quota, request, scratch, progress)
+              .build(listCount + 1, ending);
         }
         if (!catalog.isFull()) {
           break;
@@ -176,7 +187,8 @@ public final class PointBuilder {
       }
     }
     // An old chain may stand in for a damaged base, or show that a machine's hashes do not count.
-    return new PointBuilder(catalog.inFull(), request, scratch, progress).build(listCount, ending);
+    return new PointBuilder(catalog.inFull(), quota, request, scratch, progress)
+        .build(listCount, ending);
   }
 
   /// {@return whether the unusable object is a tick that was deleted after the listing}

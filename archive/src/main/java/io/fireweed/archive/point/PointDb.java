@@ -7,6 +7,7 @@ import io.fireweed.format.bbolt.BulkOptions;
 import io.fireweed.format.bbolt.BulkWriter;
 import io.fireweed.format.bbolt.Cursor;
 import io.fireweed.format.bbolt.Db;
+import io.fireweed.format.bbolt.DbFile;
 import io.fireweed.format.bbolt.DbOptions;
 import io.fireweed.format.bbolt.DefragmentedSize;
 import io.fireweed.format.bbolt.Meta;
@@ -29,28 +30,34 @@ import java.util.List;
 /// Makes the db of a replayed chain: the rows of base and segments up to the revision, as far as
 /// the ledger has them, and the [SmallBuckets].
 ///
-/// The unpacked base becomes that db if it will be tight by the rule of [Defragmentation].
-/// Otherwise a new file is written, front to back.
+/// The unpacked base becomes that db if few of its rows must be deleted, and the [SizeRule] accepts
+/// the result. Otherwise a new file is written, front to back.
 final class PointDb {
+  /// Deleting one row from a db takes about as long as writing so many bytes of a new one.
+  private static final long DELETION_COST_BYTES = 8 << 10;
+
+  /// So many deletions take no noticeable time.
+  private static final long FREE_DELETIONS = 1000;
+
   private final Replay replay;
   private final SmallBuckets small;
   private final long revision;
   private final Scratch scratch;
-  private final long defragmentedBytes;
+  private final SizeRule size;
   private int writtenCount;
 
-  PointDb(Replay replay, SmallBuckets small, Scratch scratch) {
+  PointDb(Replay replay, SmallBuckets small, SizeRule size, Scratch scratch) {
     this.replay = replay;
     this.small = small;
     this.scratch = scratch;
     this.revision = replay.revision();
-    this.defragmentedBytes = compactAndMeasure(replay.ledger(), small, revision);
+    this.size = size;
   }
 
-  /// Compacts a ledger to the rows of a point. Returns the size that the point's db would have
-  /// after etcd's defragmentation.
-  static long compactAndMeasure(RowLedger ledger, SmallBuckets small, long revision) {
-    ledger.compact(small.compactRevision());
+  /// {@return the size that a point's db would have after etcd's defragmentation}
+  ///
+  /// @param ledger has only the rows of the point
+  static long defragmentedBytes(RowLedger ledger, SmallBuckets small, long revision) {
     DefragmentedSize size = new DefragmentedSize();
     for (Bytes name : small.names()) {
       if (name.equals(EtcdBucket.KEY.bytes())) {
@@ -69,7 +76,9 @@ final class PointDb {
     replay.ledger().measure(replay.first().revision(), revision, added);
     added.endBucket();
     if (base.meta().pageSize() != BulkOptions.ETCD.pageSize()
-        || !Defragmentation.isTight(base.sizeBytes() + added.bytes(), defragmentedBytes)
+        || (replay.droppedFirstRowCount() - FREE_DELETIONS) * DELETION_COST_BYTES
+            > size.defragmentedBytes()
+        || !size.accepts(base.file(), base.sizeBytes() + added.bytes())
         || !scratch.hasRoomToGrow(base.file(), added.bytes())) {
       return writeAnew();
     }
@@ -82,13 +91,18 @@ final class PointDb {
       readLaterRows(changes::put);
       changes.finish(small);
     }
-    return finishInPlace(scratch, base.file(), revision, defragmentedBytes);
+    return finishInPlace(scratch, base.file(), revision, size);
   }
 
   /// Makes the file of a point from a db that was changed in place, and reads it back.
-  static CheckedDb finishInPlace(
-      Scratch scratch, Path changed, long revision, long defragmentedBytes) throws IOException {
-    if (!Defragmentation.applyTo(scratch.disk(), changed, defragmentedBytes)) {
+  static CheckedDb finishInPlace(Scratch scratch, Path changed, long revision, SizeRule size)
+      throws IOException {
+    long sizeBytes;
+    try (DbFile db = DbFile.open(scratch.disk(), changed)) {
+      sizeBytes = db.current().sizeBytes();
+    }
+    if (size.accepts(changed, sizeBytes)
+        || !Defragmentation.applyTo(scratch.disk(), changed, size.defragmentedBytes())) {
       SnapshotSeal.trim(scratch.disk(), changed);
     }
     Path target = scratch.freshBeside(changed, nameOf(revision));
@@ -100,7 +114,7 @@ final class PointDb {
   /// Writes a new file, and reads it back. The db of the first rows is only read.
   CheckedDb writeAnew() throws IOException {
     // BulkWriter exceeds the defragmented size by at most 2 %.
-    long mostBytes = defragmentedBytes + defragmentedBytes / 50;
+    long mostBytes = size.defragmentedBytes() + size.defragmentedBytes() / 50;
     Path target = scratch.freshDb(nameOf(revision), mostBytes, 0, "the db");
     try (DiskFile file = new WriteBehind(scratch.disk().create(target));
         Closeable _ = scratch.syncEarly(target)) {

@@ -14,9 +14,23 @@ import java.util.Optional;
 /// @param history the id of a folder, to choose among histories that contradict each other
 /// @param pin takes the place of the moment, if the caller has already read the pin
 public record PointRequest(
-    Moment moment, Optional<String> history, Shape shape, Dissent dissent, Optional<Pin> pin) {
+    Moment moment,
+    Optional<String> history,
+    Shape shape,
+    Dissent dissent,
+    Optional<Pin> pin,
+    BaseCheck baseCheck) {
   public PointRequest(Moment moment, Optional<String> history, Shape shape, Dissent dissent) {
     this(moment, history, shape, dissent, Optional.empty());
+  }
+
+  public PointRequest(
+      Moment moment, Optional<String> history, Shape shape, Dissent dissent, Optional<Pin> pin) {
+    this(moment, history, shape, dissent, pin, BaseCheck.FAST);
+  }
+
+  public PointRequest with(BaseCheck check) {
+    return new PointRequest(moment, history, shape, dissent, pin, check);
   }
 
   /// {@return this request with its pin looked up, and with the pin's history unless a history was
@@ -28,7 +42,7 @@ public record PointRequest(
                 new Pins(catalog.repository()).require(catalog.clusters().getFirst(), name))
             : pin;
     return new PointRequest(
-        moment, history.or(() -> found.map(Pin::history)), shape, dissent, found);
+        moment, history.or(() -> found.map(Pin::history)), shape, dissent, found, baseCheck);
   }
 
   /// {@return the moment that was asked for, with a pin replaced by its revision}

@@ -32,6 +32,7 @@ record PointWriter(
     ClusterGenerations generations,
     PointRequest request,
     PointChooser chooser,
+    QuotaCheck quota,
     Scratch scratch,
     Progress progress) {
   private static final int LEASES_A_LINE = 100;
@@ -61,8 +62,8 @@ record PointWriter(
     try (MovingDb db = new MovingDb(scratch.disk(), moved, ledger, from.end())) {
       small = db.move(increment);
     }
-    long defragmentedBytes = PointDb.compactAndMeasure(ledger, small, plan.revision());
-    CheckedDb written = PointDb.finishInPlace(scratch, moved, plan.revision(), defragmentedBytes);
+    SizeRule size = compactAndMeasure(ledger, small, increment.metadata(), plan.revision());
+    CheckedDb written = PointDb.finishInPlace(scratch, moved, plan.revision(), size);
     Examination.Contents _ = written.examination().requireSound();
     long chainRevision = plan.chain().revision();
     return finish(
@@ -100,7 +101,8 @@ record PointWriter(
     ReplayPlan plan = replay.plan();
     SmallBuckets small =
         new SmallBuckets(replay.metadata(), replay.ledger(), plan.revision(), request.shape());
-    PointDb db = new PointDb(replay, small, scratch);
+    SizeRule size = compactAndMeasure(replay.ledger(), small, replay.metadata(), plan.revision());
+    PointDb db = new PointDb(replay, small, size, scratch);
     // A member's db is only read, and a base that may be damaged gets new pages.
     CheckedDb written =
         source.isPresent() || request.dissent() == PointRequest.Dissent.ACCEPTED
@@ -122,6 +124,17 @@ record PointWriter(
             replay.witnessResults().agreedUpTo(chainRevision),
             replay.damagedWitnesses(),
             dissent));
+  }
+
+  /// Compacts a ledger to the rows of a point. Returns the rule for the size of the point's db.
+  private SizeRule compactAndMeasure(
+      RowLedger ledger, SmallBuckets small, ReplayedMetadata metadata, long revision) {
+    ledger.compact(small.compactRevision());
+    return new SizeRule(
+        scratch,
+        quota,
+        QuotaCheck.wasFull(metadata.surroundings()),
+        PointDb.defragmentedBytes(ledger, small, revision));
   }
 
   /// A db that has been written and read back.
@@ -166,21 +179,24 @@ record PointWriter(
             && plan.endsWithObject()
             && confirmation.dissent().isEmpty()
             && made.written().examination().isSound();
-    return new BuiltPoint(
-        made.written().file(),
-        chooser.generation(),
-        plan,
-        made.ticks(),
-        made.written(),
-        made.metadata().surroundings(),
-        base.version(),
-        confirmation.proven(),
-        confirmation.agreed(),
-        chooser.losses().splits(plan.revision()),
-        losses,
-        warnings,
-        canMove ? Optional.of(checkpoint) : Optional.empty(),
-        made.source());
+    BuiltPoint point =
+        new BuiltPoint(
+            made.written().file(),
+            chooser.generation(),
+            plan,
+            made.ticks(),
+            made.written(),
+            made.metadata().surroundings(),
+            base.version(),
+            confirmation.proven(),
+            confirmation.agreed(),
+            chooser.losses().splits(plan.revision()),
+            losses,
+            warnings,
+            canMove ? Optional.of(checkpoint) : Optional.empty(),
+            made.source());
+    new KeptLedger(scratch).keep(point, made.ledger());
+    return point;
   }
 
   private HashKv requireAsReplayed(Made made) {

@@ -2,6 +2,7 @@ package io.fireweed.archive.point;
 
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.object.DbUsage;
+import io.fireweed.archive.rows.Surroundings;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Finding;
 import io.fireweed.format.schema.AlarmRow;
@@ -26,7 +27,11 @@ public record QuotaCheck(Optional<Long> quotaBytes) {
 
   /// {@return whether the cluster refused writes for lack of room at a point}
   public static boolean wasFull(BuiltPoint point) {
-    return point.surroundings().alarms().stream()
+    return wasFull(point.surroundings());
+  }
+
+  static boolean wasFull(Surroundings surroundings) {
+    return surroundings.alarms().stream()
         .anyMatch(alarm -> alarm.type().equals(Optional.of(AlarmRow.Type.NOSPACE)));
   }
 

@@ -52,13 +52,14 @@ final class Replay implements AutoCloseable {
   private int firstRowCount;
 
   /// @throws UnusableObject if the base or a tick is damaged or gone
-  Replay(Repository repository, ReplayPlan plan, Scratch scratch, Progress progress)
+  Replay(
+      Repository repository, ReplayPlan plan, BaseCheck check, Scratch scratch, Progress progress)
       throws IOException {
     this(
         repository,
         plan,
         scratch,
-        FirstRows.ofBase(repository, plan.chain(), scratch, progress),
+        FirstRows.ofBase(repository, plan.chain(), check, scratch, progress),
         plan.chain().base().to());
   }
 
@@ -167,8 +168,12 @@ final class Replay implements AutoCloseable {
 
   /// {@return whether the ledger still has every one of the first rows, and none is too new}
   boolean keepsAllFirstRows() {
-    return ledger.countUpTo(Math.min(first.revision(), revision())) == firstRowCount
-        && HashKv.currentRevision(first.tx()) <= first.revision();
+    return droppedFirstRowCount() == 0 && HashKv.currentRevision(first.tx()) <= first.revision();
+  }
+
+  /// {@return how many of the first rows the ledger has lost by compactions, or are too new}
+  int droppedFirstRowCount() {
+    return firstRowCount - ledger.countUpTo(Math.min(first.revision(), revision()));
   }
 
   ReadTx firstRows() {

@@ -42,7 +42,12 @@ public final class Scratch implements AutoCloseable {
   ///
   /// @param folder an existing one, from which a file can be renamed into the first member
   /// @param reservedBytes what its disk must have free besides the dbs
-  public record Destination(Path folder, int memberCount, long reservedBytes) {}
+  public record Destination(Path folder, int memberCount, long reservedBytes) {
+    /// {@return the room for a db, and for the members as copies of it}
+    long bytesFor(long dbBytes) {
+      return (long) ((1.0 + memberCount) * dbBytes + reservedBytes);
+    }
+  }
 
   /// {@return whether a folder has the name of a scratch}
   public static boolean isOne(Path folder) {
@@ -113,6 +118,10 @@ public final class Scratch implements AutoCloseable {
     return root.resolve(name);
   }
 
+  Path pathOf(String name) {
+    return root.resolve(name);
+  }
+
   public void requireRoom(long bytes, String what) throws IOException {
     Room.require(root.resolveSibling(""), bytes, what, roomHint);
   }
@@ -174,14 +183,23 @@ public final class Scratch implements AutoCloseable {
     return Room.fits(db, moreBytes) && (!isAtDestination(db) || fitsAtDestination(moreBytes));
   }
 
+  /// {@return whether a db lies at the destination, and both disks have room to spare for members
+  /// of some size}
+  boolean hasRoomForMembersOf(Path db, long dbBytes) throws IOException {
+    if (!isAtDestination(db) || destination.isEmpty()) {
+      return false;
+    }
+    long neededBytes = destination.get().bytesFor(dbBytes);
+    return Room.fits(db, neededBytes) && Room.fits(root, neededBytes);
+  }
+
   /// A db must not take the room in which the members would have fitted as copies of it.
   private boolean fitsAtDestination(long dbBytes) throws IOException {
     if (destination.isEmpty()) {
       return false;
     }
     Destination at = destination.get();
-    long neededBytes = (long) ((1.0 + at.memberCount()) * dbBytes + at.reservedBytes());
-    return Room.device(at.folder()) == device || Room.fits(at.folder(), neededBytes);
+    return Room.device(at.folder()) == device || Room.fits(at.folder(), at.bytesFor(dbBytes));
   }
 
   private Optional<Scratch> openDestination() {

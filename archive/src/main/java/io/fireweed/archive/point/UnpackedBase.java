@@ -20,11 +20,12 @@ import java.util.Deque;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.zip.CRC32C;
 
-/// A base as a db on the local disk, whose bytes had the digest that its label names.
+/// A base as a db on the local disk, whose bytes had the checksum or digest that its label names.
 ///
-/// Three threads work at once: one downloads, decrypts and decompresses, one digests, and one
-/// writes. Without SHA instructions, the digest takes as long as all the rest.
+/// Three threads work at once: one downloads, decrypts and decompresses, one checks, and one
+/// writes. Without SHA instructions, a digest takes as long as all the rest.
 public record UnpackedBase(Label label, Path file) {
   private static final int PIECE_BYTES = 1 << 19;
   private static final int PIECE_COUNT = 8;
@@ -37,20 +38,24 @@ public record UnpackedBase(Label label, Path file) {
       Repository repository,
       String folderPath,
       ObjectName name,
+      BaseCheck check,
       Scratch scratch,
       long alsoBytes,
       Progress progress)
       throws IOException {
     try (OpenObject object = repository.open(folderPath, name)) {
-      long size = object.label().number("bytes");
-      Path path = scratch.freshDb("base.db", size, alsoBytes, "a base and its segments");
+      Label label = object.label();
+      Path path =
+          scratch.freshDb("base.db", label.number("bytes"), alsoBytes, "a base and its segments");
+      Bytes expected = label.bytes("content");
       Bytes found;
       try (DiskFile file = scratch.disk().create(path);
-          Closeable _ =
-              isLikelyKept(name, object.label(), alsoBytes) ? scratch.syncEarly(path) : () -> {}) {
-        found = copy(object, size, file, progress);
+          Closeable _ = scratch.syncEarly(path)) {
+        found =
+            check.acceptsChecksumOf(name, label)
+                ? copyWithChecksum(object, file, progress)
+                : copyWithDigest(object, file, progress);
       }
-      Bytes expected = object.label().bytes("content");
       if (!found.equals(expected)
           || !Bytes.of(object.readNBytes(Sha256Trailer.LENGTH)).equals(expected)) {
         throw new CorruptException(
@@ -61,33 +66,55 @@ public record UnpackedBase(Label label, Path file) {
                 + found.toHex());
       }
       object.finish();
-      return new UnpackedBase(object.label(), path);
+      return new UnpackedBase(label, path);
     }
   }
 
-  /// {@return whether so little was written since the base's compaction that [PointDb] may keep the
-  /// file} A wrong guess costs only time.
-  private static boolean isLikelyKept(ObjectName name, Label label, long segmentBytes) {
-    return label.find("keys").isPresent()
-        && name.to() - name.from() <= label.number("keys") / 100
-        && segmentBytes <= label.number("bytes") / 500;
+  /// {@return the digest of the db, which is that of the label if the checksum matches} Otherwise
+  /// the file is digested, so a wrong checksum alone does not cost the base.
+  private static Bytes copyWithChecksum(OpenObject object, DiskFile file, Progress progress)
+      throws IOException {
+    CRC32C checksum = new CRC32C();
+    copy(object, file, checksum::update, progress);
+    if (checksum.getValue() == object.label().number("crc32c")) {
+      return object.label().bytes("content");
+    }
+    MessageDigest digest = Sha256Trailer.digest();
+    ByteBuffer piece = ByteBuffer.allocate(PIECE_BYTES);
+    for (long at = 0; file.read(piece.clear(), at) > 0; at += piece.position()) {
+      feed(digest, piece.array(), 0, piece.position());
+    }
+    return Bytes.of(digest.digest());
+  }
+
+  /// {@return the digest of the db}
+  private static Bytes copyWithDigest(OpenObject object, DiskFile file, Progress progress)
+      throws IOException {
+    MessageDigest digest = Sha256Trailer.digest();
+    copy(object, file, (bytes, from, count) -> feed(digest, bytes, from, count), progress);
+    return Bytes.of(digest.digest());
+  }
+
+  /// A checksum or a digest, which takes the pieces of the db in their order.
+  private interface Sum {
+    void update(byte[] bytes, int from, int count);
   }
 
   /// The work of the other two threads on one buffer, which the writer hands back.
-  private record Piece(Future<?> digested, Future<byte[]> written) {
+  private record Piece(Future<?> summed, Future<byte[]> written) {
     byte[] await() throws IOException {
-      Object _ = Waiting.on(digested);
+      Object _ = Waiting.on(summed);
       return Waiting.on(written);
     }
   }
 
-  /// {@return the digest of the snapshot without its trailer}
-  private static Bytes copy(OpenObject object, long size, DiskFile file, Progress progress)
+  /// Copies the snapshot without its trailer.
+  private static void copy(OpenObject object, DiskFile file, Sum sum, Progress progress)
       throws IOException {
-    MessageDigest digest = Sha256Trailer.digest();
     Deque<Piece> pieces = new ArrayDeque<>();
+    long size = object.label().number("bytes");
     long imageBytes = size - Sha256Trailer.LENGTH;
-    try (ExecutorService digester = Executors.newSingleThreadExecutor();
+    try (ExecutorService checker = Executors.newSingleThreadExecutor();
         ExecutorService writer = Executors.newSingleThreadExecutor()) {
       for (long at = 0; at < imageBytes; at += PIECE_BYTES) {
         int wanted = (int) Math.min(PIECE_BYTES, imageBytes - at);
@@ -104,7 +131,7 @@ public record UnpackedBase(Label label, Path file) {
         long offset = at;
         pieces.add(
             new Piece(
-                digester.submit(() -> feed(digest, bytes, count)),
+                checker.submit(() -> sum.update(bytes, 0, count)),
                 writer.submit(
                     () -> {
                       file.write(ByteBuffer.wrap(bytes, 0, count), offset);
@@ -116,12 +143,11 @@ public record UnpackedBase(Label label, Path file) {
         byte[] _ = piece.await();
       }
     }
-    return Bytes.of(digest.digest());
   }
 
-  private static void feed(MessageDigest digest, byte[] bytes, int count) {
-    for (int from = 0; from < count; from += DIGESTED_BYTES) {
-      digest.update(bytes, from, Math.min(DIGESTED_BYTES, count - from));
+  private static void feed(MessageDigest digest, byte[] bytes, int from, int count) {
+    for (int at = 0; at < count; at += DIGESTED_BYTES) {
+      digest.update(bytes, from + at, Math.min(DIGESTED_BYTES, count - at));
     }
   }
 }

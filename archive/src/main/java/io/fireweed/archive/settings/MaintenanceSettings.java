@@ -30,10 +30,7 @@ public record MaintenanceSettings(
       String rule, Optional<TimeWindow> window, Duration every, Duration rest) {
     public static final Defragment USUAL =
         new Defragment(
-            "dbSizeFree > 100*1000*1000 && dbSizeFree > dbSize/2 || dbQuotaUsage > 0.7 && dbSizeFree > dbQuota/10",
-            Optional.empty(),
-            Duration.ofHours(1),
-            Duration.ofSeconds(30));
+            DefragRule.USUAL, Optional.empty(), Duration.ofHours(1), Duration.ofSeconds(30));
 
     public boolean holdsFor(DbSizes sizes) {
       return DefragRule.holds(rule, sizes.names());

@@ -20,6 +20,10 @@ import java.util.Map;
 /// percentage, since the rule could otherwise never hold. Refusing such a rule would stop the
 /// backups of a machine that has it in its configuration.
 public final class DefragRule {
+  /// The rule of the agents, unless they are given another.
+  public static final String USUAL =
+      "dbSizeFree > 100*1000*1000 && dbSizeFree > dbSize/2 || dbQuotaUsage > 0.7 && dbSizeFree > dbQuota/10";
+
   private static final int DEPTH_MAX = 100;
   private static final String USAGE = "dbQuotaUsage";
 

@@ -36,6 +36,18 @@ public final class Draft implements DiskFile {
     copy.truncate(size);
   }
 
+  /// {@return whether a copy reads back the changes} No two of them may overlap.
+  public boolean isAppliedTo(DiskFile copy) throws IOException {
+    for (Piece piece : pieces) {
+      ByteBuffer found = ByteBuffer.allocate(piece.bytes().remaining());
+      copy.readFully(found, piece.offset());
+      if (!found.flip().equals(piece.bytes())) {
+        return false;
+      }
+    }
+    return true;
+  }
+
   @Override
   public Path path() {
     return path;

@@ -37,7 +37,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Whatever writes a whole db makes it as small as upstream's defragmentation does, so that a
-/// cluster which was within its quota stays within it.
+/// cluster which was within its quota stays within it. Only the db of a member that is far from its
+/// quota may keep free pages.
 ///
 /// Each test runs with values that fill a page in pairs, and with sizes that its seed chooses.
 @Slow
@@ -50,7 +51,7 @@ class DbSizeIT {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void restoredAndExtractedDbsAreSmall(boolean arePairs) {
+  void extractedDbsAreSmall(boolean arePairs) {
     SeededRandom.check(
         rounds(arePairs),
         random -> {
@@ -63,16 +64,11 @@ class DbSizeIT {
             write(site, "segment/", sizes);
             saver.backup();
             for (String bump : List.of("none", "auto")) {
-              Path members = round.resolve("restored-" + bump);
+              Path whole = round.resolve(bump + ".db");
               saver
-                  .read(
-                      "restore",
-                      "@latest",
-                      "--bump=" + bump,
-                      "--members=m=http://127.0.0.1:1",
-                      "--output-dir=" + members)
+                  .read("extract", "@latest", "--bump=" + bump, "--output=" + whole)
                   .requireSuccess();
-              judge(members.resolve("m/member/snap/db"));
+              judge(whole);
             }
             Path extract = round.resolve("extract.db");
             saver
@@ -89,6 +85,10 @@ class DbSizeIT {
       Saver saver = new Saver(folder, site.urls());
       write(site, "key/", _ -> 1900);
       site.client().put("large", "v".repeat(1_200_000));
+      Kind.GO_3_4
+          .programs()
+          .etcdctl(List.of("--endpoints=" + site.urls().getFirst(), "defrag"))
+          .requireSuccess();
       saver.backup();
 
       saver

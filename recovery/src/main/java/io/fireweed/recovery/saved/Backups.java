@@ -15,6 +15,7 @@ import io.fireweed.archive.object.Position;
 import io.fireweed.archive.point.BuiltPoint;
 import io.fireweed.archive.point.PointBuilder;
 import io.fireweed.archive.point.PointRequest;
+import io.fireweed.archive.point.QuotaCheck;
 import io.fireweed.archive.point.ReplayPlan;
 import io.fireweed.archive.point.Scratch;
 import io.fireweed.archive.point.Shortcut;
@@ -183,6 +184,7 @@ public final class Backups implements BackupView {
         Optional.of(
             new PointBuilder(
                     from,
+                    QuotaCheck.of(catalog),
                     new PointRequest(
                         moment,
                         history,

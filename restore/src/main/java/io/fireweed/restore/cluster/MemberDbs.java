@@ -32,12 +32,15 @@ import java.util.stream.Collectors;
 /// Turns a [CheckedDb] into the dbs of new members, and checks each where it will stay.
 ///
 /// The source may have waited for hours on a failing disk. So the small buckets of each db are
-/// compared just before the edit, and every page and the hash of all keys after it.
+/// compared just before the edit, and every page and the hash of all keys after it. A file that was
+/// checked a moment ago and only renamed is not walked again: the edit overwrites no page of its
+/// tree, so only the pages of the edit are read back.
 final class MemberDbs {
   private final Disk disk;
   private final CheckedDb source;
   private final DbEdit.Edited edit;
   private final int keyRowsHash;
+  private final boolean deletesRows;
 
   /// @param rows of the source
   /// @param leftOut the rows that the edit deletes
@@ -45,6 +48,7 @@ final class MemberDbs {
     this.disk = disk;
     this.source = source;
     this.edit = edit;
+    this.deletesRows = !leftOut.isEmpty();
     Examination.Contents built = source.examination().contents().orElseThrow();
     int hash = built.keyRowsHash();
     if (!leftOut.isEmpty()) {
@@ -72,7 +76,9 @@ final class MemberDbs {
     try (ExecutorService others = Executors.newCachedThreadPool()) {
       List<Future<Path>> syncs = new ArrayList<>();
       for (Path db : dbs.reversed()) {
-        if (!(mayMove && db.equals(dbs.getFirst()) && hasMovedTo(db))) {
+        boolean isMoved = mayMove && db.equals(dbs.getFirst()) && hasMovedTo(db);
+        boolean isChecked = isMoved && !deletesRows && source.isFreshAt(db);
+        if (!isMoved) {
           try (DiskFile from = disk.openRead(source.file());
               DiskFile to = disk.create(db)) {
             from.copyTo(to, 0, bytes);
@@ -84,7 +90,11 @@ final class MemberDbs {
         }
         boolean _ = Defragmentation.applyTo(disk, db, bytes);
         syncs.add(others.submit(() -> sync(disk, db)));
-        requirePagesAndKeys(db);
+        if (isChecked) {
+          requireEdit(db);
+        } else {
+          requirePagesAndKeys(db);
+        }
         progress.update(
             "checking the members", syncs.size() * bytes, dbs.size() * bytes, Progress.Unit.BYTES);
       }
@@ -116,6 +126,14 @@ final class MemberDbs {
       if (!tx.meta().equals(source.meta())
           || RowChecksum.ofOtherBuckets(tx) != source.otherRowsHash()) {
         throw changed(db, "its users, leases or settings have another hash");
+      }
+    }
+  }
+
+  private void requireEdit(Path db) throws IOException {
+    try (DiskFile file = disk.openRead(db)) {
+      if (!edit.draft().isAppliedTo(file)) {
+        throw changed(db, "the pages with its members read back differently");
       }
     }
   }

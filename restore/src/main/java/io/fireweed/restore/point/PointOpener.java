@@ -7,6 +7,7 @@ import io.fireweed.archive.catalog.Moment;
 import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.object.Position;
+import io.fireweed.archive.point.BaseCheck;
 import io.fireweed.archive.point.BuiltPoint;
 import io.fireweed.archive.point.PointBuilder;
 import io.fireweed.archive.point.PointRequest;
@@ -108,8 +109,7 @@ public record PointOpener(
         }
       }
       case PointName.InRepository saved -> {
-        try (RepositoryPoint point =
-            build(saved, PointRequest.Shape.AS_IT_WAS, PointRequest.Dissent.REFUSED)) {
+        try (RepositoryPoint point = buildForCheck(saved)) {
           // The report is that of the snapshot which the point would be.
           Examination _ = Examination.seal(disk, point.built().file());
           yield new PointVerification(
@@ -174,19 +174,36 @@ public record PointOpener(
     return new PointName.OnDisk(fetched.file(), fetched.file(), name.revision());
   }
 
-  /// {@return a moment of a repository as a db file}
-  public RepositoryPoint build(
-      PointName.InRepository name, PointRequest.Shape shape, PointRequest.Dissent dissent)
-      throws IOException {
-    return build(name, shape, dissent, Optional.empty(), Optional.empty());
+  /// {@return a moment of a repository as it was, after every check that its base allows}
+  public RepositoryPoint buildForCheck(PointName.InRepository name) throws IOException {
+    return build(
+        name,
+        PointRequest.Shape.AS_IT_WAS,
+        PointRequest.Dissent.REFUSED,
+        BaseCheck.FULL,
+        Optional.empty(),
+        Optional.empty());
   }
 
+  /// {@return a moment of a repository as a db file}
+  ///
   /// @param standby the folder of one, which is used if it fits
   /// @param search for later writes, if the point is to be restored
   RepositoryPoint build(
       PointName.InRepository name,
       PointRequest.Shape shape,
       PointRequest.Dissent dissent,
+      Optional<Path> standby,
+      Optional<LaterWrites.Search> search)
+      throws IOException {
+    return build(name, shape, dissent, BaseCheck.FAST, standby, search);
+  }
+
+  private RepositoryPoint build(
+      PointName.InRepository name,
+      PointRequest.Shape shape,
+      PointRequest.Dissent dissent,
+      BaseCheck baseCheck,
       Optional<Path> standby,
       Optional<LaterWrites.Search> search)
       throws IOException {
@@ -217,7 +234,11 @@ public record PointOpener(
       Scratch scratch = folders.newScratch();
       try {
         BuiltPoint built =
-            build(catalog, new PointRequest(moment, history, shape, dissent), scratch, standby);
+            build(
+                catalog,
+                new PointRequest(moment, history, shape, dissent).with(baseCheck),
+                scratch,
+                standby);
         boolean isSearched = search.isPresent() && search.get().concerns(built.generation());
         if (isSearched) {
           // What a clock that is ahead has dated after the time is not missing.
@@ -346,7 +367,8 @@ public record PointOpener(
           case NONE -> PointRequest.Dissent.ACCEPTED;
         };
     // An open file stays readable without its name, and so cannot be left behind.
-    try (RepositoryPoint point = build(name, PointRequest.Shape.WITH_HISTORY, dissent)) {
+    try (RepositoryPoint point =
+        build(name, PointRequest.Shape.WITH_HISTORY, dissent, Optional.empty(), Optional.empty())) {
       History db = History.open(disk, point.built().examination(), trust);
       return new OpenPoint(
           db,

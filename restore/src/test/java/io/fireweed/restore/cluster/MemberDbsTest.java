@@ -23,6 +23,8 @@ import io.fireweed.host.verify.Examination;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,6 +32,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /// The restore of a db that has no digest, because this process has built it.
 class MemberDbsTest {
+  private static final String FIRST = "a=http://127.0.0.1:1";
+
   private final Disk disk = new LocalDisk();
 
   @TempDir Path folder;
@@ -39,7 +43,7 @@ class MemberDbsTest {
     CheckedDb built = build();
     Object inode = Files.getAttribute(built.file(), "unix:ino");
 
-    restore(built, SourceUse.MOVE);
+    restore(built, SourceUse.MOVE, FIRST + ",b=http://127.0.0.1:2");
 
     assertThat(Files.getAttribute(db("a"), "unix:ino")).isEqualTo(inode);
     assertThat(db("b")).hasSameBinaryContentAs(db("a"));
@@ -62,6 +66,26 @@ class MemberDbsTest {
   void oneBitThatHasChangedSinceTheBuildLeavesNoMember(String bucket, SourceUse use)
       throws IOException {
     CheckedDb built = build();
+    flipBit(built, bucket);
+
+    requireNoMember(built, use);
+  }
+
+  /// A failing disk does not change the time of a file.
+  @Test
+  void aFileThatHasWaitedIsCheckedAgain() throws IOException {
+    CheckedDb built = build();
+    flipBit(built, "key");
+    Files.setLastModifiedTime(built.file(), built.modified());
+    long earlier = built.checkedNanos() - Duration.ofMinutes(1).toNanos();
+
+    requireNoMember(
+        new CheckedDb(
+            built.examination(), built.meta(), built.otherRowsHash(), built.modified(), earlier),
+        SourceUse.MOVE);
+  }
+
+  private void flipBit(CheckedDb built, String bucket) throws IOException {
     byte[] bytes = Files.readAllBytes(built.file());
     try (DbFile file = DbFile.open(disk, built.file());
         ReadTx tx = file.read()) {
@@ -70,8 +94,10 @@ class MemberDbsTest {
       bytes[(int) (row.leaf().valueOffset(row.leafIndex()) + row.value().byteSize() - 1)] ^= 1;
     }
     Files.write(built.file(), bytes);
+  }
 
-    assertThatThrownBy(() -> restore(built, use))
+  private void requireNoMember(CheckedDb built, SourceUse use) {
+    assertThatThrownBy(() -> restore(built, use, FIRST))
         .isInstanceOf(CorruptException.class)
         .hasMessageContaining("has changed since it was built");
     assertThat(folder.resolve("out")).isEmptyDirectory();
@@ -82,11 +108,13 @@ class MemberDbsTest {
     try (DiskFile snapshot = disk.openWrite(file)) {
       snapshot.truncate(snapshot.size() - Sha256Trailer.LENGTH);
     }
+    // A change in the same tick of the kernel's clock would leave the time as it is.
+    Files.setLastModifiedTime(file, FileTime.fromMillis(0));
     return CheckedDb.of(disk, file);
   }
 
-  private void restore(CheckedDb built, SourceUse use) throws IOException {
-    MembersFile members = MembersFile.ofPairs("a=http://127.0.0.1:1,b=http://127.0.0.1:2");
+  private void restore(CheckedDb built, SourceUse use, String pairs) throws IOException {
+    MembersFile members = MembersFile.ofPairs(pairs);
     RestorePlan plan =
         RestorePlan.ofAll(built.file(), members, folder.resolve("out"), Proof.DIGEST)
             .withBump(new Bump.To(1000));

@@ -5,6 +5,7 @@ import io.fireweed.archive.compare.Budget;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.OpenObject;
 import io.fireweed.archive.object.Repository;
+import io.fireweed.archive.point.BaseCheck;
 import io.fireweed.archive.point.Scratch;
 import io.fireweed.archive.point.UnpackedBase;
 import io.fireweed.archive.rows.Users;
@@ -79,7 +80,14 @@ public record SavedUsers(Optional<Stored> stored, Optional<Path> work) {
     }
     try (Scratch scratch = new Scratch(TemporaryFolders.withRoom(bytes))) {
       UnpackedBase base =
-          UnpackedBase.of(from.repository(), from.path(), head.base(), scratch, 0, Progress.NONE);
+          UnpackedBase.of(
+              from.repository(),
+              from.path(),
+              head.base(),
+              BaseCheck.FAST,
+              scratch,
+              0,
+              Progress.NONE);
       try (SnapshotImage image = SnapshotImage.open(scratch.disk(), base.file());
           ReadTx tx = image.db().read()) {
         return Users.of(tx);

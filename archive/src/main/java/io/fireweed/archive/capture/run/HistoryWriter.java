@@ -13,6 +13,7 @@ import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.catalog.Moment;
 import io.fireweed.archive.catalog.ShortListing;
 import io.fireweed.archive.catalog.StaleUsersCheck;
+import io.fireweed.archive.object.EarlyCompression;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.HistoryRecord;
 import io.fireweed.archive.object.Label;
@@ -513,10 +514,15 @@ public final class HistoryWriter {
 
   /// A base to store.
   ///
+  /// @param early has compressed the snapshot while it arrived
   /// @param begun if it is the first of a new history
   /// @param settling further changes of the head that take effect with this base
   public record Base(
-      Label label, Path snapshot, Optional<HistoryRecord> begun, UnaryOperator<Head> settling) {}
+      Label label,
+      Path snapshot,
+      Optional<EarlyCompression> early,
+      Optional<HistoryRecord> begun,
+      UnaryOperator<Head> settling) {}
 
   /// Stores a base and reads it back. The stored head names it only then.
   public void saveBase(Base base, SlowWork slow) throws IOException {
@@ -535,9 +541,9 @@ public final class HistoryWriter {
         base.label()
             .with("history", start.history())
             .with("serial", base.begun().isPresent() ? 1 : nextSerial());
-    try (InputStream body = Files.newInputStream(base.snapshot());
-        PackedObject packed =
-            PackedObject.of(label, body, repository.keys(), workspace.scratch())) {
+    try (PackedObject packed =
+        PackedObject.ofBase(
+            label, base.snapshot(), base.early(), repository.keys(), workspace.scratch())) {
       Head after = base.settling().apply(start.after(packed.name(), label));
       Optional<Label> record =
           base.begun()

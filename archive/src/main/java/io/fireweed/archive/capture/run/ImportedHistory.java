@@ -29,6 +29,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.FutureTask;
@@ -108,7 +109,10 @@ public record ImportedHistory(Repository repository, String cluster) {
     String path = cluster + "/" + MACHINE + "/";
     SnapshotTransfer transfer =
         new SnapshotTransfer(
-            snapshot.requireSound().status().sizeBytes() + digest.length(), digest, "");
+            snapshot.requireSound().status().sizeBytes() + digest.length(),
+            digest,
+            OptionalInt.empty(),
+            "");
     try (Workspace workspace = new Workspace(workDir);
         TakenSnapshot taken =
             new TakenSnapshot(new LiveSnapshot(transfer, snapshot), workspace.disk(), time)) {
@@ -124,6 +128,7 @@ public record ImportedHistory(Repository repository, String cluster) {
           new HistoryWriter.Base(
               label(taken),
               taken.file(),
+              Optional.empty(),
               Optional.of(record(id, taken.revision(), time)),
               head -> describe(head, members, time)),
           ImportedHistory::onThisThread);

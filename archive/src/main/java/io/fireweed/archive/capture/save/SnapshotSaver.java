@@ -29,6 +29,7 @@ import io.fireweed.archive.capture.workdir.KeptUsers;
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.object.Alarm;
 import io.fireweed.archive.object.BaseUsers;
+import io.fireweed.archive.object.EarlyCompression;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.HistoryRecord;
 import io.fireweed.archive.object.Position;
@@ -62,10 +63,10 @@ import java.util.concurrent.Future;
 ///
 /// | over | pass | shows that |
 /// |---|---|---|
-/// | the db | receive, write, SHA-256 | it has arrived as the member sent it |
+/// | the db | receive, write, SHA-256, CRC-32C, compress | it has arrived as the member sent it |
 /// | the db | read ahead, check the pages, check the rows | etcd can start on it |
 /// | the db | fill the ledger, a member's HashKV | the cluster has the same rows |
-/// | the db | compress, encrypt, digest the result | |
+/// | the object | encrypt, digest the result | |
 /// | the object | upload | |
 /// | the object | read back and compare | the store has it |
 final class SnapshotSaver {
@@ -127,11 +128,28 @@ final class SnapshotSaver {
     }
     Path file = run.workspace().scratch().resolve("snapshot.db");
     run.workspace().disk().delete(file);
-    LiveSnapshot live;
+    if (reason.isEmpty() || !hasRoomToCompressEarly()) {
+      save(receive(file), Optional.empty(), reason, gap);
+      return;
+    }
+    try (EarlyCompression early = new EarlyCompression(run.workspace().disk(), file)) {
+      LiveSnapshot live = receive(file);
+      early.endAt(live.transfer().sizeBytes());
+      save(live, Optional.of(early), reason, gap);
+    }
+  }
+
+  /// Values that are encrypted do not shrink, so the compressed file may be as large as the db.
+  private boolean hasRoomToCompressEarly() throws IOException {
+    return Room.fits(
+        run.workspace().scratch(), observed.roomForSnapshot() + now.status().getDbSize());
+  }
+
+  private LiveSnapshot receive(Path file) throws IOException {
     try (SnapshotTurn turn = run.turn(now.status().getDbSize())) {
       turn.await();
       run.tookSnapshot();
-      live = GuardedSnapshot.take(now.member(), run.workspace().disk(), file, run.progress());
+      return GuardedSnapshot.take(now.member(), run.workspace().disk(), file, run.progress());
     } catch (MemberFailure failure) {
       if (failure.fault() instanceof CorruptException) {
         run.problem(
@@ -142,6 +160,16 @@ final class SnapshotSaver {
       }
       throw failure;
     }
+  }
+
+  /// @param firstReason why a base was wanted before the snapshot was seen
+  private void save(
+      LiveSnapshot live,
+      Optional<EarlyCompression> early,
+      Optional<String> firstReason,
+      Optional<String> gap)
+      throws IOException {
+    Optional<String> reason;
     try (TakenSnapshot taken =
         new TakenSnapshot(live, run.workspace().disk(), run.clock().instant().plusMillis(1))) {
       if (taken.revision() < now.revision()) {
@@ -180,12 +208,9 @@ final class SnapshotSaver {
       if (hole.isEmpty() && observed.continuesHead()) {
         observed.joinWatch();
       }
-      reason =
-          observed.findNewHistoryCause().or(() -> hole).isPresent()
-              ? observed.findNewHistoryCause().or(() -> hole)
-              : reason;
+      reason = observed.findNewHistoryCause().or(() -> hole).or(() -> firstReason);
       if (reason.isPresent()) {
-        base(taken, hashCheck, hole.isEmpty() && observed.continuesHead());
+        base(taken, early, hashCheck, hole.isEmpty() && observed.continuesHead());
         run.tookBase(
             live.examination().requireSound().status(),
             (!observed.continuesHead() ? "a new history begins, because " : "a new base, because ")
@@ -294,7 +319,11 @@ final class SnapshotSaver {
   }
 
   /// @param isLinked whether segments lead up to it
-  private void base(TakenSnapshot taken, Optional<MemberHashCheck> hashCheck, boolean isLinked)
+  private void base(
+      TakenSnapshot taken,
+      Optional<EarlyCompression> early,
+      Optional<MemberHashCheck> hashCheck,
+      boolean isLinked)
       throws IOException {
     BaseFreshness freshness = observed.freshness();
     boolean haveAccountsMoved = !observed.accountsNow().equals(freshness.accounts());
@@ -349,6 +378,7 @@ final class SnapshotSaver {
                 .with("member", now.member().id())
                 .with("version", now.status().getVersion()),
             taken.file(),
+            early,
             begun,
             head ->
                 observed

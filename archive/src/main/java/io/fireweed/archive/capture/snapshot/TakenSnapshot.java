@@ -226,7 +226,10 @@ public final class TakenSnapshot implements AutoCloseable {
             .into(Label.of(ObjectKind.BASE, Math.max(1, compactRevision()), revision(), 0, time))
             .with("keys", contents.status().userKeyCount())
             .with("bytes", live.transfer().sizeBytes())
-            .with("content", live.transfer().sha256()),
+            .with("content", live.transfer().sha256())
+            .withAll(
+                "crc32c",
+                live.transfer().crc32c().stream().mapToObj(Integer::toUnsignedString).toList()),
         tx);
   }
 

@@ -1,6 +1,5 @@
 package io.fireweed.cli.fireweed.drill;
 
-import io.fireweed.archive.point.PointRequest;
 import io.fireweed.cli.command.Action;
 import io.fireweed.cli.command.ArgumentCount;
 import io.fireweed.cli.command.Command;
@@ -111,9 +110,7 @@ public final class DrillVerb implements Action {
 
   private ExitCode drill(Invocation call, WriteOut format, PointName.InRepository name)
       throws IOException {
-    try (RepositoryPoint point =
-        PointFlags.opener(disk, call)
-            .build(name, PointRequest.Shape.AS_IT_WAS, PointRequest.Dissent.REFUSED)) {
+    try (RepositoryPoint point = PointFlags.opener(disk, call).buildForCheck(name)) {
       DrillReport report = drill(call, new DrillPlan.Source.Point(point.built().db()));
       return PointQuality.exitCode(
           Optional.of(point.built()),

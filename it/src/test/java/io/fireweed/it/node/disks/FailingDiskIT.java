@@ -2,7 +2,11 @@ package io.fireweed.it.node.disks;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fireweed.archive.catalog.Catalog;
+import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.catalog.Moment;
+import io.fireweed.archive.object.ObjectName;
+import io.fireweed.archive.object.OpenObject;
 import io.fireweed.archive.point.BuiltPoint;
 import io.fireweed.archive.point.PointBuilder;
 import io.fireweed.archive.point.PointRequest;
@@ -14,6 +18,7 @@ import io.fireweed.it.node.site.Box;
 import io.fireweed.it.node.site.Call;
 import io.fireweed.it.node.site.Scenarios;
 import io.fireweed.it.node.site.Site;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -27,9 +32,11 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/// A db that changes on its disk while the machine waits for others never starts. A disk
-/// is written to only where that is needed.
+/// A db that changes on its disk while the machine waits for others never starts, and nor
+/// does one from a damaged base. A disk is written to only where that is needed.
 @Slow
 class FailingDiskIT extends Scenarios {
   private static final String KEY = "about-to-be-damaged";
@@ -82,6 +89,42 @@ class FailingDiskIT extends Scenarios {
 
     Files.write(m2.db(), intact);
     m2.node("recover").ends(0);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aFlippedBitInTheOnlyBaseLeavesTheOldDirectory(boolean isBeforeCompression)
+      throws IOException {
+    site.size = 1;
+    m1.start();
+    m1.put(KEY);
+    site.backup();
+    m1.kill();
+    site.awaitStaleBackup();
+    byte[] old = Files.readAllBytes(m1.db());
+    Catalog catalog = site.catalog();
+    Folder folder = catalog.folders().getFirst();
+    ObjectName base = folder.head().orElseThrow().base();
+    Path stored = site.store().resolve(folder.path() + base);
+    if (isBeforeCompression) {
+      try (OpenObject object = catalog.repository().open(folder.path(), base)) {
+        byte[] snapshot = object.readAllBytes();
+        snapshot[new String(snapshot, StandardCharsets.ISO_8859_1).lastIndexOf(KEY)] ^= 1;
+        catalog
+            .repository()
+            .put(folder.path(), object.label(), new ByteArrayInputStream(snapshot), site.folder);
+      }
+      Files.delete(stored);
+    } else {
+      byte[] bytes = Files.readAllBytes(stored);
+      bytes[bytes.length - 100] ^= 1;
+      Files.write(stored, bytes);
+    }
+
+    m1.node("recover").ends(3, isBeforeCompression ? "sha256 of the snapshot" : base.text());
+
+    assertThat(m1.db()).hasBinaryContent(old);
+    assertThat(m1.findPid()).isEmpty();
   }
 
   /// The disk has inodes for a folder and its lock, but not for a db.

@@ -12,6 +12,7 @@ import io.fireweed.it.node.site.Scenarios;
 import io.fireweed.it.served.Ask;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -30,7 +31,7 @@ class RecoveryCostIT extends Scenarios {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void aDefragmentedBaseIsWrittenAndDigestedOnce(boolean isByHand) throws IOException {
+  void aDefragmentedBaseIsWrittenOnceAndNotDigested(boolean isByHand) throws IOException {
     site.size = 1;
     m1.start();
     fill(KEYS);
@@ -49,9 +50,12 @@ class RecoveryCostIT extends Scenarios {
     DbSizes.requireAsSmallAsDefragmented(m1.db(), site.folder);
   }
 
-  @Test
-  void anyOtherBaseIsWrittenOnceMore() throws IOException {
+  /// The db takes more than half of the smaller quota.
+  @ParameterizedTest
+  @ValueSource(ints = {20_000_000, 200_000_000})
+  void aBaseWithOldRevisionsIsWrittenAgainOnlyNearTheQuota(int quotaBytes) throws IOException {
     site.size = 1;
+    site.etcdFlags = "--quota-backend-bytes=" + quotaBytes;
     m1.start();
     fill(KEYS);
     fill(KEYS / 4);
@@ -61,13 +65,36 @@ class RecoveryCostIT extends Scenarios {
     fill(KEYS / 10);
     site.write("segment");
     site.backup();
+    Map<String, String> keys = m1.keys();
     m1.wipe();
     site.awaitStaleBackup();
 
     String counts = count("node recover");
 
-    requireAtMost(counts, baseBytes + dbBytes());
-    DbSizes.requireAsSmallAsDefragmented(m1.db(), site.folder);
+    assertThat(m1.keys().equals(keys)).as("the keys are the same").isTrue();
+    if (quotaBytes < 2 * baseBytes) {
+      requireAtMost(counts, baseBytes + dbBytes());
+      DbSizes.requireAsSmallAsDefragmented(m1.db(), site.folder);
+    } else {
+      assertThat(dbBytes()).isGreaterThanOrEqualTo(baseBytes);
+      requireAtMost(counts, dbBytes());
+    }
+  }
+
+  @Test
+  void verifyAndDrillDigestTheBase() throws IOException {
+    site.size = 1;
+    m1.start();
+    fill(KEYS);
+    site.write("base");
+    site.backup();
+    m1.kill();
+
+    for (String words :
+        List.of(
+            "verify " + site.repository, "drill @latest --etcd " + site.kind.programs().etcd())) {
+      assertThat(counted(count(words), "digested")).as(words).isGreaterThan(dbBytes() * 9 / 10);
+    }
   }
 
   @Test
@@ -116,14 +143,15 @@ class RecoveryCostIT extends Scenarios {
     return m1.process(List.of(), CountedFireweed.class, words).ends(0).text();
   }
 
-  /// The lower bound shows that the counter works.
-  private void requireAtMost(String counts, long bytes) throws IOException {
-    for (String name : List.of("wchar", "digested")) {
-      Matcher count = Pattern.compile(name + ": (\\d+)").matcher(counts);
-      assertThat(count.find()).as(counts).isTrue();
-      assertThat(Long.parseLong(count.group(1)))
-          .as(name)
-          .isBetween(dbBytes() * 9 / 10, bytes * 12 / 10);
-    }
+  /// The lower bound shows that the counter works. Only the rows of segments need a digest.
+  private void requireAtMost(String counts, long writtenBytes) throws IOException {
+    assertThat(counted(counts, "wchar")).isBetween(dbBytes() * 9 / 10, writtenBytes * 12 / 10);
+    assertThat(counted(counts, "digested")).isBetween(1L, dbBytes() / 4);
+  }
+
+  private static long counted(String counts, String name) {
+    Matcher count = Pattern.compile(name + ": (\\d+)").matcher(counts);
+    assertThat(count.find()).as(counts).isTrue();
+    return Long.parseLong(count.group(1));
   }
 }

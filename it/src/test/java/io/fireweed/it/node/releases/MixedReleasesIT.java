@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.fixtures.EarlierRelease;
 import io.fireweed.fixtures.Slow;
+import io.fireweed.format.wire.Bytes;
 import io.fireweed.it.node.site.Box;
 import io.fireweed.it.node.site.Call;
 import io.fireweed.it.node.site.Scenarios;
@@ -46,6 +47,29 @@ class MixedReleasesIT extends Scenarios {
     site.requireBackupsGoOn();
   }
 
+  /// This release keeps the free pages of the base, and 0.3.0 writes its db anew.
+  @Test
+  void theLastReleaseFinishesAPlanFromABaseWithAChecksum() throws IOException {
+    EarlierRelease last = EarlierRelease.assume("99a51e89");
+    site.all().forEach(Box::start);
+    for (int round = 0; round < 3; round++) {
+      m1.ask(client -> client.put(Bytes.ofUtf8("large"), Bytes.of(new byte[1_000_000])));
+    }
+    m1.delete("large");
+    site.write("base");
+    site.backup();
+    site.lose(m1, m2, m3);
+    site.awaitStaleBackup();
+    run(last, m2, "verify " + site.repository).ends(0);
+
+    Call opener = m1.node("recover").says("for [m1, m2, m3]");
+    String opened = site.plan().id();
+    site.finish(List.of(opener, run(last, m2, "node recover"), m3.node("recover")), 0);
+
+    requireFinished(opened);
+    site.requireRecovered();
+  }
+
   @Test
   void eachReleaseReportsTheLossThatTheOtherHasFound() throws IOException {
     forceALaggingMember(box -> box.put("paid"));
@@ -68,9 +92,13 @@ class MixedReleasesIT extends Scenarios {
   }
 
   private Call runEarlier(Box box, String words) {
+    return run(earlier, box, words);
+  }
+
+  private Call run(EarlierRelease release, Box box, String words) {
     List<String> command =
         Stream.of(
-                List.of(earlier.launcher()),
+                List.of(release.launcher()),
                 List.of(words.split(" ")),
                 List.of("-c", box.configure()))
             .flatMap(List::stream)
