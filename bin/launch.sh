@@ -297,10 +297,12 @@ choose_flags() {
       ;;
     timer)
       # Short work, but for the rare run that takes a base: only the second compiler digests and
-      # encrypts in hardware. So both are there, and start late.
+      # encrypts in hardware. So both are there, and start late, except for the ciphers.
       choose_flags short
       tuning="$tuning -XX:TieredStopAtLevel=4 -XX:InlineSmallCode=500 -XX:CompileThresholdScaling=8
-        -XX:Tier4CompileThreshold=100000 -XX:Tier4BackEdgeThreshold=250000 -Xmn16m"
+        -XX:Tier4CompileThreshold=100000 -XX:Tier4BackEdgeThreshold=250000 -Xmn16m
+        -XX:CompileCommand=quiet -XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.*::*,0.05
+        -XX:CompileCommand=CompileThresholdScaling,sun.security.util.math.*::*,0.05"
       ;;
     agent)
       # It lasts, and is to stay small: a young generation that caches hold, an old one that shrinks
@@ -322,6 +324,13 @@ choose_flags() {
       tuning="$tuning -XX:FreqInlineSize=100 -XX:LoopUnrollLimit=0 -XX:-PartialPeelLoop -XX:-LoopUnswitching
         -XX:-SplitIfBlocks -XX:Tier3InvocationThreshold=1000 -XX:Tier3MinInvocationThreshold=500
         -XX:Tier3CompileThreshold=6000"
+      # These read or write one number in a mapped file. Apart from their callers they are compiled
+      # well at once; inside each caller they would be slow for seconds, and compiled many times.
+      tuning="$tuning -XX:CompileCommand=quiet"
+      for accessor in 'format.bbolt.LittleEndian::*' 'format.schema.RevisionKey::*At' \
+        'archive.rows.RowLedger::*At' 'archive.rows.NewestPlaces::word'; do
+        tuning="$tuning -XX:CompileCommand=dontinline,io.fireweed.$accessor"
+      done
       ;;
     server)
       tuning='-XX:+UseG1GC -Xms32m -XX:MaxRAMPercentage=50 -XX:+ExitOnOutOfMemoryError
@@ -523,8 +532,8 @@ add_cache_flags() {
 
 # Adds to tuning, for a run with a cache. What has a profile there is compiled as soon as the JVM
 # first looks at its counters, which would be half of a start's work, for code that never runs again.
-# So the JVM looks later: after 2^N calls or turns of a loop. The profiles of the tools come from a small
-# db. They help a recovery, with its many short passes, and slow a single long one down.
+# So the JVM looks later: after 2^N calls or turns of a loop. The profiles of the tools come from a
+# backup and a recovery. They help many short passes, and slow a single long one down.
 delay_compilers() {
   first='-XX:Tier0InvokeNotifyFreqLog=10 -XX:Tier0BackedgeNotifyFreqLog=12'
   case $mode in

@@ -9,6 +9,7 @@ import io.fireweed.cli.etcdutl.EtcdUtl;
 import io.fireweed.cli.fireweed.Fireweed;
 import io.fireweed.host.Retry;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.Socket;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -24,6 +25,7 @@ import java.util.function.BooleanSupplier;
 /// | `CALL &` | it goes on beside the others, and must not end before them |
 /// | `until CALL` | it is repeated until it succeeds |
 /// | `await URL WORD` | waits until that page holds the word |
+/// | `sh FILE` | runs that script as a process |
 final class ToolTraining {
   private static final Duration PAUSE = Duration.ofMillis(200);
   private static final Duration PATIENCE = Duration.ofMinutes(5);
@@ -56,7 +58,18 @@ final class ToolTraining {
   }
 
   private static int run(List<String> words) {
+    if (words.getFirst().equals("sh")) {
+      return runProcess(words);
+    }
     return tool(words.getFirst()).run(words.stream().skip(1).toArray(String[]::new));
+  }
+
+  private static int runProcess(List<String> words) {
+    try {
+      return new ProcessBuilder(words).inheritIO().start().onExit().join().exitValue();
+    } catch (IOException unstarted) {
+      throw new UncheckedIOException(unstarted);
+    }
   }
 
   private static void await(String call, BooleanSupplier isDone) {
