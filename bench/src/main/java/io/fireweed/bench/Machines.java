@@ -33,7 +33,7 @@ final class Machines {
         while grep -qs '^State:.[^Z]' /proc/$pid/task/*/status; do sleep 0.1; done
       done""";
 
-  private static final String QUOTA = "--quota-backend-bytes=" + (16L << 30);
+  private static final String QUOTA = "--quota-backend-bytes=" + (8L << 30);
 
   /// Otherwise a compaction sleeps for 10 ms after every thousand rows.
   private static final String QUICK_COMPACTION = "--experimental-compaction-sleep-interval=1us";

@@ -11,12 +11,12 @@ final class RecoverTable {
 
   enum Row {
     GUIDE("etcd's guide in a script, nothing verified", 0),
-    LOST("lost disk, a recent base", 0.8),
-    LATER("lost disk, a base and later revisions", 1),
-    SURVIVE("the disk survives", 1),
-    STANDBY("lost disk, with a standby", 0.5),
+    LOST("lost disk, a recent base", 0.7),
+    LATER("lost disk, a base and later revisions", 0.9),
+    SURVIVE("the disk survives", 0.8),
+    STANDBY("lost disk, with a standby", 0.4),
     SAVE("`etcdctl snapshot save`", 0),
-    BACKUP("first backup", 1.5);
+    BACKUP("first backup", 1.3);
 
     final String title;
 
