@@ -12,6 +12,7 @@ import java.io.OutputStream;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
@@ -90,6 +91,17 @@ class SnapshotFolderVerbsTest {
     run("ls", folder + "@2025-01-01").requireExit(5, Code.POINT_UNAVAILABLE);
     assertThat(run("ls", folder + "@proven").requireExit(2).err()).contains("@latest or @TIME");
     assertThat(run("ls", folder).requireExit(5).err()).contains(folder + "@latest");
+  }
+
+  @Test
+  void anOlderSnapshotForAnotherKeyDoesNotEndTheVerification() throws IOException {
+    put(
+        OLDER + ".age",
+        "age-encryption.org/v1\n-> X25519 unknown\n".getBytes(StandardCharsets.UTF_8));
+    put(NEWER, SNAPSHOT);
+
+    assertThat(run("verify", folder).requireExit(0).out())
+        .contains("skipped    " + OLDER + ".age", "sound; read 1 of 2");
   }
 
   @Test

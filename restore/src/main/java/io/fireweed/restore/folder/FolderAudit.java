@@ -2,9 +2,11 @@ package io.fireweed.restore.folder;
 
 import io.fireweed.archive.point.Scratch;
 import io.fireweed.format.disk.LocalDisk;
+import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.FailureText;
 import io.fireweed.format.fault.NotFoundException;
+import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.fault.UnsupportedException;
 import io.fireweed.format.schema.SnapshotImage;
 import io.fireweed.host.verify.Examination;
@@ -12,6 +14,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Collectors;
@@ -20,9 +23,11 @@ import java.util.stream.Stream;
 /// The verification of the snapshots in a folder.
 ///
 /// @param results one for each file that was read, the oldest first
-public record FolderAudit(List<Result> results) {
+/// @param skipped why each of some older files was not read
+public record FolderAudit(List<Result> results, List<String> skipped) {
   public FolderAudit {
     results = List.copyOf(results);
+    skipped = List.copyOf(skipped);
   }
 
   /// What one file is worth.
@@ -38,11 +43,12 @@ public record FolderAudit(List<Result> results) {
   }
 
   /// Reads the newest file of each series, and a random share of the others. A file that its writer
-  /// has deleted meanwhile is left out.
+  /// has deleted meanwhile is left out. An older file may be encrypted to a key that is long gone.
   public static FolderAudit of(FolderReader reader, double share) throws IOException {
     Set<ListedFile> newest =
         reader.folder().series().stream().map(Series::newest).collect(Collectors.toSet());
     List<Result> results = new ArrayList<>();
+    List<String> skipped = new ArrayList<>();
     for (ListedFile file : reader.folder().files()) {
       if (!newest.contains(file) && ThreadLocalRandom.current().nextDouble() >= share) {
         continue;
@@ -51,13 +57,18 @@ public record FolderAudit(List<Result> results) {
         results.add(reader.read(file, scratch, plain -> examine(file, plain)));
       } catch (CorruptException | UnsupportedException damage) {
         results.add(new Result.Damaged(file, reader.describe(file, FailureText.of(damage))));
+      } catch (RefusedException closed) {
+        if (newest.contains(file) || !closed.code().equals(Optional.of(Code.KEYS_NEEDED))) {
+          throw closed;
+        }
+        skipped.add(file.shownName() + " is encrypted, and no given key opens it");
       } catch (NotFoundException unread) {
         if (reader.store().exists(file.name())) {
           results.add(new Result.Damaged(file, reader.describe(file, FailureText.of(unread))));
         }
       }
     }
-    return new FolderAudit(results);
+    return new FolderAudit(results, skipped);
   }
 
   private static Result examine(ListedFile file, Path plain) throws IOException {

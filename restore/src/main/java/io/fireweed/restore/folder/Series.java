@@ -12,6 +12,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.StringJoiner;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
@@ -23,8 +24,16 @@ import java.util.stream.IntStream;
 public record Series(String folder, List<ListedFile> files) {
   private static final Pattern CALENDAR_STEP =
       Pattern.compile(
-          "(?i)[\\d\\W_]+|(mon|tues?|wed(nes)?|thu(rs)?|fri|sat(ur)?|sun)(day)?"
+          "(?i)20[1-9]\\d([-_.]?w?\\d\\d)?|(mon|tues?|wed(nes)?|thu(rs)?|fri|sat(ur)?|sun)(day)?"
               + "|jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec");
+
+  /// A month, day or hour. Without a year or date above it, a number may name a cluster.
+  private static final Pattern FINER_STEP = Pattern.compile("\\d\\d?([-_.:]?\\d\\d){0,2}");
+
+  /// The last word after a time, as in `2026-01-01-events`. That of a zone names nothing.
+  private static final Pattern LAST_WORD = Pattern.compile("[-_.]\\p{L}+$");
+
+  private static final Pattern ZONE = Pattern.compile(".([A-Z]{1,3}T|UTC|utc|Z)");
 
   private static final Duration RECENT_GAPS = Duration.ofDays(7);
   private static final Duration TOGETHER = Duration.ofMinutes(5);
@@ -37,15 +46,28 @@ public record Series(String folder, List<ListedFile> files) {
   static String folderOf(String path) {
     List<String> steps = List.of(path.split("/", -1));
     StringJoiner folder = new StringJoiner("/");
+    boolean isBelowTime = false;
     for (String step : steps.subList(0, steps.size() - 1)) {
       Optional<NamedTime> time = NamedTime.find(step, ZoneOffset.UTC.getRules(), Instant.MAX);
-      if (time.isPresent() && time.get().start() > 0) {
-        folder.add(step.substring(0, time.get().start()) + "*");
-      } else if (time.isEmpty() && !CALENDAR_STEP.matcher(step).matches()) {
+      isBelowTime =
+          time.isPresent()
+              || CALENDAR_STEP.matcher(step).matches()
+              || (isBelowTime && FINER_STEP.matcher(step).matches());
+      if (!isBelowTime) {
         folder.add(step);
+      } else if (time.isPresent()) {
+        findWordsAround(time.get(), step).ifPresent(folder::add);
       }
     }
     return folder.toString();
+  }
+
+  /// {@return the name of a folder with `*` for its time, unless it has no other words}
+  private static Optional<String> findWordsAround(NamedTime time, String name) {
+    Matcher word = LAST_WORD.matcher(name);
+    String after = word.find() && !ZONE.matcher(word.group()).matches() ? word.group() : "";
+    return Optional.of(name.substring(0, time.start()) + "*" + after)
+        .filter(words -> !words.equals("*"));
   }
 
   public ListedFile newest() {

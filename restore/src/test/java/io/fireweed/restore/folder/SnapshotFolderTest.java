@@ -143,11 +143,27 @@ class SnapshotFolderTest {
         .hasMessageContaining("events-*, main-*");
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "101, 102",
+    "1, 2",
+    "10.0.0.1, 10.0.1.1",
+    "生产, 测试",
+    "2026-01-01-main, 2026-01-01-events"
+  })
+  void foldersThatOnlyLookLikeATimeAreSeveralSeries(String one, String other) {
+    assertThatThrownBy(folder(one + "/1767225600.db", other + "/1767225601.db")::newest)
+        .isInstanceOf(RefusedException.class);
+  }
+
   @Test
   void nodesDatedFoldersAndAMoveAreOneSeries() {
     assertThat(folder("s-node1-1767225600", "s-node2-1767225601").series()).hasSize(1);
     assertThat(folder("2026/01/01/a.db", "2026/01/02/a.db", "Mon/a.db").series()).hasSize(1);
     assertThat(folder("etcd-2026-01-01_03:00:00/a.db", "etcd-2026-01-02_03:00:00/a.db").series())
+        .hasSize(1);
+    assertThat(
+            folder("2026-01/02/03-00/a.db", "2026-03-01_CET/a.db", "2026-04-01_CEST/a.db").series())
         .hasSize(1);
     SnapshotFolder moved =
         folder("old/1767225600.db", "old/1767225601.db", "new/1767225602.db", "new/1767225603.db");

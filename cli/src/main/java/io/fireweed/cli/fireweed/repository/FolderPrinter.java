@@ -90,6 +90,7 @@ record FolderPrinter(PrintStream out, WriteOut format, Instant now) {
     }
     table.print(Table.Border.BOX, out);
     audit.findings().forEach(text -> out.println("finding    " + text));
+    audit.skipped().forEach(text -> out.println("skipped    " + text));
     out.println(
         "verdict    %s; read %d of %s"
             .formatted(
@@ -100,7 +101,8 @@ record FolderPrinter(PrintStream out, WriteOut format, Instant now) {
 
   private static Json json(FolderAudit audit) {
     Json json = new Json().beginObject().name("sound").value(audit.findings().isEmpty());
-    json.name("findings").values(audit.findings()).name("snapshots").beginArray();
+    json.name("findings").values(audit.findings()).name("skipped").values(audit.skipped());
+    json.name("snapshots").beginArray();
     for (FolderAudit.Result result : audit.results()) {
       begin(json, result.file()).name("sound").value(result instanceof FolderAudit.Result.Sound);
       if (result instanceof FolderAudit.Result.Sound(_, long revision, long keyCount, _)) {
