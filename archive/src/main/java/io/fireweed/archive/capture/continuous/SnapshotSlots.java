@@ -44,9 +44,11 @@ public final class SnapshotSlots {
   private static final class Slot {
     final Need need;
     boolean isHeld;
+    long roomBytes;
 
     Slot(Need need) {
       this.need = need;
+      this.roomBytes = need.roomBytes();
     }
   }
 
@@ -56,6 +58,12 @@ public final class SnapshotSlots {
 
   SnapshotSlots(BiPredicate<Path, Long> fits) {
     this.fits = fits;
+  }
+
+  /// A slot that is held until it is closed.
+  public interface Held extends Closeable {
+    /// Reserves more room, if the work directory can spare it. Returns whether it did.
+    boolean tryReserve(long moreBytes);
   }
 
   /// The use of the slots by one cluster.
@@ -72,15 +80,15 @@ public final class SnapshotSlots {
       return !slots.admits(new Slot(need));
     }
 
-    /// Waits for a slot. {@return what gives it back}
+    /// Waits for a slot. {@return the slot}
     ///
     /// @param progress gets signs of life meanwhile
-    public Closeable take(Need need, Progress progress) throws IOException {
+    public Held take(Need need, Progress progress) throws IOException {
       return slots.take(new Slot(need), isStopping, progress);
     }
   }
 
-  private synchronized Closeable take(Slot slot, BooleanSupplier isStopping, Progress progress)
+  private synchronized Held take(Slot slot, BooleanSupplier isStopping, Progress progress)
       throws IOException {
     queue.add(slot);
     try {
@@ -96,7 +104,17 @@ public final class SnapshotSlots {
       }
       slot.isHeld = true;
       notifyAll();
-      return () -> release(slot);
+      return new Held() {
+        @Override
+        public boolean tryReserve(long moreBytes) {
+          return reserve(slot, moreBytes);
+        }
+
+        @Override
+        public void close() {
+          release(slot);
+        }
+      };
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new InterruptedIOException("interrupted while waiting for other snapshots");
@@ -105,6 +123,14 @@ public final class SnapshotSlots {
         release(slot);
       }
     }
+  }
+
+  /// The snapshots for a second repository may need as much again, and are not in this queue.
+  private synchronized boolean reserve(Slot slot, long moreBytes) {
+    long allBytes = moreBytes + queue.stream().mapToLong(other -> other.roomBytes).sum();
+    boolean isSpare = fits.test(slot.need.directory(), 2 * allBytes);
+    slot.roomBytes += isSpare ? moreBytes : 0;
+    return isSpare;
   }
 
   private synchronized void release(Slot slot) {
@@ -126,7 +152,6 @@ public final class SnapshotSlots {
             && ahead.stream().allMatch(other -> other.isHeld)
             && fits.test(
                 slot.need.directory(),
-                slot.need.roomBytes()
-                    + ahead.stream().mapToLong(other -> other.need.roomBytes()).sum()));
+                slot.need.roomBytes() + ahead.stream().mapToLong(other -> other.roomBytes).sum()));
   }
 }

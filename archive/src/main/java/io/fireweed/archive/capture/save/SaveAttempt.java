@@ -6,7 +6,6 @@ import io.fireweed.archive.capture.run.BackupRun;
 import io.fireweed.archive.capture.run.HistoryWriter;
 import io.fireweed.archive.capture.run.ObservedCluster;
 import io.fireweed.archive.capture.run.SlowWork;
-import java.io.Closeable;
 import java.io.IOException;
 import java.util.Optional;
 
@@ -78,8 +77,8 @@ public final class SaveAttempt {
   }
 
   private void takeSnapshot(Optional<String> gap) throws IOException {
-    try (Closeable _ = slots.take(need(), run.progress())) {
-      snapshotSaver.take(gap);
+    try (SnapshotSlots.Held slot = slots.take(need(), run.progress())) {
+      snapshotSaver.take(gap, slot);
     }
   }
 

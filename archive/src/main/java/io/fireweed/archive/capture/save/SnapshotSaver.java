@@ -2,6 +2,7 @@ package io.fireweed.archive.capture.save;
 
 import io.fireweed.archive.capture.continuity.Continuity;
 import io.fireweed.archive.capture.continuity.HistoryEnds;
+import io.fireweed.archive.capture.continuous.SnapshotSlots;
 import io.fireweed.archive.capture.job.BackupHints;
 import io.fireweed.archive.capture.lineage.ConflictingHistories;
 import io.fireweed.archive.capture.lineage.GapCheck;
@@ -111,7 +112,7 @@ final class SnapshotSaver {
   /// Takes a snapshot, which becomes a base if there is a reason for one.
   ///
   /// @param gap why the watch did not reach "now"
-  void take(Optional<String> gap) throws IOException {
+  void take(Optional<String> gap, SnapshotSlots.Held slot) throws IOException {
     Optional<String> reason = observed.findNewHistoryCause().or(this::findBaseReason);
     if (!now.member().isSmall() && !run.wantsBase()) {
       new FailedBases(run.workspace()).requireRetryDue(now.asked());
@@ -128,7 +129,8 @@ final class SnapshotSaver {
     }
     Path file = run.workspace().scratch().resolve("snapshot.db");
     run.workspace().disk().delete(file);
-    if (reason.isEmpty() || !hasRoomToCompressEarly()) {
+    // Encrypted values do not shrink, so the compressed file may be as large as the db.
+    if (reason.isEmpty() || !slot.tryReserve(now.status().getDbSize())) {
       save(receive(file), Optional.empty(), reason, gap);
       return;
     }
@@ -137,12 +139,6 @@ final class SnapshotSaver {
       early.endAt(live.transfer().sizeBytes());
       save(live, Optional.of(early), reason, gap);
     }
-  }
-
-  /// Values that are encrypted do not shrink, so the compressed file may be as large as the db.
-  private boolean hasRoomToCompressEarly() throws IOException {
-    return Room.fits(
-        run.workspace().scratch(), observed.roomForSnapshot() + now.status().getDbSize());
   }
 
   private LiveSnapshot receive(Path file) throws IOException {

@@ -47,6 +47,16 @@ class SnapshotSlotsTest {
   }
 
   @Test
+  void moreRoomIsReservedOnlyIfAllCouldTakeTwiceTheirs() throws IOException {
+    SnapshotSlots.Held first = user.take(need(Size.LARGE, 200), Progress.NONE);
+    take(Size.SMALL, 100);
+    assertThat(first.tryReserve(201)).isFalse();
+    assertThat(user.wouldWait(need(Size.LARGE, 800))).isFalse();
+    assertThat(first.tryReserve(200)).isTrue();
+    assertThat(user.wouldWait(need(Size.LARGE, 601))).isTrue();
+  }
+
+  @Test
   void aWaitingSnapshotGivesSignsOfLifeAndIsNotOvertaken() throws Exception {
     Closeable first = take(Size.LARGE, 600);
     CountDownLatch waits = new CountDownLatch(1);
