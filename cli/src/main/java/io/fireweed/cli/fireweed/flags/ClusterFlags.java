@@ -44,6 +44,10 @@ public record ClusterFlags(String keyFlag) {
   ///
   /// @param location the repository or file that the call is about
   public boolean isConfigured(Invocation call, String location) throws IOException {
+    // A watcher calls no cluster, so its endpoints must not replace those that the user has named.
+    if (told(call, ENDPOINTS).isPresent() && Configuration.isOfWatcher(call)) {
+      return false;
+    }
     return call.isGiven(Configuration.FLAG)
         || (told(call, ENDPOINTS).isEmpty() && Configuration.isFilledIn(call))
         || (!call.isGiven(ENDPOINTS) && RepositoryFlags.usualSettings(call, location).isPresent());

@@ -6,10 +6,12 @@ import io.fireweed.cli.command.CommandFailure;
 import io.fireweed.cli.command.ExitCode;
 import io.fireweed.cli.command.Flag;
 import io.fireweed.cli.command.Invocation;
+import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.recovery.kubeadm.KubeadmSettings;
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -60,7 +62,7 @@ public final class Configuration {
       throw new CommandFailure(
           ExitCode.USAGE,
           call.text(FLAG)
-              + " watches the snapshots of another tool, and cannot be used for this command\nhint: name another configuration with -c");
+              + " watches the snapshots of another tool, and cannot be used for this command\nhint: name another configuration with -c; to back up on this machine instead, stop the agent and move that file away");
     }
     return !call.isGiven(SECOND) || !call.isOn(SECOND)
         ? settings
@@ -103,6 +105,16 @@ public final class Configuration {
 
   public static boolean isFilledIn(Invocation call) throws IOException {
     return SettingsFile.isFilledIn(call.pathFlag(FLAG));
+  }
+
+  /// {@return whether the file only watches the snapshots of another tool} A mistake in it is
+  /// reported by the command that reads it.
+  public static boolean isOfWatcher(Invocation call) throws IOException {
+    try {
+      return isFilledIn(call) && read(call, KubeadmSettings::read).agent().watch().isPresent();
+    } catch (CommandFailure | Fault | AccessDeniedException unread) {
+      return false;
+    }
   }
 
   public static CommandFailure usage(RefusedException mistake) {

@@ -258,7 +258,9 @@ public final class FilesVerbs {
       return all.getFirst();
     }
     Optional<Settings> settings =
-        Configuration.isFilledIn(call) ? Optional.of(Configuration.read(call)) : Optional.empty();
+        Configuration.isFilledIn(call) && !Configuration.isOfWatcher(call)
+            ? Optional.of(Configuration.read(call))
+            : Optional.empty();
     String id =
         ThisMachine.id(
             settings.isPresent() ? ThisMachine.findConfiguredId(settings.get()) : Optional.empty(),

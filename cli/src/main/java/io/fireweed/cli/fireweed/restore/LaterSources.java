@@ -34,7 +34,9 @@ final class LaterSources {
   private static LaterWrites withoutSettings(Invocation call) {
     Path file = call.pathFlag(Configuration.FLAG);
     try {
-      if (!Files.notExists(file) && (!Files.isReadable(file) || Configuration.isFilledIn(call))) {
+      if (!Files.notExists(file)
+          && !Configuration.isOfWatcher(call)
+          && (!Files.isReadable(file) || Configuration.isFilledIn(call))) {
         Settings _ = Configuration.read(call);
       }
     } catch (IOException | UncheckedIOException | Fault | CommandFailure unusable) {
