@@ -11,6 +11,7 @@ import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.schema.BumpRecord;
 import io.fireweed.format.schema.Revision;
 import io.fireweed.format.schema.RevisionKey;
+import io.fireweed.format.schema.hash.HashKv;
 import io.fireweed.format.schema.hash.KeyRowsVisitor;
 import io.fireweed.format.schema.hash.RowChecksum;
 import io.fireweed.host.Defragmentation;
@@ -134,6 +135,14 @@ final class MemberDbs {
     try (DiskFile file = disk.openRead(db)) {
       if (!edit.draft().isAppliedTo(file)) {
         throw changed(db, "the pages with its members read back differently");
+      }
+    }
+    // The edit has changed the small buckets and the last leaf of the keys, which this reads.
+    try (DbFile file = DbFile.open(disk, db);
+        ReadTx tx = file.read()) {
+      int _ = RowChecksum.ofOtherBuckets(tx);
+      if (HashKv.currentRevision(tx) != Math.max(1, edit.revision())) {
+        throw changed(db, "it has another revision");
       }
     }
   }
