@@ -4,6 +4,7 @@ import io.fireweed.agent.status.AgentAlarm;
 import io.fireweed.agent.status.DrillRecord;
 import io.fireweed.agent.status.Drills;
 import io.fireweed.archive.catalog.Catalog;
+import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.copy.CopyState;
 import io.fireweed.archive.settings.AgentSettings;
 import io.fireweed.archive.settings.WatchSettings;
@@ -23,6 +24,7 @@ import java.util.concurrent.ThreadLocalRandom;
 final class DrillLoop {
   /// How often the records are read at most, and how soon a failed drill is repeated.
   private static final Duration LOOK = Duration.ofHours(1);
+  private static final Duration FIRST_HEAD_PATIENCE = Duration.ofMinutes(10);
 
   private static final Duration FIRST_LOOK = Duration.ofMinutes(1);
 
@@ -123,7 +125,7 @@ final class DrillLoop {
         return Collections.min(List.of(left, LOOK)).plus(scatter);
       }
       if (Catalog.readRecent(open.repository(), place.cluster() + "/").folders().stream()
-          .allMatch(folder -> folder.head().isEmpty() && folder.findNewest().isEmpty())) {
+          .allMatch(folder -> isUnfinished(folder, now))) {
         return soon;
       }
       if (place.settings().agent().copy().isPresent()
@@ -148,6 +150,16 @@ final class DrillLoop {
       // RepositoryLoop reports a repository that cannot be read.
     }
     return soon;
+  }
+
+  /// {@return whether the first backup of a history may still be under way} It stores its head
+  /// last, and a drill would report the lack of that.
+  private static boolean isUnfinished(Folder folder, Instant now) {
+    return folder.head().isEmpty()
+        && folder.findNewest().stream()
+            .allMatch(
+                name ->
+                    Duration.between(name.time(), now).abs().compareTo(FIRST_HEAD_PATIENCE) < 0);
   }
 
   private void store(Drills drills, DrillRecord record) {

@@ -45,15 +45,35 @@ final class Fleet {
     configured.listed().forEach(cluster -> configure(setup, cluster));
     configured.files().forEach(file -> take(setup, file));
     try {
-      for (ServedCluster cluster : all()) {
-        cluster.open();
-      }
+      openAll(configured);
     } catch (IOException | RuntimeException failure) {
       for (ServedCluster cluster : all()) {
         cluster.abandon();
       }
       throw failure;
     }
+  }
+
+  /// A cluster of the folder that cannot be opened is left to [#follow], which raises its alarm.
+  /// The agent still ends if that is so with every cluster, as it is for a second agent.
+  private void openAll(ConfiguredClusters configured) throws IOException {
+    long usableCount =
+        configured.listed().size()
+            + configured.files().stream().filter(ClusterFile.Usable.class::isInstance).count();
+    int failedCount = 0;
+    for (ServedCluster cluster : all()) {
+      try {
+        cluster.open();
+      } catch (Fault | IOException failure) {
+        if (++failedCount == usableCount || isListed(configured, cluster.name())) {
+          throw failure;
+        }
+      }
+    }
+  }
+
+  private static boolean isListed(ConfiguredClusters configured, String name) {
+    return configured.listed().stream().anyMatch(own -> own.name().equals(name));
   }
 
   Collection<ServedCluster> all() {
@@ -135,7 +155,7 @@ final class Fleet {
   }
 
   private void remove(Setup setup, String name) {
-    if (setup.settings().configured().listed().stream().anyMatch(own -> own.name().equals(name))) {
+    if (isListed(setup.settings().configured(), name)) {
       // The file had only clashed with this cluster.
       named(name).endFileAlarm();
       return;

@@ -264,6 +264,9 @@ public final class Metrics {
     if (!wanted.stream().allMatch(name -> all.stream().anyMatch(one -> isOf(one, name)))) {
       return HttpAnswer.error(404, "this agent has no cluster of that name");
     }
+    if (all.isEmpty()) {
+      return HttpAnswer.error(503, "this agent has no cluster");
+    }
     List<String> lines =
         all.stream()
             .filter(one -> wanted.isEmpty() || wanted.stream().anyMatch(name -> isOf(one, name)))

@@ -44,6 +44,9 @@ class MetricsTest {
       assertThat(get("/metrics").lines()).noneMatch(line -> line.contains("\"last\""));
       assertThat(get("/healthz?cluster=last")).startsWith("404 ");
       assertThat(get("/healthz")).isEqualTo("200 ok\n");
+
+      clusters.clear();
+      assertThat(get("/healthz")).startsWith("503 ");
     }
   }
 

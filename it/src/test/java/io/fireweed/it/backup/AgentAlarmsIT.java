@@ -251,9 +251,6 @@ class AgentAlarmsIT {
       drilling.settings =
           "capture: off\ndrill: {every: 2s, command: 'etcdctl get canary | grep alive && etcdctl put stray 1'}";
       try (RunningAgent agent = backing.agent().awaitWatching(2)) {
-        // The first step writes its head last, and a drill before that would miss it.
-        Path head = folder.resolve("repo/prod/one/head");
-        Eventually.within(Member.PATIENCE, agent::log, () -> Files.exists(head));
         try (RunningAgent outside = drilling.agent()) {
           DrillRecord passed =
               agent.await(coverage -> coverage.drill().isPresent()).drill().orElseThrow();
