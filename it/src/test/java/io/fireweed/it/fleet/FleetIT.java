@@ -136,6 +136,26 @@ class FleetIT {
     agent.awaitLog("c02: the cluster is added");
   }
 
+  /// The hint of that alarm names a command with `--cluster`, which the agent itself does not take.
+  @Test
+  void aClusterThatStartsEmptyEndsNoOther() throws Exception {
+    FleetMachine machine = new FleetMachine(root, "");
+    startMembers(List.of("wiped", "other"));
+    add(machine, "wiped");
+    add(machine, "other");
+    try (RunningAgent agent = machine.startAgent()) {
+      machine.awaitStored(agent, "wiped", write("wiped"));
+      awaitSummary(machine, agent, "2 clusters: 2 covered");
+      RealEtcd wiped = members.get("wiped");
+      wiped.kill();
+      launch("wiped", new ClusterPlan("wiped", List.of(wiped.member())), root.resolve("empty"));
+
+      agent.awaitLog("--cluster wiped");
+
+      machine.awaitStored(agent, "other", write("other"));
+    }
+  }
+
   @Test
   void aChangeInAMountedSecretConcernsOnlyItsCluster() throws Exception {
     FleetMachine machine = new FleetMachine(root, "");

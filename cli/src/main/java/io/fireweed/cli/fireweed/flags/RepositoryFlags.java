@@ -49,8 +49,12 @@ public final class RepositoryFlags {
                             + IDENTITY_VARIABLE
                             + "); may be repeated")
                     .orShort("i"),
-                Flag.string(CLUSTER, "", "the `name` of the cluster, if REPO has several")))
+                clusterFlag()))
         .toList();
+  }
+
+  public static Flag clusterFlag() {
+    return Flag.string(CLUSTER, "", "the `name` of the cluster, if REPO has several");
   }
 
   /// Opens the repository of the first argument, or of the configuration if there is none.

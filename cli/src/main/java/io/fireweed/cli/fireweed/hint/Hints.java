@@ -94,6 +94,9 @@ public record Hints(Action verb) implements Action {
     given.putAll(more);
     Map<String, Flag> known = new HashMap<>(call.flags().known());
     known.putIfAbsent(Configuration.SECOND, Configuration.secondFlag());
+    if (more.containsKey(RepositoryFlags.CLUSTER)) {
+      known.putIfAbsent(RepositoryFlags.CLUSTER, RepositoryFlags.clusterFlag());
+    }
     return new Invocation(
         call.path(),
         call.arguments(),
