@@ -95,7 +95,7 @@ class ImportVerbTest {
   }
 
   @Test
-  void aDamagedNewestSnapshotIsReportedAndTheOneBeforeItIsStored() throws IOException {
+  void aDamagedNewestSnapshotIsRefusedAndLeavesTheImportToAnother() throws IOException {
     Path cron = Files.createDirectory(folder.resolve("cron"));
     Path sound = Files.copy(snapshot, cron.resolve("db-2026-02-01_03-30"));
     Path empty = Files.createFile(cron.resolve("db-2026-02-01_04-00"));
@@ -104,8 +104,8 @@ class ImportVerbTest {
 
     FireweedRun run = store(cron + "@latest").requireExit(3);
 
-    assertThat(run.err()).contains("db-2026-02-01_04-00");
-    assertThat(run.out()).contains("fireweed recover " + repo.root);
+    assertThat(run.err()).contains("db-2026-02-01_04-00", sound.toString());
+    assertThat(store(sound).requireExit(0).out()).contains("fireweed recover " + repo.root);
 
     assertThat(repo.ls("latest").requireExit(0).lines()).isEqualTo(keys(snapshot));
   }

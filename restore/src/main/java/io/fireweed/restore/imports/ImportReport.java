@@ -2,7 +2,6 @@ package io.fireweed.restore.imports;
 
 import io.fireweed.archive.capture.run.ImportedHistory;
 import io.fireweed.archive.point.BuiltPoint;
-import io.fireweed.restore.folder.TakenFile;
 import io.fireweed.restore.snapshot.WrittenSnapshot;
 import java.util.Optional;
 
@@ -10,10 +9,8 @@ import java.util.Optional;
 ///
 /// @param snapshot what the base holds; its file is gone
 /// @param built how far the point is proven and what it lacks, if it is of a repository
-/// @param taken which file the point is, if it is of a folder of snapshots
 public record ImportReport(
     String cluster,
     ImportedHistory.Stored stored,
     WrittenSnapshot snapshot,
-    Optional<BuiltPoint> built,
-    Optional<TakenFile> taken) {}
+    Optional<BuiltPoint> built) {}

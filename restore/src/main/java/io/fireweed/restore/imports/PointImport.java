@@ -4,7 +4,10 @@ import io.fireweed.archive.capture.run.ImportedHistory;
 import io.fireweed.archive.object.Repository;
 import io.fireweed.archive.point.PointRequest;
 import io.fireweed.archive.point.Scratch;
+import io.fireweed.format.fault.Code;
+import io.fireweed.format.fault.CorruptException;
 import io.fireweed.host.Room;
+import io.fireweed.restore.folder.TakenFile;
 import io.fireweed.restore.point.PointFile;
 import io.fireweed.restore.point.PointName;
 import io.fireweed.restore.point.PointOpener;
@@ -25,7 +28,7 @@ public record PointImport(PointName point, Repository repository, String cluster
   /// In the name of an object, the time 0 means that the time is unknown.
   private static final Instant EARLIEST = Instant.ofEpochMilli(1);
 
-  /// @throws io.fireweed.format.fault.CorruptException if the point is damaged
+  /// @throws CorruptException if the point is damaged
   /// @throws io.fireweed.format.fault.NotFoundException if there is no repository
   /// @throws io.fireweed.format.fault.RefusedException if the cluster has backups, if the log of a
   ///     directory holds more than its db, or if keys or room are lacking
@@ -35,6 +38,7 @@ public record PointImport(PointName point, Repository repository, String cluster
     PointFile.requireWhole(opener, point);
     try (PointFile source = PointFile.open(opener, point, PointRequest.Shape.AS_IT_WAS);
         Scratch scratch = opener.folders().newScratch()) {
+      source.taken().ifPresent(PointImport::requireMeant);
       Path file = scratch.fresh("snapshot");
       WrittenSnapshot snapshot;
       try {
@@ -58,8 +62,18 @@ public record PointImport(PointName point, Repository repository, String cluster
           cluster,
           history.store(snapshot.examination(), snapshot.digest(), time, scratch.fresh("work")),
           snapshot,
-          source.built(),
-          source.taken());
+          source.built());
+    }
+  }
+
+  /// A cluster gets only one import, so an older snapshot must not take it unasked.
+  private static void requireMeant(TakenFile taken) {
+    if (!taken.isComplete()) {
+      throw new CorruptException(
+          Code.BACKUP_DAMAGED,
+          "cannot import: the snapshot that was asked for is damaged; nothing was stored",
+          "get that file again; or accept the loss, and import the one before it by its name: "
+              + taken.where());
     }
   }
 

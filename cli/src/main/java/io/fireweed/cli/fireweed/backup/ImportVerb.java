@@ -83,8 +83,7 @@ public record ImportVerb(Disk disk) implements Action {
       case TABLE -> print(report, call.arguments().getLast(), call.terminal().out());
       case JSON -> call.terminal().out().println(json(report, call));
     }
-    return PointQuality.exitCodeOfFolder(
-        report.taken(), PointQuality.exitCode(report.built(), ExitCode.DONE));
+    return PointQuality.exitCode(report.built(), ExitCode.DONE);
   }
 
   private static String cluster(OpenRepository target) {
