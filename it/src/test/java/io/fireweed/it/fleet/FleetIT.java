@@ -8,6 +8,7 @@ import io.fireweed.fixtures.Authority;
 import io.fireweed.fixtures.ClusterPlan;
 import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.FreePorts;
+import io.fireweed.fixtures.LoggedProcess;
 import io.fireweed.fixtures.ProgramRun;
 import io.fireweed.fixtures.RealEtcd;
 import io.fireweed.fixtures.Slow;
@@ -143,16 +144,22 @@ class FleetIT {
     startMembers(List.of("wiped", "other"));
     add(machine, "wiped");
     add(machine, "other");
-    try (RunningAgent agent = machine.startAgent()) {
-      machine.awaitStored(agent, "wiped", write("wiped"));
-      awaitSummary(machine, agent, "2 clusters: 2 covered");
+    write("wiped");
+    try (LoggedProcess agent = RunningAgent.process(machine.configuration(), Map.of())) {
+      agent.awaitLog("wiped: saved up to");
+      agent.awaitLog("other: saved up to");
       RealEtcd wiped = members.get("wiped");
       wiped.kill();
       launch("wiped", new ClusterPlan("wiped", List.of(wiped.member())), root.resolve("empty"));
 
-      agent.awaitLog("--cluster wiped");
+      agent.await(
+          FleetMachine.PATIENCE, "the alarm", () -> agent.log().contains("--cluster wiped"));
 
-      machine.awaitStored(agent, "other", write("other"));
+      clients.get("other").put(Bytes.ofUtf8("after"), Bytes.ofUtf8("the alarm"));
+      agent.await(
+          FleetMachine.PATIENCE,
+          "the next backup",
+          () -> machine.fireweed("get @latest after --cluster other").out().contains("the alarm"));
     }
   }
 
