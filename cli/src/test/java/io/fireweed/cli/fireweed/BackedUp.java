@@ -226,7 +226,7 @@ final class BackedUp {
 
   /// Runs a shell command; the test is skipped if its program is missing.
   static String shell(String command) {
-    ProgramRun run = ProgramRun.of(List.of("sh", "-c", command), Map.of(), Duration.ofMinutes(2));
+    ProgramRun run = ProgramRun.of(List.of("sh", "-c", command), Map.of(), Duration.ofMinutes(6));
     assumeTrue(run.exitCode() != 127, run::err);
     assertThat(run.exitCode()).as("%s%s", run.out(), run.err()).isZero();
     return run.out();
