@@ -69,8 +69,6 @@ final class Envelope {
   static PackedObject pack(Label label, Body body, Keys keys, Path target) throws IOException {
     MessageDigest digest = Sha256Trailer.digest();
     CRC32C checksum = new CRC32C();
-    Bytes text =
-        (keys.hasRecipient() ? label.with("link-key", keys.linkKey()) : label).encode(keys);
     try (OutputStream file =
             new DigestOutputStream(
                 new BufferedOutputStream(
@@ -80,18 +78,24 @@ final class Envelope {
                 digest);
         OutputStream stored = isBase(label) ? new WriteBehindOutput(file) : file;
         OutputStream plain = keys.hasRecipient() ? encrypting(stored, keys) : stored) {
-      plain.write(
-          ByteBuffer.allocate(2 * Integer.BYTES)
-              .order(ByteOrder.LITTLE_ENDIAN)
-              .putInt(LABEL_MAGIC)
-              .putInt(text.length())
-              .array());
-      plain.write(text.toArray());
+      plain.write(labelFrame(label, keys).toArray());
       body.writeTo(plain);
     }
-    ObjectName name =
-        ObjectName.of(label, Bytes.of(digest.digest()), keys.hasRecipient() ? ".zst.age" : ".zst");
-    return new PackedObject(name, target, checksum.getValue());
+    return new PackedObject(
+        nameOf(label, Bytes.of(digest.digest()), keys), target, checksum.getValue());
+  }
+
+  /// {@return the frame with which an object begins}
+  static Bytes labelFrame(Label label, Keys keys) {
+    Bytes text =
+        (keys.hasRecipient() ? label.with("link-key", keys.linkKey()) : label).encode(keys);
+    ByteBuffer header = ByteBuffer.allocate(2 * Integer.BYTES).order(ByteOrder.LITTLE_ENDIAN);
+    return Bytes.of(header.putInt(LABEL_MAGIC).putInt(text.length()).array()).plus(text);
+  }
+
+  /// @param digest of the stored bytes
+  static ObjectName nameOf(Label label, Bytes digest, Keys keys) {
+    return ObjectName.of(label, digest, keys.hasRecipient() ? ".zst.age" : ".zst");
   }
 
   static OutputStream encrypting(OutputStream stored, Keys keys) throws IOException {

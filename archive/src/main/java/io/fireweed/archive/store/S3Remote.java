@@ -246,7 +246,6 @@ final class S3Remote implements Remote {
         && (fetched == null || fetched.restoreExpiryDate() == null);
   }
 
-  /// Reads one byte: the answer to HEAD does not tell a missing object from a missing bucket.
   /// The answer to HEAD has no body that could explain a failure, so [#exists] asks first.
   @Override
   public Optional<ObjectStore.Dated> findDated(String name) throws IOException {
@@ -262,6 +261,7 @@ final class S3Remote implements Remote {
             Optional.ofNullable(head.lastModified())));
   }
 
+  /// Reads one byte: the answer to HEAD does not tell a missing object from a missing bucket.
   @Override
   public boolean exists(String name) throws IOException {
     return attempts.run(
