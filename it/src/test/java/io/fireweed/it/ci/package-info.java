@@ -1,4 +1,4 @@
-/// The scripts in `.ci`, run as real processes against servers on the loopback address.
+/// The scripts in `.ci`, run as real processes against local servers and stand-in programs.
 @NullMarked
 package io.fireweed.it.ci;
 

@@ -19,7 +19,7 @@ final class DataPart {
   static void main(String[] args) throws IOException {
     run(Path.of(args[0]), Stream.of(args).skip(1).toList());
     // Threads of a scenario that has failed must not keep the run from ending.
-    System.exit(0);
+    System.exit(GatePart.ENDED);
   }
 
   /// A class that has a report already is not run again, even if it has failed.

@@ -21,7 +21,7 @@ final class GatePart {
   private static final Duration PROGRESS_EVERY = Duration.ofSeconds(10);
 
   /// The exit code after the last class. It is not 0, with which a test might end the JVM early.
-  private static final int ENDED = 80;
+  static final int ENDED = 80;
 
   private final String name;
   private final PrintStream progress;
