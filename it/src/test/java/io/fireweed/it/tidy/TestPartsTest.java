@@ -7,6 +7,7 @@ import io.fireweed.it.Checkout;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -16,7 +17,7 @@ class TestPartsTest {
       ProjectFiles.withExtension("java").stream()
           .map(ProjectFiles::name)
           .filter(name -> name.matches(".*/src/\\w+/java/.*"))
-          .map(name -> name.replaceAll(".*/src/\\w+/java/|\\.java$", "").replace('/', '.'))
+          .map(TestPartsTest::className)
           .toList();
 
   @Test
@@ -41,6 +42,20 @@ class TestPartsTest {
         .containsAll(testClasses().stream().map(TestPartsTest::moduleOf).distinct().toList());
     assertThat(first)
         .containsAll(testClasses().stream().filter(name -> name.endsWith("GoldenTest")).toList());
+  }
+
+  /// A logger belongs to the whole JVM, so a listener also hears the tests that run beside it.
+  @Test
+  void aTestThatListensToALoggerRunsAloneInItsJvm() {
+    Pattern listens = Pattern.compile("\\.addHandler\\(|\\bWarnings\\.of\\(");
+    List<String> listeners =
+        ProjectFiles.withExtension("java").stream()
+            .filter(file -> ProjectFiles.name(file).matches(".*(Test|IT)\\.java"))
+            .filter(file -> ProjectFiles.lines(file).stream().anyMatch(listens.asPredicate()))
+            .map(file -> className(ProjectFiles.name(file)))
+            .toList();
+
+    assertThat(listeners).isNotEmpty().isSubsetOf(gateClassesOf("forked").toList());
   }
 
   @Test
@@ -84,6 +99,10 @@ class TestPartsTest {
 
   private static List<String> testClasses() {
     return CLASSES.stream().filter(name -> name.matches(".*(Test|IT)")).toList();
+  }
+
+  private static String className(String file) {
+    return file.replaceAll(".*/src/\\w+/java/|\\.java$", "").replace('/', '.');
   }
 
   private static String moduleOf(String className) {
