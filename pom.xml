@@ -24,11 +24,15 @@
     <module>storage</module>
     <module>server</module>
     <module>client</module>
+    <module>store</module>
     <module>archive</module>
+    <module>settings</module>
+    <module>backup</module>
     <module>kubernetes</module>
     <module>restore</module>
     <module>undo</module>
     <module>recovery</module>
+    <module>setup</module>
     <module>ui</module>
     <module>agent</module>
     <module>cli</module>
@@ -126,7 +130,22 @@
       </dependency>
       <dependency>
         <groupId>io.fireweed</groupId>
+        <artifactId>fireweed-store</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.fireweed</groupId>
         <artifactId>fireweed-archive</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.fireweed</groupId>
+        <artifactId>fireweed-settings</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.fireweed</groupId>
+        <artifactId>fireweed-backup</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -147,6 +166,11 @@
       <dependency>
         <groupId>io.fireweed</groupId>
         <artifactId>fireweed-recovery</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.fireweed</groupId>
+        <artifactId>fireweed-setup</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

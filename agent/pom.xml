@@ -25,7 +25,19 @@
     </dependency>
     <dependency>
       <groupId>io.fireweed</groupId>
+      <artifactId>fireweed-store</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.fireweed</groupId>
       <artifactId>fireweed-archive</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.fireweed</groupId>
+      <artifactId>fireweed-settings</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.fireweed</groupId>
+      <artifactId>fireweed-backup</artifactId>
     </dependency>
     <dependency>
       <groupId>io.fireweed</groupId>

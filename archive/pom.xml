@@ -9,7 +9,7 @@
   <artifactId>fireweed-archive</artifactId>
   <packaging>jar</packaging>
   <name>fireweed-archive</name>
-  <description>The repository of backups: stores, capture, points in time</description>
+  <description>The repository of backups: objects, catalog, points in time, retention, the copy</description>
   <dependencies>
     <dependency>
       <groupId>io.fireweed</groupId>
@@ -21,15 +21,15 @@
     </dependency>
     <dependency>
       <groupId>io.fireweed</groupId>
-      <artifactId>fireweed-net</artifactId>
+      <artifactId>fireweed-api</artifactId>
     </dependency>
     <dependency>
       <groupId>io.fireweed</groupId>
       <artifactId>fireweed-client</artifactId>
     </dependency>
     <dependency>
-      <groupId>org.snakeyaml</groupId>
-      <artifactId>snakeyaml-engine</artifactId>
+      <groupId>io.fireweed</groupId>
+      <artifactId>fireweed-store</artifactId>
     </dependency>
     <dependency>
       <groupId>com.github.luben</groupId>
@@ -42,30 +42,6 @@
     <dependency>
       <groupId>com.exceptionfactory.jagged</groupId>
       <artifactId>jagged-x25519</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>com.fasterxml.jackson.core</groupId>
-      <artifactId>jackson-core</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>software.amazon.awssdk</groupId>
-      <artifactId>s3</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>software.amazon.awssdk</groupId>
-      <artifactId>sts</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>software.amazon.awssdk</groupId>
-      <artifactId>url-connection-client</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>com.azure</groupId>
-      <artifactId>azure-storage-blob</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>com.azure</groupId>
-      <artifactId>azure-core-http-jdk-httpclient</artifactId>
     </dependency>
     <dependency>
       <groupId>io.fireweed</groupId>

@@ -22,7 +22,7 @@ oldest_jdk=25
 heap=
 # A build is over before the second compiler has earned what it takes.
 maven_tuning='-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=200m -Xms512m'
-built_modules='format host raft api net storage server client archive kubernetes restore undo recovery agent cli'
+built_modules='format host raft api net storage server client store archive settings backup kubernetes restore undo recovery setup agent cli'
 
 say() {
   printf '%s: %s\n' "$tool" "$1" >&2

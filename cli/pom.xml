@@ -33,11 +33,27 @@
     </dependency>
     <dependency>
       <groupId>io.fireweed</groupId>
+      <artifactId>fireweed-setup</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.fireweed</groupId>
       <artifactId>fireweed-agent</artifactId>
     </dependency>
     <dependency>
       <groupId>io.fireweed</groupId>
+      <artifactId>fireweed-store</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.fireweed</groupId>
       <artifactId>fireweed-archive</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.fireweed</groupId>
+      <artifactId>fireweed-settings</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.fireweed</groupId>
+      <artifactId>fireweed-backup</artifactId>
     </dependency>
     <dependency>
       <groupId>io.fireweed</groupId>

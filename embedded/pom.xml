@@ -53,7 +53,10 @@
               <exclude>io.fireweed:fireweed-fixtures</exclude>
               <exclude>org.junit.*:*</exclude>
               <exclude>org.opentest4j:*</exclude>
+              <exclude>io.fireweed:fireweed-store</exclude>
               <exclude>io.fireweed:fireweed-archive</exclude>
+              <exclude>io.fireweed:fireweed-settings</exclude>
+              <exclude>io.fireweed:fireweed-backup</exclude>
               <exclude>io.fireweed:fireweed-kubernetes</exclude>
               <!-- Annotations that nothing reads at run time. -->
               <exclude>org.apiguardian:*</exclude>

@@ -1,11 +1,10 @@
 package io.fireweed.agent;
 
 import io.fireweed.agent.monitor.Event;
-import io.fireweed.archive.capture.continuous.DeletionBurst;
 import io.fireweed.archive.catalog.Moment;
-import io.fireweed.archive.catalog.Pin;
-import io.fireweed.archive.catalog.Pins;
-import io.fireweed.archive.settings.AgentSettings;
+import io.fireweed.archive.pin.Pin;
+import io.fireweed.archive.pin.Pins;
+import io.fireweed.backup.continuous.DeletionBurst;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.FailureText;
 import io.fireweed.format.fault.NotFoundException;
@@ -14,6 +13,7 @@ import io.fireweed.format.wire.Bytes;
 import io.fireweed.restore.point.Pinning;
 import io.fireweed.restore.point.ScratchFolders;
 import io.fireweed.restore.repository.OpenRepository;
+import io.fireweed.settings.AgentSettings;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;

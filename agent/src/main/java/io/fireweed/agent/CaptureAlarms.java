@@ -3,7 +3,7 @@ package io.fireweed.agent;
 import io.fireweed.agent.status.AgentAlarm;
 import io.fireweed.agent.status.CaptureFacts;
 import io.fireweed.agent.status.ServiceHints;
-import io.fireweed.archive.capture.ContinuousCapture;
+import io.fireweed.backup.ContinuousCapture;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Finding;
 import java.time.Duration;

@@ -1,9 +1,9 @@
 package io.fireweed.agent;
 
-import io.fireweed.archive.capture.watch.SharedWatch;
-import io.fireweed.archive.settings.Settings;
+import io.fireweed.backup.watch.SharedWatch;
 import io.fireweed.net.tls.TlsFiles;
 import io.fireweed.recovery.backup.MachineBackup;
+import io.fireweed.settings.Settings;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;

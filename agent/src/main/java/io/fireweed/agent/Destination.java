@@ -1,6 +1,6 @@
 package io.fireweed.agent;
 
-import io.fireweed.archive.capture.continuous.SnapshotSlots;
+import io.fireweed.backup.continuous.SnapshotSlots;
 
 /// A repository of the agent, which all its clusters share.
 ///

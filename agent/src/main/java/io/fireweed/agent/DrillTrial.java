@@ -1,7 +1,6 @@
 package io.fireweed.agent;
 
 import io.fireweed.agent.status.DrillRecord;
-import io.fireweed.archive.settings.AgentSettings;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.wire.Bytes;
@@ -13,6 +12,7 @@ import io.fireweed.restore.drill.DrillReport;
 import io.fireweed.restore.drill.DrillStep;
 import io.fireweed.restore.drill.DrillWatch;
 import io.fireweed.restore.drill.StepResult;
+import io.fireweed.settings.AgentSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,11 +2,11 @@ package io.fireweed.agent;
 
 import io.fireweed.agent.status.AgentAlarm;
 import io.fireweed.agent.status.Coverage;
-import io.fireweed.archive.settings.ClusterFile;
-import io.fireweed.archive.settings.ClusterFolder;
-import io.fireweed.archive.settings.ConfiguredClusters;
-import io.fireweed.archive.settings.Settings;
 import io.fireweed.format.fault.Fault;
+import io.fireweed.settings.ClusterFile;
+import io.fireweed.settings.ClusterFolder;
+import io.fireweed.settings.ConfiguredClusters;
+import io.fireweed.settings.Settings;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Collection;

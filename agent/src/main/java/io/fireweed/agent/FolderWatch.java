@@ -1,7 +1,7 @@
 package io.fireweed.agent;
 
-import io.fireweed.archive.settings.ClusterFile;
-import io.fireweed.archive.settings.ClusterFolder;
+import io.fireweed.settings.ClusterFile;
+import io.fireweed.settings.ClusterFolder;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -1,8 +1,8 @@
 package io.fireweed.agent;
 
+import io.fireweed.agent.maintenance.Maintenance;
 import io.fireweed.agent.status.Coverage;
-import io.fireweed.archive.settings.MaintenanceSettings;
-import io.fireweed.recovery.maintenance.Maintenance;
+import io.fireweed.settings.MaintenanceSettings;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Collections;

@@ -1,10 +1,10 @@
 package io.fireweed.agent;
 
+import io.fireweed.agent.maintenance.Maintenance;
 import io.fireweed.agent.status.AgentAlarm;
 import io.fireweed.agent.status.Coverage;
 import io.fireweed.archive.object.EtcdWarning;
 import io.fireweed.format.fault.Finding;
-import io.fireweed.recovery.maintenance.Maintenance;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;

@@ -1,8 +1,8 @@
 package io.fireweed.agent;
 
 import io.fireweed.agent.status.AgentAlarm;
-import io.fireweed.archive.settings.PageSettings;
 import io.fireweed.format.wire.Bytes;
+import io.fireweed.settings.PageSettings;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -1,8 +1,8 @@
 package io.fireweed.agent;
 
-import io.fireweed.archive.settings.Settings;
-import io.fireweed.archive.store.Persistence;
 import io.fireweed.restore.repository.OpenRepository;
+import io.fireweed.settings.Settings;
+import io.fireweed.store.Persistence;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

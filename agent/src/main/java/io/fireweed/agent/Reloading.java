@@ -1,11 +1,11 @@
 package io.fireweed.agent;
 
-import io.fireweed.archive.settings.EnvironmentFolder;
-import io.fireweed.archive.settings.Settings;
-import io.fireweed.archive.settings.SettingsFile;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.text.RawWords;
 import io.fireweed.recovery.kubeadm.KubeadmSettings;
+import io.fireweed.settings.EnvironmentFolder;
+import io.fireweed.settings.Settings;
+import io.fireweed.settings.SettingsFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.LinkedHashSet;

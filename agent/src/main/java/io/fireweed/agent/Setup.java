@@ -1,15 +1,15 @@
 package io.fireweed.agent;
 
 import io.fireweed.archive.object.Repository;
-import io.fireweed.archive.settings.AgentSettings;
-import io.fireweed.archive.settings.ClusterFolder;
-import io.fireweed.archive.settings.CopySettings;
-import io.fireweed.archive.settings.Settings;
-import io.fireweed.archive.store.Persistence;
-import io.fireweed.archive.store.Stores;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.restore.repository.OpenRepository;
+import io.fireweed.settings.AgentSettings;
+import io.fireweed.settings.ClusterFolder;
+import io.fireweed.settings.CopySettings;
+import io.fireweed.settings.Settings;
+import io.fireweed.store.Persistence;
+import io.fireweed.store.open.Stores;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,10 +2,10 @@ package io.fireweed.agent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fireweed.archive.settings.ClusterFile;
-import io.fireweed.archive.settings.ClusterFolder;
-import io.fireweed.archive.settings.ControlPlane;
-import io.fireweed.archive.settings.SettingsFile;
+import io.fireweed.settings.ClusterFile;
+import io.fireweed.settings.ClusterFolder;
+import io.fireweed.settings.ControlPlane;
+import io.fireweed.settings.SettingsFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,13 +2,13 @@ package io.fireweed.agent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fireweed.agent.maintenance.Maintenance;
 import io.fireweed.agent.status.AgentAlarm;
 import io.fireweed.agent.status.Coverage;
 import io.fireweed.agent.status.RepositoryFacts;
 import io.fireweed.archive.object.EtcdWarning;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Finding;
-import io.fireweed.recovery.maintenance.Maintenance;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

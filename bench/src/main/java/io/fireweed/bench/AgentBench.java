@@ -1,11 +1,11 @@
 package io.fireweed.bench;
 
-import io.fireweed.archive.settings.Settings;
 import io.fireweed.bench.member.BusyCluster;
 import io.fireweed.fixtures.FaultyProxy;
 import io.fireweed.fixtures.FreePorts;
 import io.fireweed.fixtures.StoreServer;
 import io.fireweed.host.Waiting;
+import io.fireweed.settings.Settings;
 import io.fireweed.testkit.GeneratedHistory;
 import io.fireweed.testkit.GeneratedObjects;
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package io.fireweed.bench;
 
-import io.fireweed.archive.capture.job.BackupJob;
+import io.fireweed.backup.job.BackupJob;
 import io.fireweed.format.checksum.Sha256Trailer;
 import java.io.File;
 import java.nio.file.Path;

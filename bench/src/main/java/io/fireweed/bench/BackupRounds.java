@@ -1,9 +1,9 @@
 package io.fireweed.bench;
 
-import io.fireweed.archive.settings.Settings;
 import io.fireweed.bench.member.BusyCluster;
 import io.fireweed.fixtures.StoreServer;
 import io.fireweed.host.Waiting;
+import io.fireweed.settings.Settings;
 import io.fireweed.testkit.GeneratedHistory;
 import java.io.IOException;
 import java.time.Duration;

@@ -7,10 +7,11 @@
 /// | `evidence`, `check` | find the states that may hold writes, and refuse to lose them |
 /// | `build` | salvages the old member, and builds the new one |
 /// | `guard` | keeps etcd from starting on a replaced or empty directory |
-/// | `machine`, `kubeadm` | act on this machine's directories, member and clients |
+/// | `machine`, `process`, `directory` | this machine's configuration, running etcd and data |
+/// | `control`, `kubeadm` | stop and start its member and clients |
 /// | `probe`, `saved` | ask running members, and read the repositories |
 /// | `context` | holds all of that for one command |
-/// | `discover`, `settings` | write this machine's configuration, and check it |
+/// | `settings`, `doctor` | check the configuration, and whether a recovery would work |
 /// | `backup` | runs this machine's backup together with those checks |
 /// | `accept` | keeps a running cluster that contradicts its backups |
 ///

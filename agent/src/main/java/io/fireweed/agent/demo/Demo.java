@@ -2,15 +2,15 @@ package io.fireweed.agent.demo;
 
 import io.fireweed.agent.Agent;
 import io.fireweed.agent.status.AgentAlarm;
-import io.fireweed.archive.capture.job.BackupJob;
-import io.fireweed.archive.settings.Settings;
-import io.fireweed.archive.store.ObjectStore;
+import io.fireweed.backup.job.BackupJob;
 import io.fireweed.client.EtcdClient;
 import io.fireweed.host.Progress;
 import io.fireweed.recovery.backup.MachineBackup;
 import io.fireweed.recovery.kubeadm.KubeadmSettings;
 import io.fireweed.restore.drill.DrillPlan;
 import io.fireweed.restore.drill.PlayCluster;
+import io.fireweed.settings.Settings;
+import io.fireweed.store.ObjectStore;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;

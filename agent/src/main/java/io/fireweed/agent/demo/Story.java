@@ -1,8 +1,8 @@
 package io.fireweed.agent.demo;
 
-import io.fireweed.archive.capture.CaptureSession;
-import io.fireweed.archive.capture.job.BackupJob;
-import io.fireweed.archive.capture.job.BackupReport;
+import io.fireweed.backup.CaptureSession;
+import io.fireweed.backup.job.BackupJob;
+import io.fireweed.backup.job.BackupReport;
 import io.fireweed.client.EtcdClient;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.host.Progress;

@@ -1,13 +1,13 @@
 package io.fireweed.agent.monitor;
 
 import io.fireweed.agent.status.Coverage;
-import io.fireweed.archive.settings.AgentSettings;
-import io.fireweed.archive.settings.Settings;
-import io.fireweed.archive.store.WebAddress;
 import io.fireweed.format.fault.FailureText;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.host.Retry;
+import io.fireweed.settings.AgentSettings;
+import io.fireweed.settings.Settings;
+import io.fireweed.store.http.WebAddress;
 import java.io.UncheckedIOException;
 import java.net.URI;
 import java.time.Duration;

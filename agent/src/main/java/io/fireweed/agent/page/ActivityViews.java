@@ -1,8 +1,8 @@
 package io.fireweed.agent.page;
 
 import io.fireweed.archive.catalog.ClusterGenerations;
-import io.fireweed.archive.catalog.Gap;
-import io.fireweed.archive.point.ResolvedPoint;
+import io.fireweed.archive.health.Gap;
+import io.fireweed.archive.point.choose.ResolvedPoint;
 import io.fireweed.archive.timeline.GenerationOutline;
 import io.fireweed.archive.timeline.Outline;
 import io.fireweed.archive.timeline.TimeBuckets;

@@ -1,9 +1,9 @@
 package io.fireweed.agent.page;
 
-import io.fireweed.archive.settings.PageSettings;
 import io.fireweed.net.PortUrl;
 import io.fireweed.net.http.HttpAnswer;
 import io.fireweed.net.http.HttpHead;
+import io.fireweed.settings.PageSettings;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.util.Collection;

@@ -7,7 +7,7 @@ import io.fireweed.agent.status.DrillRecord;
 import io.fireweed.agent.status.MemberAgreement;
 import io.fireweed.archive.catalog.ClusterGeneration;
 import io.fireweed.archive.catalog.Folder;
-import io.fireweed.archive.catalog.Overview;
+import io.fireweed.archive.health.Overview;
 import io.fireweed.archive.object.DbUsage;
 import io.fireweed.archive.object.EtcdWarning;
 import io.fireweed.archive.object.Head;

@@ -1,6 +1,5 @@
 package io.fireweed.agent.page;
 
-import io.fireweed.archive.settings.PageSettings;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.FailureText;
 import io.fireweed.format.fault.RefusedException;
@@ -16,6 +15,7 @@ import io.fireweed.net.port.WebRules;
 import io.fireweed.net.tls.PemFiles;
 import io.fireweed.net.tls.PortTlsOptions;
 import io.fireweed.restore.point.ScratchFolders;
+import io.fireweed.settings.PageSettings;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.BindException;

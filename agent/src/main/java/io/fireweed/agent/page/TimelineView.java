@@ -2,10 +2,10 @@ package io.fireweed.agent.page;
 
 import io.fireweed.agent.status.DrillRecord;
 import io.fireweed.archive.catalog.Folder;
-import io.fireweed.archive.catalog.Pin;
 import io.fireweed.archive.object.ObjectKind;
 import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.object.RestoreRecord;
+import io.fireweed.archive.pin.Pin;
 import io.fireweed.archive.timeline.GenerationOutline;
 import io.fireweed.archive.timeline.Outline;
 import io.fireweed.archive.timeline.TimeBuckets;

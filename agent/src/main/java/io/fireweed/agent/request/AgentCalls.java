@@ -1,20 +1,20 @@
 package io.fireweed.agent.request;
 
 import io.fireweed.agent.status.Coverage;
-import io.fireweed.archive.capture.Backup;
-import io.fireweed.archive.capture.continuity.HeadCheck;
-import io.fireweed.archive.capture.job.BackupJob;
-import io.fireweed.archive.capture.job.BackupReport;
 import io.fireweed.archive.object.Label;
 import io.fireweed.archive.object.Repository;
-import io.fireweed.archive.settings.Settings;
-import io.fireweed.archive.store.ObjectStore;
+import io.fireweed.backup.Backup;
+import io.fireweed.backup.continuity.HeadCheck;
+import io.fireweed.backup.job.BackupJob;
+import io.fireweed.backup.job.BackupReport;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.text.ListText;
 import io.fireweed.host.Progress;
 import io.fireweed.recovery.backup.MachineBackup;
 import io.fireweed.recovery.backup.ThisMachine;
+import io.fireweed.settings.Settings;
+import io.fireweed.store.ObjectStore;
 import java.io.IOException;
 import java.time.InstantSource;
 import java.util.Optional;

@@ -1,6 +1,6 @@
 package io.fireweed.agent.status;
 
-import io.fireweed.archive.catalog.Overview;
+import io.fireweed.archive.health.Overview;
 import io.fireweed.format.fault.Code;
 import java.time.Duration;
 import java.util.Optional;

@@ -1,11 +1,11 @@
 package io.fireweed.agent.status;
 
-import io.fireweed.archive.capture.ContinuousCapture;
-import io.fireweed.archive.capture.continuous.DivergedMember;
 import io.fireweed.archive.object.DbUsage;
 import io.fireweed.archive.object.EtcdWarning;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.Witness;
+import io.fireweed.backup.ContinuousCapture;
+import io.fireweed.backup.continuous.DivergedMember;
 import io.fireweed.format.wire.Bytes;
 import java.time.Duration;
 import java.time.Instant;

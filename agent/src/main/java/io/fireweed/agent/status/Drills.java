@@ -1,9 +1,9 @@
 package io.fireweed.agent.status;
 
 import io.fireweed.archive.object.Repository;
-import io.fireweed.archive.store.ObjectStore;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.UnsupportedException;
+import io.fireweed.store.ObjectStore;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,16 +1,14 @@
 package io.fireweed.agent.status;
 
-import io.fireweed.archive.capture.job.BackupHints;
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.ClusterGeneration;
 import io.fireweed.archive.catalog.ClusterGenerations;
 import io.fireweed.archive.catalog.Folder;
-import io.fireweed.archive.catalog.Gap;
-import io.fireweed.archive.catalog.Overview;
-import io.fireweed.archive.catalog.Pins;
-import io.fireweed.archive.catalog.RepositoryProblem;
 import io.fireweed.archive.catalog.Span;
 import io.fireweed.archive.catalog.UnlinkedHistories;
+import io.fireweed.archive.health.Gap;
+import io.fireweed.archive.health.Overview;
+import io.fireweed.archive.health.RepositoryProblem;
 import io.fireweed.archive.object.DbUsage;
 import io.fireweed.archive.object.EtcdWarning;
 import io.fireweed.archive.object.Head;
@@ -18,6 +16,8 @@ import io.fireweed.archive.object.ObjectKind;
 import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.object.Repository;
 import io.fireweed.archive.object.Witness;
+import io.fireweed.archive.pin.Pins;
+import io.fireweed.backup.job.BackupHints;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.recovery.settings.LeftOutMembers;

@@ -1,12 +1,12 @@
 package io.fireweed.agent.status;
 
-import io.fireweed.archive.settings.WatchSettings;
-import io.fireweed.archive.store.ObjectStore;
 import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.restore.folder.LocationSearch;
 import io.fireweed.restore.folder.Series;
 import io.fireweed.restore.folder.SnapshotFolder;
+import io.fireweed.settings.WatchSettings;
+import io.fireweed.store.ObjectStore;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;

@@ -1,10 +1,10 @@
 package io.fireweed.agent.page;
 
-import io.fireweed.archive.store.Persistence;
 import io.fireweed.kubernetes.value.StoredValue;
 import io.fireweed.net.PortUrl;
 import io.fireweed.restore.point.ScratchFolders;
 import io.fireweed.restore.repository.OpenRepository;
+import io.fireweed.store.Persistence;
 import io.fireweed.testkit.page.PageClient;
 import io.fireweed.undo.changes.CommandWords;
 import java.io.IOException;

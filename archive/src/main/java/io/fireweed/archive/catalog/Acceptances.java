@@ -2,8 +2,8 @@ package io.fireweed.archive.catalog;
 
 import io.fireweed.archive.object.Label;
 import io.fireweed.archive.object.Repository;
-import io.fireweed.archive.store.ObjectStore;
 import io.fireweed.format.fault.CorruptException;
+import io.fireweed.store.ObjectStore;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -97,11 +97,11 @@ public record Catalog(
   }
 
   /// {@return whether the head that should name a folder cannot be read}
-  boolean hasLostHead(Folder folder) {
+  public boolean hasLostHead(Folder folder) {
     return headless.containsKey(folder.path());
   }
 
-  boolean hasLostSplitAlarm(Folder folder) {
+  public boolean hasLostSplitAlarm(Folder folder) {
     return headless.get(folder.path()) == LostHead.TOLD_OF_SPLIT;
   }
 

@@ -5,9 +5,9 @@ import io.fireweed.archive.object.HistoryRecord;
 import io.fireweed.archive.object.Label;
 import io.fireweed.archive.object.ObjectKind;
 import io.fireweed.archive.object.ObjectName;
-import io.fireweed.archive.store.ObjectStore;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.wire.Bytes;
+import io.fireweed.store.ObjectStore;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.Collection;
@@ -40,6 +40,9 @@ public record Folder(
     Set<ObjectName> archived,
     List<Acceptance> acceptances,
     List<UnlistedChain> unlisted) {
+  /// No label fits into fewer bytes, so a smaller file is probably truncated.
+  public static final long SMALLEST_OBJECT_BYTES = 200;
+
   public Folder {
     objects = Collections.unmodifiableNavigableMap(new TreeMap<>(objects));
     archived = Set.copyOf(archived);

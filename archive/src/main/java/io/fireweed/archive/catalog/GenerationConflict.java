@@ -62,7 +62,7 @@ public final class GenerationConflict {
   }
 
   /// {@return why generations are kept apart although they are not known to contradict each other}
-  List<String> reasons(List<ClusterGeneration> generations) throws IOException {
+  public List<String> reasons(List<ClusterGeneration> generations) throws IOException {
     List<String> reasons = new ArrayList<>();
     for (int i = 0; i < generations.size(); i++) {
       for (ClusterGeneration before : generations.subList(0, i)) {

@@ -20,6 +20,9 @@ import java.util.regex.Pattern;
 
 /// What follows the `@` of `REPO@…`.
 public sealed interface Moment {
+  /// The pattern of a pin's name. Such names need no escaping in object stores and shells.
+  String PIN_NAMES = "(?!.*--)[a-z0-9][a-z0-9._-]{0,62}";
+
   /// The newest complete revision.
   record Latest() implements Moment {}
 
@@ -28,7 +31,7 @@ public sealed interface Moment {
 
   record AtRevision(long revision) implements Moment {}
 
-  /// The revision of a [Pin], which must be looked up before a generation is chosen.
+  /// The revision of a `Pin`, which must be looked up before a generation is chosen.
   record Pinned(String name) implements Moment {}
 
   /// The newest revision that was known to exist by a time.
@@ -62,7 +65,7 @@ public sealed interface Moment {
       if (word.matches("latest|rev:0+")) {
         return Optional.of(new Latest());
       }
-      if (word.matches("pin:" + Pin.NAMES)) {
+      if (word.matches("pin:" + PIN_NAMES)) {
         return Optional.of(new Pinned(word.substring("pin:".length())));
       }
       if (word.matches("rev:\\d+")) {

@@ -89,7 +89,7 @@ final class NeededChains {
             .without(
                 name ->
                     name.kind() == ObjectKind.BASE
-                        && folder.sizeBytes(List.of(name)) < Overview.SMALLEST_OBJECT_BYTES);
+                        && folder.sizeBytes(List.of(name)) < Folder.SMALLEST_OBJECT_BYTES);
     return folder.head().stream().flatMap(head -> head.named().stream()).noneMatch(skipped::has)
         && folder.head().map(Head::base).stream().allMatch(isRecent)
         && (witnesses.isEmpty()

@@ -81,7 +81,7 @@ public record Predecessor(
   }
 
   /// {@return a message for each old cluster that accepted writes after a restore of the last day}
-  static List<String> news(
+  public static List<String> news(
       Catalog catalog, ClusterGenerations generations, ClusterGeneration generation, Instant now)
       throws IOException {
     return goneOn(catalog, generations, generation, now).stream()

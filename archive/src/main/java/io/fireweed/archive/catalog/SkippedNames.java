@@ -2,7 +2,7 @@ package io.fireweed.archive.catalog;
 
 import io.fireweed.archive.object.ObjectKind;
 import io.fireweed.archive.object.ObjectName;
-import io.fireweed.archive.store.ObjectStore;
+import io.fireweed.store.ObjectStore;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;

@@ -80,7 +80,7 @@ public record TickRun(Folder folder, List<ObjectName> ticks) {
             tick ->
                 tick.from() < tick.to()
                     && !folder.archived().contains(tick)
-                    && folder.sizeBytes(List.of(tick)) >= Overview.SMALLEST_OBJECT_BYTES)
+                    && folder.sizeBytes(List.of(tick)) >= Folder.SMALLEST_OBJECT_BYTES)
         .toList();
   }
 

@@ -29,7 +29,7 @@ public record UnlistedChain(ObjectName base, ObjectName next) {
   /// {@return the revisions of this chain, provided that none of its objects was lost}
   ///
   /// @param breaks the records of holes and of expiry in its folder
-  Span presumedSpan(List<ObjectName> breaks) {
+  public Span presumedSpan(List<ObjectName> breaks) {
     return new Span(
         base.to(),
         breaks.stream()

@@ -20,19 +20,13 @@
 ///   with a [GenerationConflict] if several could be meant, and [GenerationDoubts] has the
 ///   warnings.
 ///
-/// The later steps and monitoring ask these classes about the result:
+/// The later steps ask these classes about the result:
 ///
 /// | question | class |
 /// |---|---|
 /// | Which base and segments lead to a revision? | [ChainIndex], which finds a [BackupChain] |
 /// | Which ticks follow, and can they be trusted? | [TickRun], [TickDisputes] |
-/// | What can be restored, and where is a [Gap]? | [RestoreWindows] |
-/// | What does the newest point lack? | [LatestPointLosses], [LostSuccessor] |
-/// | May a point's users be out of date? | [StaleUsersCheck] |
-/// | Did a restore leave writes behind? | [Predecessor], [RollbackWarning] |
-/// | Which alarms in the machines' heads still count? | [Alarms] |
-/// | Which points must retention keep? | [Pins] |
-/// | Is there a [RepositoryProblem] to report? | [Overview] |
+/// | Which cluster may a restored cluster replace? | [Predecessor] |
 @NullMarked
 package io.fireweed.archive.catalog;
 

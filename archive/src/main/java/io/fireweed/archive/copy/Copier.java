@@ -3,8 +3,6 @@ package io.fireweed.archive.copy;
 import io.fireweed.archive.catalog.ShortListing;
 import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.object.Repository;
-import io.fireweed.archive.store.ObjectStore;
-import io.fireweed.archive.store.Stores;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Finding;
 import io.fireweed.format.fault.NotFoundException;
@@ -12,6 +10,9 @@ import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.text.Humanize;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.host.Progress;
+import io.fireweed.store.Locations;
+import io.fireweed.store.ObjectStore;
+import io.fireweed.store.open.Stores;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -272,7 +273,7 @@ public final class Copier {
   }
 
   private static boolean isCopyOf(Route route, CopyState state) {
-    return Stores.isSame(state.source(), placeOf(route));
+    return Locations.isSame(state.source(), placeOf(route));
   }
 
   private static String placeOf(Route route) {

@@ -1,6 +1,6 @@
 package io.fireweed.archive.copy;
 
-import io.fireweed.archive.store.ObjectStore;
+import io.fireweed.store.ObjectStore;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;

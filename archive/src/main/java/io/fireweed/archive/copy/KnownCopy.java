@@ -2,7 +2,6 @@ package io.fireweed.archive.copy;
 
 import io.fireweed.archive.catalog.ShortListing;
 import io.fireweed.archive.object.Repository;
-import io.fireweed.archive.store.ObjectStore;
 import io.fireweed.format.checksum.Sha256Trailer;
 import io.fireweed.format.disk.AtomicFile;
 import io.fireweed.format.disk.Disk;
@@ -12,6 +11,7 @@ import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.Finding;
 import io.fireweed.format.text.ShellWord;
 import io.fireweed.format.wire.Bytes;
+import io.fireweed.store.ObjectStore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,11 +1,11 @@
 package io.fireweed.archive.copy;
 
 import io.fireweed.archive.object.Label;
-import io.fireweed.archive.store.ObjectStore;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Finding;
 import io.fireweed.format.text.ShellWord;
 import io.fireweed.format.wire.Bytes;
+import io.fireweed.store.ObjectStore;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;

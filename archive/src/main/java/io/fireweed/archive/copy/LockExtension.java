@@ -1,9 +1,9 @@
 package io.fireweed.archive.copy;
 
 import io.fireweed.archive.object.Label;
-import io.fireweed.archive.store.ObjectLocks;
-import io.fireweed.archive.store.ObjectStore;
-import io.fireweed.archive.store.Stores;
+import io.fireweed.store.ObjectLocks;
+import io.fireweed.store.ObjectStore;
+import io.fireweed.store.open.Stores;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;

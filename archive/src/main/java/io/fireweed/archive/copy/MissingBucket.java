@@ -1,8 +1,8 @@
 package io.fireweed.archive.copy;
 
-import io.fireweed.archive.store.ObjectStore;
 import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.wire.Bytes;
+import io.fireweed.store.ObjectStore;
 import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.List;

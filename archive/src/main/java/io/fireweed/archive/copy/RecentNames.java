@@ -3,7 +3,7 @@ package io.fireweed.archive.copy;
 import io.fireweed.archive.catalog.SkippedNames;
 import io.fireweed.archive.object.ObjectKind;
 import io.fireweed.archive.object.ObjectName;
-import io.fireweed.archive.store.Skipping;
+import io.fireweed.store.Skipping;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;

@@ -3,12 +3,13 @@ package io.fireweed.archive.copy;
 import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.object.Label;
 import io.fireweed.archive.object.Repository;
-import io.fireweed.archive.store.ObjectStore;
-import io.fireweed.archive.store.Stores;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.wire.Bytes;
+import io.fireweed.store.Locations;
+import io.fireweed.store.ObjectStore;
+import io.fireweed.store.open.Stores;
 import java.io.IOException;
 import java.nio.file.Path;
 
@@ -39,7 +40,7 @@ public record Route(
                         "check the location, and that the source comes before the destination"));
     Label _ =
         Label.decode(
-            mark, Repository.MARK, Keys.NONE, Stores.below(source.location(), Repository.MARK));
+            mark, Repository.MARK, Keys.NONE, Locations.below(source.location(), Repository.MARK));
     return mark;
   }
 

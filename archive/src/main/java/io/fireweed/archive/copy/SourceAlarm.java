@@ -2,9 +2,9 @@ package io.fireweed.archive.copy;
 
 import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.object.Label;
-import io.fireweed.archive.store.ObjectStore;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Finding;
+import io.fireweed.store.ObjectStore;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -1,9 +1,9 @@
 package io.fireweed.archive.copy;
 
 import io.fireweed.archive.object.ObjectKind;
-import io.fireweed.archive.store.ObjectStore.Entry;
 import io.fireweed.format.text.Humanize;
 import io.fireweed.format.wire.Bytes;
+import io.fireweed.store.ObjectStore.Entry;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;

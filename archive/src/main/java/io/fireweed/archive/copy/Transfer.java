@@ -2,7 +2,7 @@ package io.fireweed.archive.copy;
 
 import io.fireweed.archive.object.ObjectKind;
 import io.fireweed.archive.object.ObjectName;
-import io.fireweed.archive.point.Scratch;
+import io.fireweed.archive.point.replay.Scratch;
 import io.fireweed.format.checksum.Sha256Trailer;
 import io.fireweed.format.fault.Finding;
 import io.fireweed.format.fault.NotFoundException;

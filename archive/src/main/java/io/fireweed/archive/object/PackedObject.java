@@ -1,9 +1,9 @@
 package io.fireweed.archive.object;
 
-import io.fireweed.archive.store.ObjectStore;
 import io.fireweed.format.checksum.Crc32c;
 import io.fireweed.format.disk.AtomicFile;
 import io.fireweed.format.fault.CorruptException;
+import io.fireweed.store.ObjectStore;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

@@ -1,12 +1,12 @@
 package io.fireweed.archive.object;
 
-import io.fireweed.archive.store.ObjectStore;
 import io.fireweed.format.checksum.Sha256Trailer;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.wire.Bytes;
+import io.fireweed.store.ObjectStore;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;

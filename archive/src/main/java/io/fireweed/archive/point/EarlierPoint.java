@@ -1,5 +1,10 @@
 package io.fireweed.archive.point;
 
+import io.fireweed.archive.point.choose.ReplayPlan;
+import io.fireweed.archive.point.write.BuiltPoint;
+import io.fireweed.archive.point.write.Checkpoint;
+import io.fireweed.archive.point.write.KeptLedger;
+import io.fireweed.archive.point.write.PointWriter;
 import io.fireweed.archive.rows.RowLedger;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -16,7 +21,7 @@ final class EarlierPoint extends Shortcut {
   }
 
   @Override
-  Optional<BuiltPoint> follow(PointWriter writer) throws IOException {
+  protected Optional<BuiltPoint> follow(PointWriter writer) throws IOException {
     Path moved = writer.scratch().freshBeside(point.file(), "moved.db");
     try (RowLedger ledger = new RowLedger()) {
       Files.move(point.file(), moved);

@@ -7,6 +7,12 @@ import io.fireweed.archive.object.ObjectKind;
 import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.object.Repository;
 import io.fireweed.archive.object.Witness;
+import io.fireweed.archive.point.choose.PointRequest;
+import io.fireweed.archive.point.choose.ReplayPlan;
+import io.fireweed.archive.point.replay.FirstRows;
+import io.fireweed.archive.point.replay.Replay;
+import io.fireweed.archive.point.write.BuiltPoint;
+import io.fireweed.archive.point.write.PointWriter;
 import io.fireweed.archive.rows.BaseRest;
 import io.fireweed.format.bbolt.DbFile;
 import io.fireweed.format.bbolt.ReadTx;
@@ -33,7 +39,7 @@ final class FromMember extends Shortcut {
   }
 
   @Override
-  Optional<BuiltPoint> follow(PointWriter writer) throws IOException {
+  protected Optional<BuiltPoint> follow(PointWriter writer) throws IOException {
     ReplayPlan plan = writer.chooser().plan();
     BackupChain chain = plan.chain();
     List<ObjectName> witnesses = chain.witnesses();

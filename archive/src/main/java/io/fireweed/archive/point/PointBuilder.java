@@ -7,6 +7,18 @@ import io.fireweed.archive.catalog.ClusterGenerations;
 import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.catalog.Moment;
 import io.fireweed.archive.object.ObjectName;
+import io.fireweed.archive.point.choose.PointChooser;
+import io.fireweed.archive.point.choose.PointRequest;
+import io.fireweed.archive.point.choose.ReplayPlan;
+import io.fireweed.archive.point.choose.UnusableObject;
+import io.fireweed.archive.point.replay.PointVerifier;
+import io.fireweed.archive.point.replay.Replay;
+import io.fireweed.archive.point.replay.Scratch;
+import io.fireweed.archive.point.replay.TickRows;
+import io.fireweed.archive.point.replay.WitnessResults;
+import io.fireweed.archive.point.write.BuiltPoint;
+import io.fireweed.archive.point.write.PointWriter;
+import io.fireweed.archive.point.write.QuotaCheck;
 import io.fireweed.archive.rows.RowLedger;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.RefusedException;
@@ -34,7 +46,7 @@ public final class PointBuilder {
   /// A point, with the ledger and the witness results of its replay.
   ///
   /// @param ledger has the revisions since the cluster's compaction; the caller must close it
-  record Replayed(BuiltPoint point, RowLedger ledger, WitnessResults witnessResults) {}
+  public record Replayed(BuiltPoint point, RowLedger ledger, WitnessResults witnessResults) {}
 
   /// Makes the result of a build from a replay that has passed verification.
   private interface Ending<T> {
@@ -86,7 +98,7 @@ public final class PointBuilder {
     }
   }
 
-  Replayed buildAndKeep() throws IOException {
+  public Replayed buildAndKeep() throws IOException {
     return build(
         1,
         (writer, replay, dissent) -> {

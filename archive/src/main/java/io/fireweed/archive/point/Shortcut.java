@@ -1,5 +1,9 @@
 package io.fireweed.archive.point;
 
+import io.fireweed.archive.point.choose.UnusableObject;
+import io.fireweed.archive.point.replay.TickRows;
+import io.fireweed.archive.point.write.BuiltPoint;
+import io.fireweed.archive.point.write.PointWriter;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.FailureText;
 import io.fireweed.format.fault.NotFoundException;
@@ -15,18 +19,10 @@ import java.util.function.Consumer;
 /// A db on this machine from which a point can be made without its base.
 ///
 /// Such a point has the same rows in every bucket as one from the store, and so the same hash.
-public abstract sealed class Shortcut permits EarlierPoint, FromMember, FromStandby {
-  Shortcut() {}
-
+public abstract class Shortcut {
   /// {@return a shortcut from a point that was built before} Using it consumes that point's file.
   public static Shortcut from(BuiltPoint earlier) {
     return new EarlierPoint(earlier);
-  }
-
-  /// @param dir the setting `standby.dir`
-  /// @param notes receives a message that the standby was used, or why it was not
-  public static Shortcut fromStandby(Path dir, Consumer<String> notes) {
-    return new FromStandby(dir, notes);
   }
 
   /// @param db the db of a stopped member; it is only read
@@ -54,12 +50,12 @@ public abstract sealed class Shortcut permits EarlierPoint, FromMember, FromStan
 
   /// {@return the point, if this shortcut fits} Damage in the store need not be reported here,
   /// because the build from the store finds it again.
-  abstract Optional<BuiltPoint> follow(PointWriter writer) throws IOException;
+  protected abstract Optional<BuiltPoint> follow(PointWriter writer) throws IOException;
 
   /// Reports why the db is not used, if the operator expects it to be used.
-  void tell(String why) {}
+  protected void tell(String why) {}
 
-  final <T> Optional<T> skipBecause(String why) {
+  protected final <T> Optional<T> skipBecause(String why) {
     tell(why);
     return Optional.empty();
   }

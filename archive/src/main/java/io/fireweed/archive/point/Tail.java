@@ -9,6 +9,8 @@ import io.fireweed.archive.object.ObjectKind;
 import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.object.Position;
 import io.fireweed.archive.object.Repository;
+import io.fireweed.archive.point.replay.Scratch;
+import io.fireweed.archive.point.write.BuiltPoint;
 import io.fireweed.archive.rows.Ancestry;
 import io.fireweed.archive.rows.BaseRest;
 import io.fireweed.archive.rows.Chain;

@@ -1,13 +1,13 @@
 package io.fireweed.archive.retention;
 
-import io.fireweed.archive.catalog.Alarms;
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.ChainIndex;
 import io.fireweed.archive.catalog.ClusterGeneration;
 import io.fireweed.archive.catalog.ClusterGenerations;
 import io.fireweed.archive.catalog.Folder;
-import io.fireweed.archive.catalog.Gap;
-import io.fireweed.archive.catalog.RestoreWindows;
+import io.fireweed.archive.health.Alarms;
+import io.fireweed.archive.health.Gap;
+import io.fireweed.archive.health.RestoreWindows;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.ObjectKind;
 import io.fireweed.archive.object.ObjectName;

@@ -4,7 +4,7 @@
 /// ends, a [TickWriter] stores the rest as ticks, if the [TickClaim] is this machine's. [OwnTicks]
 /// deletes them when segments have taken their place.
 ///
-/// Callers: `archive.capture`, which talks to the cluster. Invariant: no segment, head or record
+/// Callers: `backup`, which talks to the cluster. Invariant: no segment, head or record
 /// depends on a tick.
 ///
 /// ## How the agent stores ticks

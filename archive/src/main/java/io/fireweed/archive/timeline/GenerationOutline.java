@@ -1,9 +1,9 @@
 package io.fireweed.archive.timeline;
 
 import io.fireweed.archive.catalog.ClusterGeneration;
-import io.fireweed.archive.catalog.Gap;
-import io.fireweed.archive.catalog.RestoreWindows;
 import io.fireweed.archive.catalog.Span;
+import io.fireweed.archive.health.Gap;
+import io.fireweed.archive.health.RestoreWindows;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -1,6 +1,6 @@
 package io.fireweed.archive.timeline;
 
-import io.fireweed.archive.catalog.Gap;
+import io.fireweed.archive.health.Gap;
 import io.fireweed.archive.rows.Row;
 import java.io.IOException;
 

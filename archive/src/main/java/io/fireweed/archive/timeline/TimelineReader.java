@@ -1,15 +1,15 @@
 package io.fireweed.archive.timeline;
 
-import io.fireweed.archive.catalog.Gap;
 import io.fireweed.archive.catalog.Span;
 import io.fireweed.archive.compare.Agreement;
+import io.fireweed.archive.health.Gap;
 import io.fireweed.archive.object.Label;
 import io.fireweed.archive.object.OpenObject;
 import io.fireweed.archive.object.Position;
 import io.fireweed.archive.object.Repository;
 import io.fireweed.archive.object.RevisionTimes;
-import io.fireweed.archive.point.BaseRows;
-import io.fireweed.archive.point.Scratch;
+import io.fireweed.archive.point.replay.BaseRows;
+import io.fireweed.archive.point.replay.Scratch;
 import io.fireweed.archive.rows.Row;
 import io.fireweed.archive.rows.RowSource;
 import io.fireweed.archive.rows.SegmentReader;

@@ -1,11 +1,11 @@
 package io.fireweed.archive.point;
 
-import io.fireweed.archive.store.ObjectStore;
-import io.fireweed.archive.store.Skipping;
 import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.raftlog.Entry;
 import io.fireweed.format.wire.Bytes;
+import io.fireweed.store.ObjectStore;
+import io.fireweed.store.Skipping;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;

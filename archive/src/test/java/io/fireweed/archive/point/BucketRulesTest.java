@@ -2,10 +2,10 @@ package io.fireweed.archive.point;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fireweed.archive.catalog.Gap;
 import io.fireweed.archive.catalog.Moment;
-import io.fireweed.archive.catalog.RestoreWindows;
 import io.fireweed.archive.catalog.Span;
+import io.fireweed.archive.health.Gap;
+import io.fireweed.archive.health.RestoreWindows;
 import io.fireweed.archive.object.Label;
 import io.fireweed.archive.point.ModelMachine.Run;
 import io.fireweed.archive.point.ModelSite.Secrecy;

@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.Moment;
-import io.fireweed.archive.catalog.Pin;
-import io.fireweed.archive.catalog.Pins;
 import io.fireweed.archive.copy.Copier;
 import io.fireweed.archive.copy.CopyState;
 import io.fireweed.archive.copy.KnownCopy;
@@ -16,6 +14,8 @@ import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.object.Label;
 import io.fireweed.archive.object.ObjectKind;
+import io.fireweed.archive.pin.Pin;
+import io.fireweed.archive.pin.Pins;
 import io.fireweed.archive.retention.Keep;
 import io.fireweed.fixtures.SeededRandom;
 import io.fireweed.fixtures.Slow;

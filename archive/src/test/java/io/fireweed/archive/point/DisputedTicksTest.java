@@ -3,7 +3,7 @@ package io.fireweed.archive.point;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.archive.catalog.Moment;
-import io.fireweed.archive.catalog.RepositoryProblem;
+import io.fireweed.archive.health.RepositoryProblem;
 import io.fireweed.archive.point.ModelSite.Answer;
 import io.fireweed.archive.point.ModelSite.Secrecy;
 import io.fireweed.format.fault.Code;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.catalog.Moment;
-import io.fireweed.archive.catalog.Overview;
+import io.fireweed.archive.health.Overview;
 import io.fireweed.archive.retention.Expiry;
 import java.io.IOException;
 import java.time.Duration;

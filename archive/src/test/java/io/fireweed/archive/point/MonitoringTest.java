@@ -2,9 +2,9 @@ package io.fireweed.archive.point;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fireweed.archive.catalog.Alarms;
 import io.fireweed.archive.catalog.Moment;
-import io.fireweed.archive.catalog.Overview;
+import io.fireweed.archive.health.Alarms;
+import io.fireweed.archive.health.Overview;
 import io.fireweed.archive.object.Alarm;
 import io.fireweed.archive.object.BaseUsers;
 import io.fireweed.archive.object.Head;

@@ -14,12 +14,12 @@ enum RepositoryMutant {
       Edit.returning("catalog.HistoryComparison", "denies(Folder one, Folder other) {", "false")),
   A_SPLIT_IS_NO_LOSS(
       Edit.returning(
-          "point.SplitLosses",
+          "point.choose.SplitLosses",
           "List<String> splits(long revision) throws IOException {",
           "List.of()")),
   ALARMS_ARE_NO_PROBLEMS(
       new Edit(
-          "catalog.Overview",
+          "health.Overview",
           ".forEach(alarm -> problems.add(RepositoryProblem.of(alarm)));",
           ".forEach(alarm -> {});")),
   A_CLUSTER_IS_NEVER_OUTRUN(
@@ -32,9 +32,10 @@ enum RepositoryMutant {
   EXPIRY_SPARES_NO_EVIDENCE(
       new Edit("retention.Expiry", "ComparisonEvidence.in(folder, catalog);", "Set.of();")),
   SEVERAL_HISTORIES_ARE_NO_PROBLEM(
-      new Edit("catalog.Overview", "maxAge.isPresent() && generations.size() > 1", "false")),
+      new Edit("health.Overview", "maxAge.isPresent() && generations.size() > 1", "false")),
   EVERY_CLOCK_IS_BELIEVED(
-      Edit.returning("point.RevisionByTime", "requireReached(long revision, Instant time) {", "")),
+      Edit.returning(
+          "point.choose.RevisionByTime", "requireReached(long revision, Instant time) {", "")),
   NO_SKEW_IS_TOLD(Edit.returning("catalog.Clocks", "public List<Skew> skews() {", "List.of()")),
   OLD_RECORDS_ARE_NOT_RENEWED(
       new Edit("retention.Renewal", "if (isOld(name.time())) {", "if (false) {")),
@@ -42,24 +43,24 @@ enum RepositoryMutant {
       new Edit("retention.Renewal", "store.put(folder.path() + name, copy.get());", "")),
   THE_MARK_IS_NOT_RENEWED(
       Edit.returning("retention.Renewal", "void renewMark() throws IOException {", "")),
-  MONITORING_COUNTS_ARCHIVED_OBJECTS(new Edit("catalog.Overview", "listed.online();", "listed;")),
+  MONITORING_COUNTS_ARCHIVED_OBJECTS(new Edit("health.Overview", "listed.online();", "listed;")),
   ARCHIVED_REVISIONS_ARE_LISTED(
       new Edit(
-          "catalog.RestoreWindows", "new ChainIndex(folder.online());", "new ChainIndex(folder);")),
+          "health.RestoreWindows", "new ChainIndex(folder.online());", "new ChainIndex(folder);")),
   OTHER_USERS_ARE_NO_LOSS_OF_A_POINT(
       new Edit(
-          "point.PointLosses",
+          "point.choose.PointLosses",
           "boolean lacksAccounts = hasOtherAccounts;",
           "boolean lacksAccounts = false;")),
   OTHER_USERS_ARE_NO_LOSS_OF_THE_NEWEST(
-      Edit.returning("catalog.LatestPointLosses", "lacksAccounts(String baseAccounts) {", "false")),
+      Edit.returning("health.LatestPointLosses", "lacksAccounts(String baseAccounts) {", "false")),
   OTHER_USERS_ARE_NO_PROBLEM(
-      new Edit("catalog.Overview", "losses.add(latest.unsavedAccounts());", "")),
+      new Edit("health.Overview", "losses.add(latest.unsavedAccounts());", "")),
   USERS_NEVER_CHANGE_WITHIN_A_RUN(
-      new Edit("point.ChainRanking", "return hasChanged ?", "return false ?")),
+      new Edit("point.choose.ChainRanking", "return hasChanged ?", "return false ?")),
   STALE_BASES_RAISE_NO_ALARM(
       new Edit(
-          "catalog.Alarms",
+          "health.Alarms",
           "if (alarm.kind() != Alarm.Kind.UNSHARED || !isShared) {",
           "if (alarm.kind() != Alarm.Kind.STALE && (alarm.kind() != Alarm.Kind.UNSHARED || !isShared)) {"));
 

@@ -3,7 +3,7 @@ package io.fireweed.archive.point;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.archive.catalog.Moment;
-import io.fireweed.archive.catalog.Overview;
+import io.fireweed.archive.health.Overview;
 import java.io.IOException;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;

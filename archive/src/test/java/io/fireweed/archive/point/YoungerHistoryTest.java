@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fireweed.archive.catalog.ClusterGenerations;
 import io.fireweed.archive.catalog.Moment;
 import io.fireweed.archive.point.ModelSite.Secrecy;
+import io.fireweed.archive.point.choose.ResolvedPoint;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;

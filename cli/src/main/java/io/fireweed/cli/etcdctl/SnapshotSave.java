@@ -1,6 +1,6 @@
 package io.fireweed.cli.etcdctl;
 
-import io.fireweed.archive.capture.snapshot.LiveSnapshot;
+import io.fireweed.backup.snapshot.LiveSnapshot;
 import io.fireweed.cli.command.ArgumentCount;
 import io.fireweed.cli.command.Command;
 import io.fireweed.cli.command.CommandFailure;

@@ -1,9 +1,9 @@
 package io.fireweed.cli.kit;
 
-import io.fireweed.archive.settings.PortableSettings;
 import io.fireweed.format.disk.AtomicFile;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.wire.Bytes;
+import io.fireweed.settings.PortableSettings;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;

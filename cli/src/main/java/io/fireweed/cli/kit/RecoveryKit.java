@@ -1,12 +1,12 @@
 package io.fireweed.cli.kit;
 
-import io.fireweed.archive.settings.WritingKeys;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.text.HumanText;
 import io.fireweed.format.text.PastedText;
 import io.fireweed.format.text.ShellWord;
 import io.fireweed.format.wire.Bytes;
+import io.fireweed.settings.WritingKeys;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

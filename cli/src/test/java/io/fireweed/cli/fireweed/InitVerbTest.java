@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.fireweed.archive.object.Keys;
-import io.fireweed.archive.settings.WritingKeys;
 import io.fireweed.cli.command.CommandLine;
 import io.fireweed.cli.command.Dialect;
 import io.fireweed.cli.command.Terminal;
 import io.fireweed.fixtures.ProgramRun;
+import io.fireweed.settings.WritingKeys;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;

@@ -3,16 +3,16 @@ package io.fireweed.cli.fireweed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.archive.catalog.Moment;
-import io.fireweed.archive.catalog.Pin;
 import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.object.Repository;
-import io.fireweed.archive.store.Stores;
+import io.fireweed.archive.pin.Pin;
 import io.fireweed.cli.fireweed.BackedUp.Due;
 import io.fireweed.fixtures.GateCases;
 import io.fireweed.fixtures.Slow;
 import io.fireweed.restore.point.Pinning;
 import io.fireweed.restore.point.ScratchFolders;
 import io.fireweed.restore.repository.OpenRepository;
+import io.fireweed.store.open.Stores;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

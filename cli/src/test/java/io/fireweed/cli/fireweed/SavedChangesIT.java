@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.fireweed.api.rpc.DeleteRangeRequest;
-import io.fireweed.archive.capture.job.BackupJob;
+import io.fireweed.backup.job.BackupJob;
 import io.fireweed.client.RangeQuery;
 import io.fireweed.client.Rpc;
 import io.fireweed.fixtures.Slow;

@@ -4,20 +4,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
-import io.fireweed.archive.capture.job.BackupJob;
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.Moment;
 import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.object.Repository;
-import io.fireweed.archive.point.BuiltPoint;
 import io.fireweed.archive.point.PointBuilder;
-import io.fireweed.archive.point.PointRequest;
-import io.fireweed.archive.point.Scratch;
 import io.fireweed.archive.point.Shortcut;
-import io.fireweed.archive.point.Standby;
-import io.fireweed.archive.point.StandbyFolder;
-import io.fireweed.archive.store.ObjectStore;
-import io.fireweed.archive.store.Stores;
+import io.fireweed.archive.point.choose.PointRequest;
+import io.fireweed.archive.point.replay.Scratch;
+import io.fireweed.archive.point.write.BuiltPoint;
+import io.fireweed.archive.standby.FromStandby;
+import io.fireweed.archive.standby.Standby;
+import io.fireweed.archive.standby.StandbyFolder;
+import io.fireweed.backup.job.BackupJob;
 import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.GateCases;
 import io.fireweed.fixtures.TestTier;
@@ -26,6 +25,8 @@ import io.fireweed.format.fault.UnavailableException;
 import io.fireweed.format.schema.SnapshotImage;
 import io.fireweed.host.Progress;
 import io.fireweed.host.verify.Examination;
+import io.fireweed.store.ObjectStore;
+import io.fireweed.store.open.Stores;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -258,7 +259,7 @@ class StandbyIT extends TickScene {
   }
 
   private Shortcut shortcut() {
-    return Shortcut.fromStandby(dir(), notes::add);
+    return new FromStandby(dir(), notes::add);
   }
 
   private Catalog catalog(BackedUp of) throws IOException {

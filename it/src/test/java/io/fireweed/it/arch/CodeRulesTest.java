@@ -38,7 +38,11 @@ class CodeRulesTest {
               "net",
               "server",
               "client",
+              "store",
               "archive",
+              "settings",
+              "backup",
+              "setup",
               "kubernetes",
               "restore",
               "undo",
@@ -58,7 +62,11 @@ class CodeRulesTest {
             ROOT + "raft..",
             ROOT + "storage..",
             ROOT + "client..",
+            ROOT + "store..",
             ROOT + "archive..",
+            ROOT + "settings..",
+            ROOT + "backup..",
+            ROOT + "setup..",
             ROOT + "host..",
             ROOT + "net..",
             ROOT + "restore..",
@@ -165,14 +173,15 @@ class CodeRulesTest {
         .that()
         .resideInAnyPackage(
             ROOT + "archive..",
+            ROOT + "settings..",
+            ROOT + "backup..",
+            ROOT + "setup..",
             ROOT + "restore..",
             ROOT + "undo..",
             ROOT + "recovery..",
             ROOT + "agent..",
             ROOT + "cli.fireweed..",
             ROOT + "cli.command..")
-        .and()
-        .resideOutsideOfPackage(ROOT + "archive.store..")
         .and()
         .doNotHaveFullyQualifiedName(ROOT + "cli.command.Terminal")
         .should()

@@ -8,9 +8,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
+import io.fireweed.it.Checkout;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -34,92 +38,37 @@ class ModulesTest {
     }
   }
 
-  static List<Arrows> arrows() {
-    return List.of(
-        new Arrows("format", List.of()),
-        new Arrows("host", List.of("format")),
-        new Arrows("raft", List.of("format.raftlog", "format.wire", "format.fault")),
-        new Arrows("api", List.of()),
-        new Arrows("net", List.of("host", "format", "api")),
-        new Arrows("storage", List.of("format", "api")),
-        new Arrows("server", List.of("net", "host", "storage", "raft", "api", "format")),
-        new Arrows("fixtures", List.of()),
-        new Arrows("client", List.of("net", "host", "format", "api")),
-        new Arrows("archive", List.of("net", "host", "format", "client", "api")),
-        new Arrows("kubernetes", List.of("format")),
-        new Arrows(
-            "restore",
-            List.of("net", "kubernetes", "archive", "host", "storage", "format", "client", "api")),
-        new Arrows(
-            "undo",
-            List.of(
-                "restore",
-                "net",
-                "kubernetes",
-                "archive",
-                "host",
-                "storage",
-                "format",
-                "client",
-                "api")),
-        new Arrows(
-            "recovery",
-            List.of(
-                "restore",
-                "net",
-                "kubernetes",
-                "archive",
-                "host",
-                "storage",
-                "format",
-                "client",
-                "api")),
-        new Arrows(
-            "agent",
-            List.of(
-                "net",
-                "recovery",
-                "undo",
-                "restore",
-                "kubernetes",
-                "archive",
-                "host",
-                "format",
-                "client")),
-        new Arrows(
-            "cli",
-            List.of(
-                "net",
-                "agent",
-                "recovery",
-                "undo",
-                "restore",
-                "kubernetes",
-                "archive",
-                "host",
-                "server",
-                "storage",
-                "format",
-                "client",
-                "api")),
-        // Shipped without the rest of its module.
-        new Arrows("testkit.embedded", List.of("server", "restore.cluster", "host", "format")),
-        // So that is shipped without the archive.
-        new Arrows("restore.cluster", List.of("host", "format")),
-        new Arrows(
-            "testkit",
-            List.of(
-                "net",
-                "server",
-                "restore",
-                "kubernetes",
-                "archive",
-                "host",
-                "storage",
-                "raft",
-                "format",
-                "api",
-                "fixtures")));
+  static Stream<Arrows> arrows() throws IOException {
+    return Stream.concat(
+        table().stream(),
+        Stream.of(
+            // The embedded member is shipped without the rest of its module, and without backups.
+            new Arrows("testkit.embedded", List.of("server", "restore.cluster", "host", "format")),
+            new Arrows("restore.cluster", List.of("host", "format"))));
+  }
+
+  /// {@return the rows of the table in the section "Modules" of `ARCHITECTURE.md`}
+  private static List<Arrows> table() throws IOException {
+    return Files.readAllLines(Checkout.root().resolve("ARCHITECTURE.md")).stream()
+        .dropWhile(line -> !line.equals("| module | job | may use |"))
+        .takeWhile(line -> line.startsWith("|"))
+        .skip(2)
+        .map(line -> line.split("\\|"))
+        .map(cells -> new Arrows(found("`(.+?)`", cells[1]).getFirst(), found("`(.+?)`", cells[3])))
+        .toList();
+  }
+
+  private static List<String> found(String pattern, String text) {
+    return Pattern.compile(pattern).matcher(text).results().map(match -> match.group(1)).toList();
+  }
+
+  @Test
+  void theTableHasEveryModuleWhoseClassesOthersMayUse() throws IOException {
+    Stream<String> withoutRow = Stream.of("ui", "bom", "embedded", "bench", "it");
+    String pom = Files.readString(Checkout.root().resolve("pom.xml"));
+
+    assertThat(Stream.concat(table().stream().map(Arrows::module), withoutRow))
+        .containsExactlyInAnyOrderElementsOf(found("<module>(.+)</module>", pom));
   }
 
   @ParameterizedTest
@@ -159,7 +108,7 @@ class ModulesTest {
                 "format.schema..",
                 "kubernetes..",
                 "it.kubernetes..",
-                "archive.store..",
+                "store..",
                 "server..",
                 "it.manual..")),
         new Fence(
@@ -169,13 +118,14 @@ class ModulesTest {
                 "cli.packaging..",
                 "client..",
                 "storage.apply..",
-                "archive.capture..",
+                "backup..",
                 "restore.salvage..",
                 "recovery.probe..",
-                "recovery.discover..",
+                "setup.discover..",
                 "recovery.evidence..",
                 "recovery.guard..",
                 "recovery.node..",
+                "recovery.doctor..",
                 "restore.inspect..",
                 "restore.drill..",
                 "undo.putback..",
@@ -193,8 +143,8 @@ class ModulesTest {
                 "it.failure..",
                 "it.backup..",
                 "it.cluster..")),
-        new Fence("software.amazon..", Set.of("archive.store..")),
-        new Fence("com.azure..", Set.of("archive.store..")),
+        new Fence("software.amazon..", Set.of("store.s3..")),
+        new Fence("com.azure..", Set.of("store.azure..")),
         new Fence("com.github.luben..", Set.of("archive.object..", "restore.packed..")),
         new Fence("com.exceptionfactory..", Set.of("archive.object..")),
         new Fence("at.favre.lib..", Set.of("storage.auth..")),
@@ -222,10 +172,10 @@ class ModulesTest {
         new Fence(
             "org.snakeyaml..",
             Set.of(
-                "archive.settings..",
+                "settings..",
                 "kubernetes.kubeadm..",
                 "it.kubeadm..",
-                "recovery.machine..",
+                "recovery.process..",
                 "restore.cluster..",
                 "server.config..")),
         new Fence(

@@ -3,14 +3,14 @@ package io.fireweed.it.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.fireweed.archive.capture.CaptureSession;
-import io.fireweed.archive.capture.job.BackupReport;
-import io.fireweed.archive.store.ObjectStore;
-import io.fireweed.archive.store.Stores;
+import io.fireweed.backup.CaptureSession;
+import io.fireweed.backup.job.BackupReport;
 import io.fireweed.client.UserLogin;
 import io.fireweed.format.fault.UnavailableException;
 import io.fireweed.host.Progress;
 import io.fireweed.it.cluster.Kind;
+import io.fireweed.store.ObjectStore;
+import io.fireweed.store.open.Stores;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.DirectoryStream;

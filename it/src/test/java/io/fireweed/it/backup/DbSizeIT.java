@@ -6,15 +6,13 @@ import io.fireweed.api.rpc.TxnRequest;
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.Moment;
 import io.fireweed.archive.object.Repository;
-import io.fireweed.archive.point.BuiltPoint;
 import io.fireweed.archive.point.PointBuilder;
-import io.fireweed.archive.point.PointRequest;
-import io.fireweed.archive.point.Scratch;
-import io.fireweed.archive.point.Shortcut;
-import io.fireweed.archive.point.Standby;
-import io.fireweed.archive.point.StandbyFolder;
-import io.fireweed.archive.store.ObjectStore;
-import io.fireweed.archive.store.Stores;
+import io.fireweed.archive.point.choose.PointRequest;
+import io.fireweed.archive.point.replay.Scratch;
+import io.fireweed.archive.point.write.BuiltPoint;
+import io.fireweed.archive.standby.FromStandby;
+import io.fireweed.archive.standby.Standby;
+import io.fireweed.archive.standby.StandbyFolder;
 import io.fireweed.fixtures.DbSizes;
 import io.fireweed.fixtures.SeededRandom;
 import io.fireweed.fixtures.Slow;
@@ -22,6 +20,8 @@ import io.fireweed.fixtures.TestTier;
 import io.fireweed.host.Progress;
 import io.fireweed.it.cluster.Kind;
 import io.fireweed.it.served.Ask;
+import io.fireweed.store.ObjectStore;
+import io.fireweed.store.open.Stores;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -128,7 +128,7 @@ class DbSizeIT {
 
               BuiltPoint point =
                   new PointBuilder(catalog(repository), newest(), scratch, Progress.NONE)
-                      .build(List.of(Shortcut.fromStandby(dir, notes::add)));
+                      .build(List.of(new FromStandby(dir, notes::add)));
 
               assertThat(notes).singleElement().asString().contains("comes from the standby");
               judge(point.file());

@@ -2,10 +2,10 @@ package io.fireweed.it.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fireweed.archive.capture.workdir.KeptHead;
 import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.object.ObjectKind;
 import io.fireweed.archive.object.ObjectName;
+import io.fireweed.backup.workdir.KeptHead;
 import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.FaultyProxy;
 import io.fireweed.fixtures.LoggedProcess;

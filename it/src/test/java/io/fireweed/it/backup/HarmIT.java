@@ -6,10 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fireweed.api.rpc.TxnRequest;
-import io.fireweed.archive.capture.SnapshotDownload;
-import io.fireweed.archive.capture.job.BackupReport;
 import io.fireweed.archive.object.Alarm;
 import io.fireweed.archive.object.ObjectKind;
+import io.fireweed.backup.SnapshotDownload;
+import io.fireweed.backup.job.BackupReport;
 import io.fireweed.client.ClientOptions;
 import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.Slow;

@@ -1,8 +1,8 @@
 package io.fireweed.it.backup;
 
-import io.fireweed.archive.store.ObjectStore;
-import io.fireweed.archive.store.ObjectStore.Entry;
 import io.fireweed.format.wire.Bytes;
+import io.fireweed.store.ObjectStore;
+import io.fireweed.store.ObjectStore.Entry;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;

@@ -8,24 +8,22 @@ import io.fireweed.agent.status.RepositoryFacts;
 import io.fireweed.api.rpc.CompactionRequest;
 import io.fireweed.api.rpc.DeleteRangeRequest;
 import io.fireweed.api.rpc.KVGrpc;
-import io.fireweed.archive.capture.job.BackupReport;
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.Moment;
 import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.object.ObjectKind;
 import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.object.Repository;
-import io.fireweed.archive.point.BuiltPoint;
 import io.fireweed.archive.point.PointBuilder;
-import io.fireweed.archive.point.PointRequest;
-import io.fireweed.archive.point.Scratch;
 import io.fireweed.archive.point.Shortcut;
-import io.fireweed.archive.point.Standby;
-import io.fireweed.archive.point.StandbyFolder;
+import io.fireweed.archive.point.choose.PointRequest;
+import io.fireweed.archive.point.replay.Scratch;
+import io.fireweed.archive.point.write.BuiltPoint;
 import io.fireweed.archive.retention.Keep;
-import io.fireweed.archive.settings.Settings;
-import io.fireweed.archive.store.ObjectStore;
-import io.fireweed.archive.store.Stores;
+import io.fireweed.archive.standby.FromStandby;
+import io.fireweed.archive.standby.Standby;
+import io.fireweed.archive.standby.StandbyFolder;
+import io.fireweed.backup.job.BackupReport;
 import io.fireweed.fixtures.EarlierRelease;
 import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.LoggedProcess;
@@ -38,6 +36,9 @@ import io.fireweed.host.Progress;
 import io.fireweed.it.cluster.Kind;
 import io.fireweed.it.cluster.Member;
 import io.fireweed.it.served.Client;
+import io.fireweed.settings.Settings;
+import io.fireweed.store.ObjectStore;
+import io.fireweed.store.open.Stores;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -240,7 +241,7 @@ class LargeDbProofIT {
         long compacted = healthyRound();
         assertThat(standby.advance(Catalog.read(repository, "")))
             .isEqualTo(new Standby.State(compacted + 1, true));
-        assertThat(provenFrom(notes -> Shortcut.fromStandby(dir, notes), "comes from the standby"))
+        assertThat(provenFrom(notes -> new FromStandby(dir, notes), "comes from the standby"))
             .isEqualTo(before);
         before = compacted;
       }

@@ -2,8 +2,8 @@ package io.fireweed.it.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fireweed.archive.capture.job.BackupReport;
 import io.fireweed.archive.catalog.Span;
+import io.fireweed.backup.job.BackupReport;
 import io.fireweed.cli.fireweed.Fireweed;
 import io.fireweed.client.ClientOptions;
 import io.fireweed.fixtures.Eventually;

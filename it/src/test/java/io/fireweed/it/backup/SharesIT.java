@@ -3,7 +3,6 @@ package io.fireweed.it.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.fireweed.archive.settings.WritingKeys;
 import io.fireweed.cli.etcd.Etcd;
 import io.fireweed.cli.etcdctl.EtcdCtl;
 import io.fireweed.cli.fireweed.Fireweed;
@@ -12,6 +11,7 @@ import io.fireweed.fixtures.OwnJvm;
 import io.fireweed.fixtures.ProgramRun;
 import io.fireweed.fixtures.Slow;
 import io.fireweed.it.cluster.Kind;
+import io.fireweed.settings.WritingKeys;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

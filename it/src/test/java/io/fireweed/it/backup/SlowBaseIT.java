@@ -3,15 +3,15 @@ package io.fireweed.it.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.fireweed.archive.capture.job.BackupReport;
 import io.fireweed.archive.object.ObjectKind;
 import io.fireweed.archive.object.Witness;
-import io.fireweed.archive.settings.Settings;
+import io.fireweed.backup.job.BackupReport;
 import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.Slow;
 import io.fireweed.format.fault.UnavailableException;
 import io.fireweed.it.cluster.Kind;
 import io.fireweed.it.cluster.Member;
+import io.fireweed.settings.Settings;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

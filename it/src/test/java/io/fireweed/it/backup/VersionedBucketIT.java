@@ -2,9 +2,6 @@ package io.fireweed.it.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fireweed.archive.store.ObjectStore;
-import io.fireweed.archive.store.OldVersions;
-import io.fireweed.archive.store.Stores;
 import io.fireweed.fixtures.FaultyProxy;
 import io.fireweed.fixtures.ProgramRun;
 import io.fireweed.fixtures.Slow;
@@ -13,6 +10,9 @@ import io.fireweed.format.checksum.Sha256Trailer;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.it.cluster.Kind;
+import io.fireweed.store.ObjectStore;
+import io.fireweed.store.OldVersions;
+import io.fireweed.store.open.Stores;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.fireweed.agent.status.AgentAlarm;
-import io.fireweed.archive.settings.SettingsFile;
 import io.fireweed.cli.command.ExitCode;
 import io.fireweed.cli.command.MarkdownReference;
 import io.fireweed.cli.fireweed.Fireweed;
 import io.fireweed.it.Checkout;
+import io.fireweed.settings.SettingsFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.fireweed.archive.settings.PortableSettings;
-import io.fireweed.archive.settings.Settings;
 import io.fireweed.cli.kit.InstallKit;
 import io.fireweed.cli.kit.Installation;
 import io.fireweed.fixtures.EtcdPrograms;
@@ -15,6 +13,8 @@ import io.fireweed.fixtures.Slow;
 import io.fireweed.it.Checkout;
 import io.fireweed.it.cluster.Kind;
 import io.fireweed.recovery.kubeadm.KubeadmSettings;
+import io.fireweed.settings.PortableSettings;
+import io.fireweed.settings.Settings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,14 +2,14 @@ package io.fireweed.it.stores;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fireweed.archive.store.ObjectStore;
-import io.fireweed.archive.store.Stores;
 import io.fireweed.fixtures.Cloud;
 import io.fireweed.fixtures.Slow;
 import io.fireweed.fixtures.StoreServer;
 import io.fireweed.it.backup.RunningAgent;
 import io.fireweed.it.node.site.Box;
 import io.fireweed.it.node.site.Scenarios;
+import io.fireweed.store.ObjectStore;
+import io.fireweed.store.open.Stores;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.fireweed.recovery.accept;
 
-import io.fireweed.archive.point.BuiltPoint;
+import io.fireweed.archive.point.write.BuiltPoint;
 import io.fireweed.archive.rows.Row;
 import io.fireweed.archive.rows.Users;
 import io.fireweed.format.bbolt.Bucket;

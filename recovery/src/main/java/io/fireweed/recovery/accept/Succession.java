@@ -1,6 +1,5 @@
 package io.fireweed.recovery.accept;
 
-import io.fireweed.archive.capture.job.BackupHints;
 import io.fireweed.archive.catalog.Acceptance;
 import io.fireweed.archive.catalog.Acceptances;
 import io.fireweed.archive.catalog.Catalog;
@@ -8,13 +7,14 @@ import io.fireweed.archive.catalog.ClusterGeneration;
 import io.fireweed.archive.catalog.ClusterGenerations;
 import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.catalog.Moment;
-import io.fireweed.archive.catalog.Pin;
-import io.fireweed.archive.catalog.Pins;
 import io.fireweed.archive.object.ObjectName;
-import io.fireweed.archive.point.BuiltPoint;
+import io.fireweed.archive.pin.Pin;
+import io.fireweed.archive.pin.Pins;
 import io.fireweed.archive.point.PointBuilder;
-import io.fireweed.archive.point.PointRequest;
-import io.fireweed.archive.point.Scratch;
+import io.fireweed.archive.point.choose.PointRequest;
+import io.fireweed.archive.point.replay.Scratch;
+import io.fireweed.archive.point.write.BuiltPoint;
+import io.fireweed.backup.job.BackupHints;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.fault.RefusedException;

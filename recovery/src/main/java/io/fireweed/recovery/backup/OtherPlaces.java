@@ -1,11 +1,10 @@
 package io.fireweed.recovery.backup;
 
 import io.fireweed.api.rpc.Member;
-import io.fireweed.archive.capture.job.RecoveryRecords;
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.object.Repository;
 import io.fireweed.archive.object.RestoreRecord;
-import io.fireweed.archive.settings.Settings;
+import io.fireweed.backup.job.RecoveryRecords;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.recovery.fence.OtherClusters;
 import io.fireweed.recovery.saved.TimedRead;
@@ -14,6 +13,7 @@ import io.fireweed.restore.plan.Peer;
 import io.fireweed.restore.plan.Plan;
 import io.fireweed.restore.plan.Plans;
 import io.fireweed.restore.plan.Step;
+import io.fireweed.settings.Settings;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;

@@ -1,7 +1,6 @@
 package io.fireweed.recovery.backup;
 
 import io.fireweed.archive.object.HistoryRecord;
-import io.fireweed.archive.settings.Settings;
 import io.fireweed.format.disk.AtomicFile;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.disk.LocalDisk;
@@ -9,6 +8,7 @@ import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.text.RawWords;
 import io.fireweed.format.wire.Bytes;
+import io.fireweed.settings.Settings;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;

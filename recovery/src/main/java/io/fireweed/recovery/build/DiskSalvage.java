@@ -1,14 +1,14 @@
 package io.fireweed.recovery.build;
 
-import io.fireweed.archive.capture.job.RecoveryRecords;
 import io.fireweed.archive.compare.Budget;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.object.RestoreRecord;
 import io.fireweed.archive.point.AutoBump;
-import io.fireweed.archive.point.BuiltPoint;
 import io.fireweed.archive.point.Tail;
+import io.fireweed.archive.point.write.BuiltPoint;
+import io.fireweed.backup.job.RecoveryRecords;
 import io.fireweed.format.bbolt.ReadTx;
 import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.disk.Disk;
@@ -30,8 +30,8 @@ import io.fireweed.format.wire.Bytes;
 import io.fireweed.recovery.context.DbOperations;
 import io.fireweed.recovery.context.Node;
 import io.fireweed.recovery.context.NodeOptions;
+import io.fireweed.recovery.directory.Directories;
 import io.fireweed.recovery.evidence.BackupLineage;
-import io.fireweed.recovery.machine.Directories;
 import io.fireweed.recovery.machine.Waiter;
 import io.fireweed.recovery.saved.Backups;
 import io.fireweed.restore.compare.RestoreGraph;

@@ -2,8 +2,8 @@ package io.fireweed.recovery.build;
 
 import io.fireweed.archive.catalog.ClusterGeneration;
 import io.fireweed.archive.catalog.ClusterGenerations;
-import io.fireweed.archive.catalog.Gap;
 import io.fireweed.archive.catalog.Moment;
+import io.fireweed.archive.health.Gap;
 import io.fireweed.archive.rows.Row;
 import io.fireweed.archive.timeline.Period;
 import io.fireweed.archive.timeline.Restoration;

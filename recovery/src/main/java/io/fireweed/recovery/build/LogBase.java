@@ -1,12 +1,12 @@
 package io.fireweed.recovery.build;
 
-import io.fireweed.archive.capture.job.RecoveryRecords;
 import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.catalog.Moment;
 import io.fireweed.archive.object.ObjectKind;
 import io.fireweed.archive.object.RestoreRecord;
-import io.fireweed.archive.point.BuiltPoint;
-import io.fireweed.archive.point.Scratch;
+import io.fireweed.archive.point.replay.Scratch;
+import io.fireweed.archive.point.write.BuiltPoint;
+import io.fireweed.backup.job.RecoveryRecords;
 import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.NotFoundException;

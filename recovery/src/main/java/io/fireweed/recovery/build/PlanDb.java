@@ -1,13 +1,13 @@
 package io.fireweed.recovery.build;
 
-import io.fireweed.archive.point.BuiltPoint;
+import io.fireweed.archive.point.write.BuiltPoint;
 import io.fireweed.format.bbolt.DbFile;
 import io.fireweed.format.bbolt.Meta;
 import io.fireweed.format.bbolt.ReadTx;
 import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.kubernetes.meta.Encryption;
+import io.fireweed.recovery.directory.Directories;
 import io.fireweed.recovery.kubeadm.SecretKeys;
-import io.fireweed.recovery.machine.Directories;
 import io.fireweed.recovery.saved.Backups;
 import io.fireweed.restore.plan.Plan;
 import io.fireweed.restore.plan.Verdict;

@@ -1,12 +1,12 @@
 package io.fireweed.recovery.check;
 
 import io.fireweed.api.rpc.Member;
-import io.fireweed.archive.capture.job.BackupHints;
-import io.fireweed.archive.capture.member.LeaderlessMember;
-import io.fireweed.archive.capture.workdir.KeptHead;
 import io.fireweed.archive.object.Alarm;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.RestoreRecord;
+import io.fireweed.backup.job.BackupHints;
+import io.fireweed.backup.member.LeaderlessMember;
+import io.fireweed.backup.workdir.KeptHead;
 import io.fireweed.client.Endpoint;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Finding;

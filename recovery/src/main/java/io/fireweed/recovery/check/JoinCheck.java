@@ -1,9 +1,9 @@
 package io.fireweed.recovery.check;
 
-import io.fireweed.archive.capture.workdir.KeptHead;
 import io.fireweed.archive.catalog.ClusterGeneration;
 import io.fireweed.archive.catalog.ClusterGenerations;
 import io.fireweed.archive.object.RestoreRecord;
+import io.fireweed.backup.workdir.KeptHead;
 import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Finding;
@@ -14,12 +14,12 @@ import io.fireweed.format.wal.WalMetadata;
 import io.fireweed.recovery.context.DbOperations;
 import io.fireweed.recovery.context.Node;
 import io.fireweed.recovery.context.NodeOptions;
+import io.fireweed.recovery.directory.Directories;
+import io.fireweed.recovery.directory.NearbyDirectories;
+import io.fireweed.recovery.directory.Revisions;
 import io.fireweed.recovery.evidence.LeftoverDirectory;
 import io.fireweed.recovery.evidence.MovedAside;
 import io.fireweed.recovery.evidence.PreRestoreDirectory;
-import io.fireweed.recovery.machine.Directories;
-import io.fireweed.recovery.machine.NearbyDirectories;
-import io.fireweed.recovery.machine.Revisions;
 import io.fireweed.recovery.probe.ClientProbe;
 import io.fireweed.restore.compare.RestoreGraph;
 import io.fireweed.restore.plan.Peer;

@@ -1,16 +1,16 @@
 package io.fireweed.recovery.check;
 
-import io.fireweed.archive.capture.workdir.KeptHead;
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.Folder;
-import io.fireweed.archive.point.StandbyFolder;
-import io.fireweed.archive.settings.Settings;
-import io.fireweed.archive.store.Stores;
+import io.fireweed.archive.standby.StandbyFolder;
+import io.fireweed.backup.workdir.KeptHead;
 import io.fireweed.format.fault.Code;
 import io.fireweed.recovery.backup.ThisMachine;
 import io.fireweed.recovery.saved.OtherRepository;
 import io.fireweed.restore.point.LaterWrites;
 import io.fireweed.restore.point.OtherBackups;
+import io.fireweed.settings.Settings;
+import io.fireweed.store.Locations;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -58,7 +58,7 @@ public record RestoreSources(
   /// a place that they do not name, such as a copy.
   public static Optional<Settings> findConfigured(Settings settings, Optional<String> location) {
     return Stream.concat(Stream.of(settings), settings.findSwapped().stream())
-        .filter(one -> Stores.isSame(location.orElse(one.repository()), one.repository()))
+        .filter(one -> Locations.isSame(location.orElse(one.repository()), one.repository()))
         .findFirst();
   }
 
@@ -100,7 +100,7 @@ public record RestoreSources(
     }
     boolean isRelated =
         settings.repositories().stream()
-                .anyMatch(one -> Stores.isWithin(location.orElseThrow(), one))
+                .anyMatch(one -> Locations.isWithin(location.orElseThrow(), one))
             || all.stream()
                 .flatMap(one -> one.folders().stream())
                 .anyMatch(folder -> hasHistory(copy, folder.history()));

@@ -1,12 +1,12 @@
 package io.fireweed.recovery.check;
 
-import io.fireweed.archive.capture.snapshot.ExtractClaim;
-import io.fireweed.archive.capture.workdir.KeptHead;
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.ClusterGenerations;
 import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.RestoreRecord;
+import io.fireweed.backup.snapshot.ExtractClaim;
+import io.fireweed.backup.workdir.KeptHead;
 import io.fireweed.client.Endpoint;
 import io.fireweed.format.bbolt.DbFile;
 import io.fireweed.format.bbolt.ReadTx;
@@ -22,12 +22,12 @@ import io.fireweed.format.wal.WalMetadata;
 import io.fireweed.recovery.context.DbOperations;
 import io.fireweed.recovery.context.Node;
 import io.fireweed.recovery.context.NodeOptions;
+import io.fireweed.recovery.directory.Revisions;
 import io.fireweed.recovery.evidence.BackupLineage;
 import io.fireweed.recovery.evidence.MovedAside;
 import io.fireweed.recovery.fence.DiskMembers;
 import io.fireweed.recovery.fence.LoneVoter;
 import io.fireweed.recovery.fence.OtherClusters;
-import io.fireweed.recovery.machine.Revisions;
 import io.fireweed.recovery.probe.ClientProbe;
 import io.fireweed.recovery.probe.PeerProbe;
 import io.fireweed.recovery.saved.FormerAddresses;

@@ -9,7 +9,7 @@ import io.fireweed.format.peers.NewCluster;
 import io.fireweed.format.peers.NewMember;
 import io.fireweed.format.schema.ClusterId;
 import io.fireweed.format.wal.WalMetadata;
-import io.fireweed.recovery.machine.Revisions;
+import io.fireweed.recovery.directory.Revisions;
 import io.fireweed.recovery.probe.ClientProbe;
 import io.fireweed.restore.plan.Plan;
 import io.fireweed.restore.plan.Report;

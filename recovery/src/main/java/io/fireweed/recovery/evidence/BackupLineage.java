@@ -1,11 +1,5 @@
 package io.fireweed.recovery.evidence;
 
-import io.fireweed.archive.capture.continuity.CompactedEnd;
-import io.fireweed.archive.capture.continuity.LastTick;
-import io.fireweed.archive.capture.continuity.SavedUsers;
-import io.fireweed.archive.capture.job.BackupHints;
-import io.fireweed.archive.capture.job.RecoveryRecords;
-import io.fireweed.archive.capture.workdir.KeptHead;
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.ClusterGeneration;
 import io.fireweed.archive.catalog.ClusterGenerations;
@@ -23,6 +17,12 @@ import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.object.Position;
 import io.fireweed.archive.object.RestoreRecord;
 import io.fireweed.archive.object.SeenMembers;
+import io.fireweed.backup.continuity.CompactedEnd;
+import io.fireweed.backup.continuity.LastTick;
+import io.fireweed.backup.continuity.SavedUsers;
+import io.fireweed.backup.job.BackupHints;
+import io.fireweed.backup.job.RecoveryRecords;
+import io.fireweed.backup.workdir.KeptHead;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Finding;
 import io.fireweed.format.fault.UnavailableException;

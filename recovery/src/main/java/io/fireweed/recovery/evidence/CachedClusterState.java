@@ -1,11 +1,11 @@
 package io.fireweed.recovery.evidence;
 
-import io.fireweed.archive.capture.continuity.CompactedEnd;
-import io.fireweed.archive.capture.continuity.SavedUsers;
-import io.fireweed.archive.capture.workdir.KeptHead;
 import io.fireweed.archive.catalog.SurvivingRowCheck;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.Keys;
+import io.fireweed.backup.continuity.CompactedEnd;
+import io.fireweed.backup.continuity.SavedUsers;
+import io.fireweed.backup.workdir.KeptHead;
 import io.fireweed.format.schema.ClusterId;
 import io.fireweed.recovery.guard.Guard;
 import io.fireweed.recovery.machine.Machine;

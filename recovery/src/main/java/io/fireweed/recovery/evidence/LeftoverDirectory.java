@@ -5,7 +5,7 @@ import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.text.ShellWord;
 import io.fireweed.recovery.context.DbOperations;
 import io.fireweed.recovery.context.Node;
-import io.fireweed.recovery.machine.Directories;
+import io.fireweed.recovery.directory.Directories;
 import io.fireweed.restore.plan.Peer;
 import io.fireweed.restore.salvage.UncommittedTail;
 import java.io.IOException;

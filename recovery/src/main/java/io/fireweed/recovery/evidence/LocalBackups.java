@@ -1,11 +1,11 @@
 package io.fireweed.recovery.evidence;
 
-import io.fireweed.archive.capture.workdir.KeptHead;
 import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.RestoreRecord;
-import io.fireweed.archive.point.StandbyPoint;
 import io.fireweed.archive.rows.Users;
+import io.fireweed.archive.standby.StandbyPoint;
+import io.fireweed.backup.workdir.KeptHead;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.recovery.context.Node;
 import io.fireweed.recovery.context.NodeOptions;

@@ -1,7 +1,7 @@
 package io.fireweed.recovery.evidence;
 
-import io.fireweed.archive.capture.job.RecoveryRecords;
 import io.fireweed.archive.object.RestoreRecord;
+import io.fireweed.backup.job.RecoveryRecords;
 import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.RefusedException;
@@ -10,10 +10,10 @@ import io.fireweed.format.text.ShellWord;
 import io.fireweed.format.wal.WalMetadata;
 import io.fireweed.recovery.context.Node;
 import io.fireweed.recovery.context.NodeOptions;
-import io.fireweed.recovery.machine.Directories;
-import io.fireweed.recovery.machine.NearbyDirectories;
-import io.fireweed.recovery.machine.Revisions;
-import io.fireweed.recovery.machine.StrayDb;
+import io.fireweed.recovery.directory.Directories;
+import io.fireweed.recovery.directory.NearbyDirectories;
+import io.fireweed.recovery.directory.Revisions;
+import io.fireweed.recovery.directory.StrayDb;
 import io.fireweed.recovery.saved.BackupView;
 import io.fireweed.restore.plan.Peer;
 import io.fireweed.restore.plan.Plan;

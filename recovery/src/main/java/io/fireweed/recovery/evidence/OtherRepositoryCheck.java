@@ -1,9 +1,9 @@
 package io.fireweed.recovery.evidence;
 
-import io.fireweed.archive.capture.job.RecoveryRecords;
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.ClusterGenerations;
 import io.fireweed.archive.catalog.Folder;
+import io.fireweed.backup.job.RecoveryRecords;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Finding;
 import io.fireweed.format.schema.ClusterId;

@@ -8,7 +8,7 @@ import io.fireweed.archive.point.SavedEnd;
 import io.fireweed.archive.rows.Ancestry;
 import io.fireweed.format.bbolt.ReadTx;
 import io.fireweed.format.schema.hash.HashKv;
-import io.fireweed.recovery.machine.Revisions;
+import io.fireweed.recovery.directory.Revisions;
 import io.fireweed.restore.compare.RestoreGraph;
 import io.fireweed.restore.plan.Plan;
 import java.io.IOException;

@@ -1,6 +1,5 @@
 package io.fireweed.recovery.evidence;
 
-import io.fireweed.archive.capture.workdir.KeptHead;
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.ClusterGeneration;
 import io.fireweed.archive.catalog.ClusterGenerations;
@@ -11,6 +10,7 @@ import io.fireweed.archive.catalog.Replacements;
 import io.fireweed.archive.compare.GracePeriods;
 import io.fireweed.archive.object.HistoryRecord;
 import io.fireweed.archive.object.RestoreRecord;
+import io.fireweed.backup.workdir.KeptHead;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Finding;
 import io.fireweed.format.fault.RefusedException;

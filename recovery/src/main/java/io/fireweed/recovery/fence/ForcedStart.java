@@ -3,7 +3,7 @@ package io.fireweed.recovery.fence;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Finding;
 import io.fireweed.format.fault.RefusedException;
-import io.fireweed.recovery.machine.MemberProcess;
+import io.fireweed.recovery.control.MemberProcess;
 import io.fireweed.recovery.probe.ClientProbe;
 import io.fireweed.recovery.probe.HashAgreement;
 import java.io.IOException;

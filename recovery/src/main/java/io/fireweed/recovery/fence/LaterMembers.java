@@ -1,8 +1,8 @@
 package io.fireweed.recovery.fence;
 
-import io.fireweed.archive.capture.workdir.KeptHead;
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.object.Head;
+import io.fireweed.backup.workdir.KeptHead;
 import io.fireweed.recovery.context.Node;
 import io.fireweed.recovery.saved.FormerAddresses;
 import io.fireweed.restore.plan.Opening;

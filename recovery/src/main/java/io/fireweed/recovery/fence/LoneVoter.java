@@ -1,9 +1,9 @@
 package io.fireweed.recovery.fence;
 
-import io.fireweed.archive.capture.job.RecoveryRecords;
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.compare.GracePeriods;
 import io.fireweed.archive.object.Head;
+import io.fireweed.backup.job.RecoveryRecords;
 import io.fireweed.client.Endpoint;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.CorruptException;

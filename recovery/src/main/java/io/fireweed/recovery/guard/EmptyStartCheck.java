@@ -1,9 +1,9 @@
 package io.fireweed.recovery.guard;
 
-import io.fireweed.archive.capture.workdir.KeptHead;
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.Repository;
+import io.fireweed.backup.workdir.KeptHead;
 import io.fireweed.client.ClientOptions;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.fault.Code;
@@ -11,8 +11,8 @@ import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.Finding;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.wire.Bytes;
-import io.fireweed.recovery.machine.Directories;
-import io.fireweed.recovery.machine.DiskDirectories;
+import io.fireweed.recovery.directory.Directories;
+import io.fireweed.recovery.directory.DiskDirectories;
 import io.fireweed.recovery.machine.LastSeenMember;
 import io.fireweed.recovery.machine.Machine;
 import io.fireweed.recovery.machine.Waiter;

@@ -1,11 +1,11 @@
 package io.fireweed.recovery.machine;
 
-import io.fireweed.archive.settings.Settings;
 import io.fireweed.format.checksum.Sha256Trailer;
 import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.kubernetes.kubeadm.KubeadmFolder;
 import io.fireweed.restore.plan.Peer;
+import io.fireweed.settings.Settings;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

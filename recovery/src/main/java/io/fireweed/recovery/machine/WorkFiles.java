@@ -1,7 +1,7 @@
 package io.fireweed.recovery.machine;
 
-import io.fireweed.archive.capture.workdir.KeptHead;
-import io.fireweed.archive.capture.workdir.Spool;
+import io.fireweed.backup.workdir.KeptHead;
+import io.fireweed.backup.workdir.Spool;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.disk.DiskFile;
 import io.fireweed.format.disk.FileOwner;
@@ -11,6 +11,7 @@ import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.host.WorkDiskErrors;
+import io.fireweed.recovery.directory.DiskDirectories;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -8,10 +8,10 @@ import io.fireweed.recovery.check.StartCheck;
 import io.fireweed.recovery.context.Node;
 import io.fireweed.recovery.context.NodeOptions;
 import io.fireweed.recovery.context.OperatorDecisions;
-import io.fireweed.recovery.machine.DiskDirectories;
+import io.fireweed.recovery.control.MachineClients;
+import io.fireweed.recovery.control.MemberProcess;
+import io.fireweed.recovery.directory.DiskDirectories;
 import io.fireweed.recovery.machine.Machine;
-import io.fireweed.recovery.machine.MachineClients;
-import io.fireweed.recovery.machine.MemberProcess;
 import io.fireweed.recovery.machine.Waiter;
 import io.fireweed.recovery.machine.WorkFiles;
 import io.fireweed.recovery.probe.SocketNetwork;
@@ -28,7 +28,7 @@ public final class LocalNode {
   private LocalNode() {}
 
   /// {@return the check of this machine's directory before its member starts}
-  static StartCheck startCheck(
+  public static StartCheck startCheck(
       Machine machine,
       Optional<String> history,
       NodeOptions.ClusterChoice clusterChoice,

@@ -1,8 +1,8 @@
 package io.fireweed.recovery.node;
 
 import io.fireweed.api.rpc.Member;
-import io.fireweed.archive.capture.workdir.KeptHead;
 import io.fireweed.archive.object.Keys;
+import io.fireweed.backup.workdir.KeptHead;
 import io.fireweed.client.ClientOptions;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.disk.LocalDisk;
@@ -13,13 +13,13 @@ import io.fireweed.format.schema.ClusterId;
 import io.fireweed.format.schema.MemberId;
 import io.fireweed.format.wal.WalMetadata;
 import io.fireweed.recovery.context.NodeOptions;
+import io.fireweed.recovery.control.Clients;
+import io.fireweed.recovery.control.MachineClients;
+import io.fireweed.recovery.control.MemberProcess;
+import io.fireweed.recovery.directory.Directories;
+import io.fireweed.recovery.directory.DiskDirectories;
 import io.fireweed.recovery.fence.ForcedStart;
-import io.fireweed.recovery.machine.Clients;
-import io.fireweed.recovery.machine.Directories;
-import io.fireweed.recovery.machine.DiskDirectories;
 import io.fireweed.recovery.machine.Machine;
-import io.fireweed.recovery.machine.MachineClients;
-import io.fireweed.recovery.machine.MemberProcess;
 import io.fireweed.recovery.machine.PodNote;
 import io.fireweed.recovery.machine.Waiter;
 import io.fireweed.recovery.machine.WorkFiles;

@@ -17,13 +17,13 @@ import io.fireweed.recovery.check.ServingCluster;
 import io.fireweed.recovery.check.StartCheck;
 import io.fireweed.recovery.context.Node;
 import io.fireweed.recovery.context.NodeOptions;
+import io.fireweed.recovery.directory.Directories;
+import io.fireweed.recovery.directory.DiskDirectories;
 import io.fireweed.recovery.evidence.SuccessorSearch;
 import io.fireweed.recovery.fence.ForcedStart;
 import io.fireweed.recovery.fence.OldQuorum;
 import io.fireweed.recovery.fence.PossibleMembers;
 import io.fireweed.recovery.kubeadm.Certificates;
-import io.fireweed.recovery.machine.Directories;
-import io.fireweed.recovery.machine.DiskDirectories;
 import io.fireweed.recovery.machine.Machine;
 import io.fireweed.recovery.machine.Waiter;
 import io.fireweed.recovery.probe.ClientProbe;
@@ -54,7 +54,7 @@ import java.util.Optional;
 /// member's db if that has the hash of the last witness or checksum, and all else from the label of
 /// the base.
 public final class NodeRecovery {
-  static final Finding NO_RECIPIENTS =
+  public static final Finding NO_RECIPIENTS =
       new Finding(
           Code.KEYS_NEEDED,
           "a recovery cannot save this disk's last writes: the repository is encrypted, and the configuration has no recipients",

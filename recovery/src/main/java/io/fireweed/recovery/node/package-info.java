@@ -3,8 +3,8 @@
 ///
 /// [NodeRecovery] goes through a plan: [OpenPhase] writes it, [ReportPhase] stops the member and
 /// reports its disk, and [BuildPhase] builds and starts the new member. [JoinCommand] and
-/// [LearnerJoin] enter a cluster that runs. [MemberSwitch] stops and starts a member, [MemberWait]
-/// waits until clients may come in, and [Readiness] tries whether a recovery would work.
+/// [LearnerJoin] enter a cluster that runs. [MemberSwitch] stops and starts a member, and
+/// [MemberWait] waits until clients may come in.
 /// [PlanCommand] and [AbandonCommand] write and give up a plan for the operator.
 ///
 /// `ARCHITECTURE.md` lists the packages that these commands use. [LocalNode] connects them to the

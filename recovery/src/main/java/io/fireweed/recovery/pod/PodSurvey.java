@@ -3,7 +3,7 @@ package io.fireweed.recovery.pod;
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.object.Head;
 import io.fireweed.format.wal.WalMetadata;
-import io.fireweed.recovery.machine.Directories;
+import io.fireweed.recovery.directory.Directories;
 import io.fireweed.recovery.machine.Machine;
 import io.fireweed.recovery.pod.PodFacts.Permit;
 import io.fireweed.recovery.pod.PodFacts.Quorum;

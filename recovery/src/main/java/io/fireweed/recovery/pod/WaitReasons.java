@@ -1,7 +1,6 @@
 package io.fireweed.recovery.pod;
 
 import io.fireweed.archive.object.Head;
-import io.fireweed.archive.settings.Settings;
 import io.fireweed.client.Endpoint;
 import io.fireweed.client.RefusedCertificate;
 import io.fireweed.format.fault.Code;
@@ -12,6 +11,7 @@ import io.fireweed.recovery.machine.Machine;
 import io.fireweed.recovery.probe.Network;
 import io.fireweed.restore.plan.Peer;
 import io.fireweed.restore.plan.Plan;
+import io.fireweed.settings.Settings;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;

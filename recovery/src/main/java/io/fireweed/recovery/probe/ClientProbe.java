@@ -19,7 +19,7 @@ import io.fireweed.format.fault.FailureText;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.schema.ClusterId;
-import io.fireweed.recovery.machine.RaftPosition;
+import io.fireweed.recovery.directory.RaftPosition;
 import io.fireweed.restore.plan.Address;
 import io.fireweed.restore.plan.Peer;
 import java.io.IOException;

@@ -1,8 +1,8 @@
 package io.fireweed.recovery.probe;
 
 import io.fireweed.archive.object.Head;
-import io.fireweed.archive.settings.Settings;
 import io.fireweed.client.ClientOptions;
+import io.fireweed.settings.Settings;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;

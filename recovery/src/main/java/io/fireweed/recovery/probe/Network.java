@@ -1,13 +1,13 @@
 package io.fireweed.recovery.probe;
 
-import io.fireweed.archive.capture.continuity.CompactedEnd;
-import io.fireweed.archive.capture.continuity.LastTick;
-import io.fireweed.archive.capture.continuity.SavedUsers;
-import io.fireweed.archive.capture.member.PeerOnlyMember;
 import io.fireweed.archive.catalog.SurvivingRowCheck;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.object.Position;
+import io.fireweed.backup.continuity.CompactedEnd;
+import io.fireweed.backup.continuity.LastTick;
+import io.fireweed.backup.continuity.SavedUsers;
+import io.fireweed.backup.member.PeerOnlyMember;
 import io.fireweed.client.ClientOptions;
 import io.fireweed.client.Endpoint;
 import io.fireweed.client.Rpc;

@@ -1,18 +1,18 @@
 package io.fireweed.recovery.probe;
 
 import io.fireweed.api.rpc.StatusResponse;
-import io.fireweed.archive.capture.continuity.CompactedEnd;
-import io.fireweed.archive.capture.continuity.HeadCheck;
-import io.fireweed.archive.capture.continuity.LastTick;
-import io.fireweed.archive.capture.continuity.SavedUsers;
-import io.fireweed.archive.capture.continuity.SnapshotCheck;
-import io.fireweed.archive.capture.member.LeaderlessMember;
-import io.fireweed.archive.capture.member.PeerOnlyMember;
-import io.fireweed.archive.capture.snapshot.LiveSnapshot;
 import io.fireweed.archive.catalog.SurvivingRowCheck;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.object.Position;
+import io.fireweed.backup.continuity.CompactedEnd;
+import io.fireweed.backup.continuity.HeadCheck;
+import io.fireweed.backup.continuity.LastTick;
+import io.fireweed.backup.continuity.SavedUsers;
+import io.fireweed.backup.continuity.SnapshotCheck;
+import io.fireweed.backup.member.LeaderlessMember;
+import io.fireweed.backup.member.PeerOnlyMember;
+import io.fireweed.backup.snapshot.LiveSnapshot;
 import io.fireweed.client.CallWords;
 import io.fireweed.client.ClientOptions;
 import io.fireweed.client.Endpoint;

@@ -9,7 +9,7 @@ import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.ObjectKind;
 import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.object.Repository;
-import io.fireweed.archive.point.StandbyPoint;
+import io.fireweed.archive.standby.StandbyPoint;
 import io.fireweed.format.schema.MemberRow;
 import io.fireweed.restore.plan.Offer;
 import io.fireweed.restore.plan.Opening;

@@ -8,7 +8,7 @@ import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.wal.WalMetadata;
-import io.fireweed.recovery.machine.DiskDirectories;
+import io.fireweed.recovery.directory.DiskDirectories;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;

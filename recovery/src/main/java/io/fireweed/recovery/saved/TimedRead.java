@@ -1,10 +1,10 @@
 package io.fireweed.recovery.saved;
 
 import io.fireweed.archive.object.Repository;
-import io.fireweed.archive.settings.Settings;
-import io.fireweed.archive.store.ObjectStore;
-import io.fireweed.archive.store.Stores;
 import io.fireweed.host.Errand;
+import io.fireweed.settings.Settings;
+import io.fireweed.store.ObjectStore;
+import io.fireweed.store.open.Stores;
 import java.io.IOException;
 import java.time.Duration;
 

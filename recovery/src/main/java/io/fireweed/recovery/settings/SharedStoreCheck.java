@@ -1,7 +1,7 @@
 package io.fireweed.recovery.settings;
 
-import io.fireweed.archive.catalog.Alarms;
 import io.fireweed.archive.catalog.Catalog;
+import io.fireweed.archive.health.Alarms;
 import io.fireweed.archive.object.Repository;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Finding;

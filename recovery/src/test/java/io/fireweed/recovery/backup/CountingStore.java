@@ -1,7 +1,7 @@
 package io.fireweed.recovery.backup;
 
-import io.fireweed.archive.store.ObjectStore;
 import io.fireweed.format.wire.Bytes;
+import io.fireweed.store.ObjectStore;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;

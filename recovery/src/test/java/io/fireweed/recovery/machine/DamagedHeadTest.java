@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.Keys;
-import io.fireweed.archive.settings.Settings;
 import io.fireweed.client.ClientOptions;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.fault.Code;
 import io.fireweed.recovery.evidence.CachedClusterState;
+import io.fireweed.settings.Settings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,9 +1,9 @@
 package io.fireweed.recovery.node;
 
-import io.fireweed.archive.store.ObjectStore;
 import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.raftlog.Entry;
 import io.fireweed.format.wire.Bytes;
+import io.fireweed.store.ObjectStore;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;

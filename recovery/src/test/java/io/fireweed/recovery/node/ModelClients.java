@@ -2,7 +2,7 @@ package io.fireweed.recovery.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fireweed.recovery.machine.Clients;
+import io.fireweed.recovery.control.Clients;
 import io.fireweed.restore.plan.Plan;
 import io.fireweed.restore.plan.Step;
 import java.io.IOException;

@@ -3,7 +3,7 @@ package io.fireweed.recovery.node;
 import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.datadir.RecoveryMark;
 import io.fireweed.format.wal.WalMetadata;
-import io.fireweed.recovery.machine.Directories;
+import io.fireweed.recovery.directory.Directories;
 import io.fireweed.restore.plan.Peer;
 import io.fireweed.restore.plan.Roster;
 import java.nio.file.Path;

@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.object.Repository;
-import io.fireweed.archive.settings.Settings;
 import io.fireweed.format.schema.MemberRow;
 import io.fireweed.format.wal.WalMetadata;
 import io.fireweed.recovery.saved.SavedPlans;
 import io.fireweed.restore.plan.Peer;
 import io.fireweed.restore.plan.Plan;
 import io.fireweed.restore.plan.Plans;
+import io.fireweed.settings.Settings;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;

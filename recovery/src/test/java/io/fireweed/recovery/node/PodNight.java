@@ -3,7 +3,6 @@ package io.fireweed.recovery.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.archive.catalog.Moment;
-import io.fireweed.archive.settings.Settings;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.recovery.context.NodeOptions;
@@ -13,6 +12,7 @@ import io.fireweed.recovery.pod.PodSurvey;
 import io.fireweed.restore.plan.Plan;
 import io.fireweed.restore.plan.Plans;
 import io.fireweed.restore.plan.Step;
+import io.fireweed.settings.Settings;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -2,12 +2,12 @@ package io.fireweed.recovery.pod;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fireweed.archive.settings.Settings;
-import io.fireweed.archive.settings.SettingsFile;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Finding;
 import io.fireweed.recovery.machine.Machine;
 import io.fireweed.recovery.probe.Network;
+import io.fireweed.settings.Settings;
+import io.fireweed.settings.SettingsFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

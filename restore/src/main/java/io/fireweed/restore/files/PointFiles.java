@@ -6,7 +6,7 @@ import io.fireweed.archive.catalog.Moment;
 import io.fireweed.archive.files.FileSet;
 import io.fireweed.archive.files.SavedFile;
 import io.fireweed.archive.files.StoredSet;
-import io.fireweed.archive.point.ResolvedPoint;
+import io.fireweed.archive.point.choose.ResolvedPoint;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.wire.Bytes;

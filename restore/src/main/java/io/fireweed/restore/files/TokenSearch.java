@@ -5,7 +5,7 @@ import io.fireweed.archive.catalog.ClusterGeneration;
 import io.fireweed.archive.catalog.Moment;
 import io.fireweed.archive.files.SavedFile;
 import io.fireweed.archive.files.StoredSet;
-import io.fireweed.archive.point.BuiltPoint;
+import io.fireweed.archive.point.write.BuiltPoint;
 import io.fireweed.format.checksum.Sha256Trailer;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.FailureText;

@@ -1,6 +1,6 @@
 package io.fireweed.restore.folder;
 
-import io.fireweed.archive.point.Scratch;
+import io.fireweed.archive.point.replay.Scratch;
 import io.fireweed.format.bbolt.DbFile;
 import io.fireweed.format.bbolt.ReadTx;
 import io.fireweed.format.disk.LocalDisk;

@@ -1,7 +1,7 @@
 package io.fireweed.restore.folder;
 
-import io.fireweed.archive.store.ObjectStore;
 import io.fireweed.format.checksum.Sha256Trailer;
+import io.fireweed.store.ObjectStore;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;

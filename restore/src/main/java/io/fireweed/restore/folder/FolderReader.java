@@ -2,8 +2,7 @@ package io.fireweed.restore.folder;
 
 import io.fireweed.archive.object.AgeFile;
 import io.fireweed.archive.object.Keys;
-import io.fireweed.archive.point.Scratch;
-import io.fireweed.archive.store.ObjectStore;
+import io.fireweed.archive.point.replay.Scratch;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.CorruptException;
@@ -17,6 +16,7 @@ import io.fireweed.host.Retry;
 import io.fireweed.host.verify.Examination;
 import io.fireweed.restore.packed.Packing;
 import io.fireweed.restore.packed.Unpacking;
+import io.fireweed.store.ObjectStore;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;

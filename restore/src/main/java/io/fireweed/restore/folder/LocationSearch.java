@@ -4,15 +4,16 @@ import io.fireweed.archive.object.AgeFile;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.object.Repository;
-import io.fireweed.archive.settings.Settings;
-import io.fireweed.archive.store.ObjectStore;
-import io.fireweed.archive.store.Persistence;
-import io.fireweed.archive.store.Stores;
 import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.text.RawWords;
 import io.fireweed.restore.packed.Packing;
 import io.fireweed.restore.repository.OpenRepository;
+import io.fireweed.settings.Settings;
+import io.fireweed.store.Locations;
+import io.fireweed.store.ObjectStore;
+import io.fireweed.store.Persistence;
+import io.fireweed.store.open.Stores;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -54,7 +55,7 @@ public interface LocationSearch {
       boolean isRepository =
           settings.filter(all -> all.agent().watch().isEmpty()).stream()
               .flatMap(all -> all.repositories().stream())
-              .anyMatch(repository -> Stores.isSame(repository, place));
+              .anyMatch(repository -> Locations.isSame(repository, place));
       return Optional.of(
               new Access(
                   place, settings.map(Settings::environment).orElse(environment), persistence))
@@ -80,7 +81,7 @@ public interface LocationSearch {
     String place = access.get().location();
     try (ObjectStore store =
         Stores.open(place, access.get().environment(), access.get().persistence())) {
-      return Optional.of(list(store, Stores.isLocation(place) ? store.location() : place, now))
+      return Optional.of(list(store, Locations.isLocation(place) ? store.location() : place, now))
           .filter(folder -> !folder.series().isEmpty());
     }
   }
@@ -98,7 +99,7 @@ public interface LocationSearch {
   /// counts only if age has encrypted its file, because any other is read where it is.
   default Optional<SnapshotFolder> findObject(String location, Instant now) throws IOException {
     Path local = RawWords.path(location);
-    if (!Stores.isLocation(location) || Files.isRegularFile(local)) {
+    if (!Locations.isLocation(location) || Files.isRegularFile(local)) {
       return isEncrypted(local)
           ? Optional.of(
               SnapshotFolder.ofOne(
@@ -106,7 +107,7 @@ public interface LocationSearch {
                   ListedFile.ofLocal(local, now)))
           : Optional.empty();
     }
-    Optional<Stores.ObjectPlace> above = Stores.findAbove(location);
+    Optional<Locations.ObjectPlace> above = Locations.findAbove(location);
     Optional<Access> access =
         above.isEmpty() ? Optional.empty() : findAccess(Optional.of(location));
     if (access.isEmpty()) {
@@ -128,7 +129,7 @@ public interface LocationSearch {
   /// {@return whether a directory has snapshots among its own files} It looks no deeper, because a
   /// mistyped word may be `/`.
   static boolean hasSnapshotsOnTop(String directory) throws IOException {
-    if (Stores.isLocation(directory) || !mayBeFolder(directory)) {
+    if (Locations.isLocation(directory) || !mayBeFolder(directory)) {
       return false;
     }
     FileNames names = new FileNames(List.of());
@@ -150,7 +151,7 @@ public interface LocationSearch {
   }
 
   private static boolean mayBeFolder(String location) throws IOException {
-    if (Stores.isLocation(location)) {
+    if (Locations.isLocation(location)) {
       return true;
     }
     try {

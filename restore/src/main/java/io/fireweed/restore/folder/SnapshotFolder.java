@@ -1,13 +1,13 @@
 package io.fireweed.restore.folder;
 
-import io.fireweed.archive.store.ObjectStore;
-import io.fireweed.archive.store.Stores;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.text.Humanize;
 import io.fireweed.format.text.ShellWord;
 import io.fireweed.host.time.LocalZone;
+import io.fireweed.store.Locations;
+import io.fireweed.store.ObjectStore;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.time.zone.ZoneRules;
@@ -72,7 +72,7 @@ public record SnapshotFolder(
 
   /// {@return the location of a file, as it can be typed as a POINT}
   public String where(ListedFile file) {
-    return Stores.below(location, file.name());
+    return Locations.below(location, file.name());
   }
 
   /// {@return the series from which no other has taken over}
@@ -148,7 +148,7 @@ public record SnapshotFolder(
         rivals.getLast().folder().contains("*")
             ? "name one file, or give each cluster a folder of its own"
             : "name one subfolder, such as "
-                + ShellWord.of(Stores.below(location, rivals.getLast().shownFolder())));
+                + ShellWord.of(Locations.below(location, rivals.getLast().shownFolder())));
   }
 
   private NotFoundException none(String limit) {

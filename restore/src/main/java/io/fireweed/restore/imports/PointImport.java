@@ -1,9 +1,9 @@
 package io.fireweed.restore.imports;
 
-import io.fireweed.archive.capture.run.ImportedHistory;
 import io.fireweed.archive.object.Repository;
-import io.fireweed.archive.point.PointRequest;
-import io.fireweed.archive.point.Scratch;
+import io.fireweed.archive.point.choose.PointRequest;
+import io.fireweed.archive.point.replay.Scratch;
+import io.fireweed.backup.run.ImportedHistory;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.host.Room;

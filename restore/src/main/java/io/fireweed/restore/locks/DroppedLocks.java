@@ -1,7 +1,7 @@
 package io.fireweed.restore.locks;
 
 import io.fireweed.archive.object.RestoreRecord;
-import io.fireweed.archive.point.BuiltPoint;
+import io.fireweed.archive.point.write.BuiltPoint;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.CorruptException;

@@ -1,7 +1,7 @@
 package io.fireweed.restore.locks;
 
 import io.fireweed.archive.catalog.Folder;
-import io.fireweed.archive.catalog.Gap;
+import io.fireweed.archive.health.Gap;
 import io.fireweed.archive.object.ObjectKind;
 import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.rows.Row;

@@ -2,7 +2,7 @@ package io.fireweed.restore.plan;
 
 import io.fireweed.archive.object.Label;
 import io.fireweed.archive.object.ObjectName;
-import io.fireweed.archive.point.BuiltPoint;
+import io.fireweed.archive.point.write.BuiltPoint;
 import io.fireweed.restore.salvage.LogPosition;
 import java.time.Instant;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.fireweed.restore.plan;
 
-import io.fireweed.archive.store.ObjectStore;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.wire.Bytes;
+import io.fireweed.store.ObjectStore;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,14 +1,14 @@
 package io.fireweed.restore.plan;
 
-import io.fireweed.archive.capture.job.BackupHints;
-import io.fireweed.archive.catalog.Alarms;
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.ClusterGeneration;
 import io.fireweed.archive.catalog.ClusterGenerations;
 import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.compare.GracePeriods;
+import io.fireweed.archive.health.Alarms;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.Label;
+import io.fireweed.backup.job.BackupHints;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.NotFoundException;

@@ -1,6 +1,6 @@
 package io.fireweed.restore.plan;
 
-import io.fireweed.archive.catalog.LatestPointLosses;
+import io.fireweed.archive.health.LatestPointLosses;
 import io.fireweed.format.wire.Bytes;
 import java.nio.file.Path;
 import java.util.List;

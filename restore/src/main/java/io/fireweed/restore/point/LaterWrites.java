@@ -1,12 +1,12 @@
 package io.fireweed.restore.point;
 
-import io.fireweed.archive.capture.workdir.KeptHead;
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.ClusterGeneration;
 import io.fireweed.archive.catalog.ClusterGenerations;
 import io.fireweed.archive.catalog.Moment;
 import io.fireweed.archive.compare.GracePeriods;
-import io.fireweed.archive.point.StandbyPoint;
+import io.fireweed.archive.standby.StandbyPoint;
+import io.fireweed.backup.workdir.KeptHead;
 import io.fireweed.host.Retry;
 import java.io.IOException;
 import java.time.Duration;

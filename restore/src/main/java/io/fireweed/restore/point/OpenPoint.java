@@ -1,6 +1,6 @@
 package io.fireweed.restore.point;
 
-import io.fireweed.archive.point.BuiltPoint;
+import io.fireweed.archive.point.write.BuiltPoint;
 import io.fireweed.restore.folder.TakenFile;
 import io.fireweed.restore.history.History;
 import java.io.Closeable;

@@ -1,12 +1,12 @@
 package io.fireweed.restore.point;
 
-import io.fireweed.archive.capture.workdir.KeptHead;
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.ClusterGeneration;
 import io.fireweed.archive.catalog.ClusterGenerations;
 import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.object.RestoreRecord;
-import io.fireweed.archive.point.StandbyPoint;
+import io.fireweed.archive.standby.StandbyPoint;
+import io.fireweed.backup.workdir.KeptHead;
 import io.fireweed.format.schema.ClusterId;
 import io.fireweed.format.text.ShellWord;
 import io.fireweed.restore.compare.Comparison;

@@ -1,12 +1,12 @@
 package io.fireweed.restore.point;
 
-import io.fireweed.archive.capture.snapshot.ExtractClaim;
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.point.AutoBump;
-import io.fireweed.archive.point.BuiltPoint;
-import io.fireweed.archive.point.PointRequest;
-import io.fireweed.archive.point.QuotaCheck;
+import io.fireweed.archive.point.choose.PointRequest;
+import io.fireweed.archive.point.write.BuiltPoint;
+import io.fireweed.archive.point.write.QuotaCheck;
+import io.fireweed.backup.snapshot.ExtractClaim;
 import io.fireweed.format.bbolt.DbFile;
 import io.fireweed.format.bbolt.ReadTx;
 import io.fireweed.format.datadir.MemberDir;

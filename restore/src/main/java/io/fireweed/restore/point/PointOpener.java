@@ -7,12 +7,13 @@ import io.fireweed.archive.catalog.Moment;
 import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.object.Position;
-import io.fireweed.archive.point.BaseCheck;
-import io.fireweed.archive.point.BuiltPoint;
 import io.fireweed.archive.point.PointBuilder;
-import io.fireweed.archive.point.PointRequest;
-import io.fireweed.archive.point.Scratch;
 import io.fireweed.archive.point.Shortcut;
+import io.fireweed.archive.point.choose.BaseCheck;
+import io.fireweed.archive.point.choose.PointRequest;
+import io.fireweed.archive.point.replay.Scratch;
+import io.fireweed.archive.point.write.BuiltPoint;
+import io.fireweed.archive.standby.FromStandby;
 import io.fireweed.format.bbolt.DbFile;
 import io.fireweed.format.bbolt.ReadTx;
 import io.fireweed.format.datadir.MemberDir;
@@ -349,9 +350,9 @@ public record PointOpener(
       return new PointBuilder(catalog, request, scratch, listener.progress())
           .build(
               standby
-                  .map(
+                  .<Shortcut>map(
                       dir ->
-                          Shortcut.fromStandby(
+                          new FromStandby(
                               dir, text -> listener.hear(new PointRemark.OfStandby(text))))
                   .stream()
                   .toList());

@@ -2,7 +2,7 @@ package io.fireweed.restore.point;
 
 import io.fireweed.archive.catalog.Moment;
 import io.fireweed.archive.point.AutoBump;
-import io.fireweed.archive.point.BuiltPoint;
+import io.fireweed.archive.point.write.BuiltPoint;
 import io.fireweed.format.fault.Finding;
 import io.fireweed.restore.directory.RevisionCeiling;
 import io.fireweed.restore.folder.TakenFile;

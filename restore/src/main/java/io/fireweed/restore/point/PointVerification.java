@@ -1,6 +1,6 @@
 package io.fireweed.restore.point;
 
-import io.fireweed.archive.point.BuiltPoint;
+import io.fireweed.archive.point.write.BuiltPoint;
 import io.fireweed.host.verify.VerifyReport;
 import io.fireweed.restore.folder.TakenFile;
 import java.util.Optional;

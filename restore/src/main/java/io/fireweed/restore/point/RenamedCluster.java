@@ -1,12 +1,12 @@
 package io.fireweed.restore.point;
 
-import io.fireweed.archive.catalog.Alarms;
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.ClusterGeneration;
 import io.fireweed.archive.catalog.ClusterGenerations;
 import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.catalog.Moment;
 import io.fireweed.archive.compare.GracePeriods;
+import io.fireweed.archive.health.Alarms;
 import io.fireweed.archive.object.HistoryRecord;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.restore.compare.Comparison;

@@ -1,7 +1,5 @@
 package io.fireweed.restore.point;
 
-import io.fireweed.archive.capture.continuity.LastTick;
-import io.fireweed.archive.capture.workdir.KeptHead;
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.ClusterGeneration;
 import io.fireweed.archive.catalog.Folder;
@@ -10,6 +8,8 @@ import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.object.ObjectKind;
 import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.object.Position;
+import io.fireweed.backup.continuity.LastTick;
+import io.fireweed.backup.workdir.KeptHead;
 import io.fireweed.restore.compare.Comparison.Rows;
 import java.io.IOException;
 import java.util.Optional;

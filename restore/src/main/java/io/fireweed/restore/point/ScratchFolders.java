@@ -1,6 +1,6 @@
 package io.fireweed.restore.point;
 
-import io.fireweed.archive.point.Scratch;
+import io.fireweed.archive.point.replay.Scratch;
 import io.fireweed.format.text.RawWords;
 import io.fireweed.host.Room;
 import java.io.IOException;

@@ -1,16 +1,16 @@
 package io.fireweed.restore.repository;
 
-import io.fireweed.archive.catalog.Alarms;
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.Folder;
+import io.fireweed.archive.health.Alarms;
 import io.fireweed.archive.object.HistoryRecord;
 import io.fireweed.archive.object.ObjectKind;
 import io.fireweed.archive.object.ObjectName;
-import io.fireweed.archive.settings.AgentSettings;
-import io.fireweed.archive.settings.Settings;
-import io.fireweed.archive.store.ObjectStore;
 import io.fireweed.archive.tick.TickClaim;
 import io.fireweed.archive.tick.WaitingWrites;
+import io.fireweed.settings.AgentSettings;
+import io.fireweed.settings.Settings;
+import io.fireweed.store.ObjectStore;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;

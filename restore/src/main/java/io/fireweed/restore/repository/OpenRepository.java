@@ -4,15 +4,16 @@ import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.object.Repository;
-import io.fireweed.archive.settings.Settings;
-import io.fireweed.archive.settings.WritingKeys;
-import io.fireweed.archive.store.Persistence;
-import io.fireweed.archive.store.Stores;
 import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.text.HumanText;
 import io.fireweed.format.text.ListText;
 import io.fireweed.format.text.RawWords;
+import io.fireweed.settings.Settings;
+import io.fireweed.settings.WritingKeys;
+import io.fireweed.store.Locations;
+import io.fireweed.store.Persistence;
+import io.fireweed.store.open.Stores;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.DirectoryStream;
@@ -50,7 +51,7 @@ public record OpenRepository(
   public static boolean isRepository(String word) throws IOException {
     try {
       Path path = RawWords.path(word);
-      return Stores.isLocation(word)
+      return Locations.isLocation(word)
           ? !Files.isRegularFile(path)
           : !word.isEmpty()
               && !Files.exists(MemberDir.of(path).memberDir())

@@ -1,10 +1,6 @@
 package io.fireweed.restore.repository;
 
 import io.fireweed.archive.catalog.ShortListing;
-import io.fireweed.archive.store.LargeTransferTrial;
-import io.fireweed.archive.store.ObjectStore;
-import io.fireweed.archive.store.OldVersions;
-import io.fireweed.archive.store.Stores;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.FailureText;
@@ -14,6 +10,10 @@ import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.fault.UnavailableException;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.host.Waiting;
+import io.fireweed.store.ObjectStore;
+import io.fireweed.store.OldVersions;
+import io.fireweed.store.open.Stores;
+import io.fireweed.store.remote.LargeTransferTrial;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
@@ -56,7 +56,7 @@ public final class StoreProbe {
               Code.STORAGE_MISCONFIGURED,
               "old versions in %s cannot be deleted (%s); if this store limits the versions of an object, backups will fail at that limit"
                   .formatted(store.location(), refusal),
-              Stores.PRUNING_HINT));
+              OldVersions.PRUNING_HINT));
     }
     return new Report(
         warnings,

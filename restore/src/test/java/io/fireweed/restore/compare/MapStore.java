@@ -1,8 +1,8 @@
 package io.fireweed.restore.compare;
 
-import io.fireweed.archive.store.ObjectStore;
 import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.wire.Bytes;
+import io.fireweed.store.ObjectStore;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;

@@ -3,10 +3,10 @@ package io.fireweed.restore.folder;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.archive.object.Keys;
-import io.fireweed.archive.point.Scratch;
-import io.fireweed.archive.store.ObjectStore;
-import io.fireweed.archive.store.Stores;
+import io.fireweed.archive.point.replay.Scratch;
 import io.fireweed.fixtures.Fixtures;
+import io.fireweed.store.ObjectStore;
+import io.fireweed.store.open.Stores;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -3,10 +3,10 @@ package io.fireweed.restore.folder;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.fireweed.archive.store.ObjectStore;
 import io.fireweed.format.fault.Finding;
 import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.fault.RefusedException;
+import io.fireweed.store.ObjectStore;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;

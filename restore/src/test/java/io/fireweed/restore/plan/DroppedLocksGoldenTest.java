@@ -5,13 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.object.Repository;
-import io.fireweed.archive.store.ObjectStore;
-import io.fireweed.archive.store.Stores;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.schema.Revision;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.restore.locks.DroppedLocks;
 import io.fireweed.restore.locks.StaleLocks;
+import io.fireweed.store.ObjectStore;
+import io.fireweed.store.open.Stores;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;

@@ -2,9 +2,9 @@ package io.fireweed.restore.point;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fireweed.archive.capture.workdir.KeptHead;
 import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.object.ObjectName;
+import io.fireweed.backup.workdir.KeptHead;
 import io.fireweed.fixtures.SeededRandom;
 import io.fireweed.fixtures.TestTier;
 import io.fireweed.restore.compare.Comparison;

@@ -2,9 +2,9 @@ package io.fireweed.restore.repository;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fireweed.archive.settings.ControlPlane;
-import io.fireweed.archive.settings.Settings;
-import io.fireweed.archive.settings.SettingsFile;
+import io.fireweed.settings.ControlPlane;
+import io.fireweed.settings.Settings;
+import io.fireweed.settings.SettingsFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

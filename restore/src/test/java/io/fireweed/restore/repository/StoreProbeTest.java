@@ -3,12 +3,12 @@ package io.fireweed.restore.repository;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.fireweed.archive.store.ObjectStore;
-import io.fireweed.archive.store.Stores;
 import io.fireweed.fixtures.Cloud;
 import io.fireweed.fixtures.FaultyProxy;
 import io.fireweed.fixtures.StoreServer;
 import io.fireweed.format.fault.Finding;
+import io.fireweed.store.ObjectStore;
+import io.fireweed.store.open.Stores;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -1,9 +1,9 @@
 package io.fireweed.undo.browse;
 
 import io.fireweed.archive.catalog.Catalog;
-import io.fireweed.archive.catalog.Gap;
 import io.fireweed.archive.catalog.Moment;
-import io.fireweed.archive.point.Scratch;
+import io.fireweed.archive.health.Gap;
+import io.fireweed.archive.point.replay.Scratch;
 import io.fireweed.archive.timeline.GenerationOutline;
 import io.fireweed.archive.timeline.Outline;
 import io.fireweed.archive.timeline.Period;

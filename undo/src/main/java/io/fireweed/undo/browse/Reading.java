@@ -1,6 +1,6 @@
 package io.fireweed.undo.browse;
 
-import io.fireweed.archive.catalog.Gap;
+import io.fireweed.archive.health.Gap;
 import io.fireweed.undo.changes.Activity;
 import io.fireweed.undo.changes.Deletion;
 import java.time.Instant;

@@ -1,8 +1,8 @@
 package io.fireweed.undo.changes;
 
-import io.fireweed.archive.catalog.Gap;
 import io.fireweed.archive.catalog.Span;
-import io.fireweed.archive.point.Scratch;
+import io.fireweed.archive.health.Gap;
+import io.fireweed.archive.point.replay.Scratch;
 import io.fireweed.archive.timeline.Timeline;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.kubernetes.key.ObjectKey;

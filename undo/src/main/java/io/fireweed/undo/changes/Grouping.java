@@ -1,6 +1,6 @@
 package io.fireweed.undo.changes;
 
-import io.fireweed.archive.point.Scratch;
+import io.fireweed.archive.point.replay.Scratch;
 import io.fireweed.archive.timeline.LaterLeases;
 import io.fireweed.kubernetes.key.ObjectKey;
 import io.fireweed.undo.changes.Deletion.Beginning;

@@ -1,6 +1,6 @@
 package io.fireweed.undo.changes;
 
-import io.fireweed.archive.catalog.Gap;
+import io.fireweed.archive.health.Gap;
 import io.fireweed.archive.rows.Row;
 import io.fireweed.archive.timeline.Restoration;
 import io.fireweed.archive.timeline.RowListener;

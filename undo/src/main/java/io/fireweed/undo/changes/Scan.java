@@ -1,7 +1,7 @@
 package io.fireweed.undo.changes;
 
-import io.fireweed.archive.catalog.Gap;
-import io.fireweed.archive.point.Scratch;
+import io.fireweed.archive.health.Gap;
+import io.fireweed.archive.point.replay.Scratch;
 import io.fireweed.archive.rows.Row;
 import io.fireweed.archive.timeline.LaterLeases;
 import io.fireweed.archive.timeline.Restoration;

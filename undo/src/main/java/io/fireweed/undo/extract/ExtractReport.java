@@ -1,6 +1,6 @@
 package io.fireweed.undo.extract;
 
-import io.fireweed.archive.point.BuiltPoint;
+import io.fireweed.archive.point.write.BuiltPoint;
 import io.fireweed.restore.files.ServerToken;
 import io.fireweed.restore.folder.TakenFile;
 import io.fireweed.restore.snapshot.Cut;

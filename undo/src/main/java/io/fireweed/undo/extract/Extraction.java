@@ -1,8 +1,8 @@
 package io.fireweed.undo.extract;
 
 import io.fireweed.archive.catalog.Catalog;
-import io.fireweed.archive.point.PointRequest;
-import io.fireweed.archive.point.Scratch;
+import io.fireweed.archive.point.choose.PointRequest;
+import io.fireweed.archive.point.replay.Scratch;
 import io.fireweed.format.disk.AtomicFile;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.fault.RefusedException;

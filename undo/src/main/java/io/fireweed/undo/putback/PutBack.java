@@ -1,7 +1,7 @@
 package io.fireweed.undo.putback;
 
 import io.fireweed.api.rpc.ResponseHeader;
-import io.fireweed.archive.point.Scratch;
+import io.fireweed.archive.point.replay.Scratch;
 import io.fireweed.client.EtcdClient;
 import io.fireweed.format.disk.AtomicFile;
 import io.fireweed.format.disk.LocalDisk;

@@ -1,8 +1,8 @@
 package io.fireweed.undo.serve;
 
-import io.fireweed.archive.point.BuiltPoint;
-import io.fireweed.archive.point.PointRequest;
-import io.fireweed.archive.point.Scratch;
+import io.fireweed.archive.point.choose.PointRequest;
+import io.fireweed.archive.point.replay.Scratch;
+import io.fireweed.archive.point.write.BuiltPoint;
 import io.fireweed.format.bbolt.Db;
 import io.fireweed.format.bbolt.DbFile;
 import io.fireweed.format.bbolt.DbOptions;

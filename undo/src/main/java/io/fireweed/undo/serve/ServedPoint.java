@@ -1,6 +1,6 @@
 package io.fireweed.undo.serve;
 
-import io.fireweed.archive.point.Scratch;
+import io.fireweed.archive.point.replay.Scratch;
 import io.fireweed.restore.drill.LoneMember;
 import io.fireweed.restore.point.PointName;
 import io.fireweed.restore.point.PointOpener;

@@ -1,6 +1,6 @@
 package io.fireweed.undo.serve;
 
-import io.fireweed.archive.point.Scratch;
+import io.fireweed.archive.point.replay.Scratch;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.text.Printable;
 import io.fireweed.format.wire.Bytes;

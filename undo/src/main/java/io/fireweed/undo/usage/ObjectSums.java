@@ -1,6 +1,6 @@
 package io.fireweed.undo.usage;
 
-import io.fireweed.archive.point.Scratch;
+import io.fireweed.archive.point.replay.Scratch;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.host.Progress;
 import io.fireweed.kubernetes.key.ObjectKey;

@@ -1,6 +1,6 @@
 package io.fireweed.undo.usage;
 
-import io.fireweed.archive.catalog.Gap;
+import io.fireweed.archive.health.Gap;
 import io.fireweed.archive.timeline.Restoration;
 import io.fireweed.archive.timeline.Timeline;
 import java.util.ArrayList;

@@ -3,8 +3,8 @@ package io.fireweed.undo.changes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.fireweed.archive.catalog.Gap;
 import io.fireweed.archive.catalog.Moment;
+import io.fireweed.archive.health.Gap;
 import io.fireweed.archive.timeline.Period;
 import io.fireweed.fixtures.SeededRandom;
 import io.fireweed.fixtures.TestTier;

@@ -2,17 +2,17 @@ package io.fireweed.undo.changes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fireweed.archive.catalog.Gap;
 import io.fireweed.archive.catalog.Moment;
+import io.fireweed.archive.health.Gap;
 import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.object.Repository;
-import io.fireweed.archive.point.Scratch;
-import io.fireweed.archive.store.Stores;
+import io.fireweed.archive.point.replay.Scratch;
 import io.fireweed.archive.timeline.Period;
 import io.fireweed.archive.timeline.Timeline;
 import io.fireweed.host.Progress;
 import io.fireweed.kubernetes.key.ObjectFilter;
 import io.fireweed.restore.repository.OpenRepository;
+import io.fireweed.store.open.Stores;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -1,7 +1,6 @@
 package io.fireweed.cli.fireweed.agent;
 
 import io.fireweed.agent.Agent;
-import io.fireweed.archive.settings.Settings;
 import io.fireweed.cli.command.ArgumentCount;
 import io.fireweed.cli.command.Command;
 import io.fireweed.cli.command.ExitCode;
@@ -12,6 +11,7 @@ import io.fireweed.cli.fireweed.flags.MachineFlag;
 import io.fireweed.cli.fireweed.hint.Hints;
 import io.fireweed.cli.system.SignalHandler;
 import io.fireweed.format.fault.RefusedException;
+import io.fireweed.settings.Settings;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.util.List;

@@ -1,14 +1,12 @@
 package io.fireweed.cli.fireweed.backup;
 
 import io.fireweed.agent.request.AgentCalls;
-import io.fireweed.archive.capture.job.BackupJob;
-import io.fireweed.archive.capture.job.BackupReport;
 import io.fireweed.archive.catalog.Acceptance;
 import io.fireweed.archive.catalog.Acceptances;
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.object.Repository;
-import io.fireweed.archive.settings.Settings;
-import io.fireweed.archive.store.Persistence;
+import io.fireweed.backup.job.BackupJob;
+import io.fireweed.backup.job.BackupReport;
 import io.fireweed.cli.command.ArgumentCount;
 import io.fireweed.cli.command.Command;
 import io.fireweed.cli.command.CommandFailure;
@@ -32,6 +30,8 @@ import io.fireweed.recovery.fence.SoleCluster;
 import io.fireweed.recovery.kubeadm.KubeadmSettings;
 import io.fireweed.restore.plan.Plans;
 import io.fireweed.restore.repository.OpenRepository;
+import io.fireweed.settings.Settings;
+import io.fireweed.store.Persistence;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;

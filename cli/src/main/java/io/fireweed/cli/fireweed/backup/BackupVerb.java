@@ -1,12 +1,11 @@
 package io.fireweed.cli.fireweed.backup;
 
 import io.fireweed.agent.request.AgentCalls;
-import io.fireweed.archive.capture.job.BackupJob;
-import io.fireweed.archive.capture.job.BackupReport;
 import io.fireweed.archive.object.ObjectKind;
 import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.object.StoredObject;
-import io.fireweed.archive.settings.Settings;
+import io.fireweed.backup.job.BackupJob;
+import io.fireweed.backup.job.BackupReport;
 import io.fireweed.cli.command.ArgumentCount;
 import io.fireweed.cli.command.Command;
 import io.fireweed.cli.command.CommandFailure;
@@ -32,6 +31,7 @@ import io.fireweed.format.text.Json;
 import io.fireweed.recovery.backup.MachineBackup;
 import io.fireweed.recovery.kubeadm.KubeadmSettings;
 import io.fireweed.recovery.settings.LeftOutMembers;
+import io.fireweed.settings.Settings;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.util.List;

@@ -1,8 +1,6 @@
 package io.fireweed.cli.fireweed.backup;
 
 import io.fireweed.archive.object.ObjectName;
-import io.fireweed.archive.settings.Settings;
-import io.fireweed.archive.store.Persistence;
 import io.fireweed.cli.command.Action;
 import io.fireweed.cli.command.ArgumentCount;
 import io.fireweed.cli.command.Command;
@@ -27,6 +25,8 @@ import io.fireweed.restore.imports.ImportReport;
 import io.fireweed.restore.imports.PointImport;
 import io.fireweed.restore.point.PointName;
 import io.fireweed.restore.repository.OpenRepository;
+import io.fireweed.settings.Settings;
+import io.fireweed.store.Persistence;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.time.temporal.ChronoUnit;

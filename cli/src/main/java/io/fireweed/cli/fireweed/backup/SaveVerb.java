@@ -1,13 +1,10 @@
 package io.fireweed.cli.fireweed.backup;
 
-import io.fireweed.archive.capture.SnapshotDownload;
-import io.fireweed.archive.capture.job.BackupJob;
-import io.fireweed.archive.capture.job.BackupReport;
 import io.fireweed.archive.files.FileSelection;
 import io.fireweed.archive.object.Keys;
-import io.fireweed.archive.settings.AgentSettings;
-import io.fireweed.archive.settings.ConfiguredClusters;
-import io.fireweed.archive.settings.Settings;
+import io.fireweed.backup.SnapshotDownload;
+import io.fireweed.backup.job.BackupJob;
+import io.fireweed.backup.job.BackupReport;
 import io.fireweed.cli.command.ArgumentCount;
 import io.fireweed.cli.command.Command;
 import io.fireweed.cli.command.CommandFailure;
@@ -29,6 +26,9 @@ import io.fireweed.format.schema.hash.StatusHash;
 import io.fireweed.format.text.Humanize;
 import io.fireweed.format.text.Json;
 import io.fireweed.restore.repository.OpenRepository;
+import io.fireweed.settings.AgentSettings;
+import io.fireweed.settings.ConfiguredClusters;
+import io.fireweed.settings.Settings;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

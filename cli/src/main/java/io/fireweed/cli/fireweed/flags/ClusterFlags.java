@@ -1,6 +1,5 @@
 package io.fireweed.cli.fireweed.flags;
 
-import io.fireweed.archive.settings.Settings;
 import io.fireweed.cli.command.CommandFailure;
 import io.fireweed.cli.command.ExitCode;
 import io.fireweed.cli.command.Flag;
@@ -10,6 +9,7 @@ import io.fireweed.client.Endpoint;
 import io.fireweed.client.UserLogin;
 import io.fireweed.format.text.RawWords;
 import io.fireweed.net.tls.TlsFiles;
+import io.fireweed.settings.Settings;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

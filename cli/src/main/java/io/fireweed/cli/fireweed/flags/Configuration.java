@@ -1,7 +1,5 @@
 package io.fireweed.cli.fireweed.flags;
 
-import io.fireweed.archive.settings.Settings;
-import io.fireweed.archive.settings.SettingsFile;
 import io.fireweed.cli.command.CommandFailure;
 import io.fireweed.cli.command.ExitCode;
 import io.fireweed.cli.command.Flag;
@@ -10,6 +8,8 @@ import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.recovery.kubeadm.KubeadmSettings;
+import io.fireweed.settings.Settings;
+import io.fireweed.settings.SettingsFile;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;

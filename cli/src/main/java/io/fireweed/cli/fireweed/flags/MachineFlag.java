@@ -1,11 +1,11 @@
 package io.fireweed.cli.fireweed.flags;
 
-import io.fireweed.archive.settings.Settings;
 import io.fireweed.cli.command.Flag;
 import io.fireweed.cli.command.Invocation;
 import io.fireweed.cli.fireweed.output.RemarkPrinter;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.recovery.backup.ThisMachine;
+import io.fireweed.settings.Settings;
 import java.io.IOException;
 import java.util.Optional;
 

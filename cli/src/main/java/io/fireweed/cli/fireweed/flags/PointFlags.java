@@ -1,6 +1,5 @@
 package io.fireweed.cli.fireweed.flags;
 
-import io.fireweed.archive.store.Persistence;
 import io.fireweed.cli.command.Action;
 import io.fireweed.cli.command.Flag;
 import io.fireweed.cli.command.Invocation;
@@ -12,6 +11,7 @@ import io.fireweed.restore.point.PointName;
 import io.fireweed.restore.point.PointOpener;
 import io.fireweed.restore.point.ScratchFolders;
 import io.fireweed.restore.point.UnpackingDisk;
+import io.fireweed.store.Persistence;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;

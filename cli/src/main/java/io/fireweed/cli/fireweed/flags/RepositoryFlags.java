@@ -1,10 +1,6 @@
 package io.fireweed.cli.fireweed.flags;
 
 import io.fireweed.archive.catalog.Moment;
-import io.fireweed.archive.settings.Settings;
-import io.fireweed.archive.store.ObjectStore;
-import io.fireweed.archive.store.Persistence;
-import io.fireweed.archive.store.Stores;
 import io.fireweed.cli.command.CommandFailure;
 import io.fireweed.cli.command.ExitCode;
 import io.fireweed.cli.command.Failures;
@@ -20,6 +16,10 @@ import io.fireweed.restore.folder.LocationSearch;
 import io.fireweed.restore.folder.SnapshotFolder;
 import io.fireweed.restore.repository.OpenRepository;
 import io.fireweed.restore.repository.StoreProbe;
+import io.fireweed.settings.Settings;
+import io.fireweed.store.Locations;
+import io.fireweed.store.ObjectStore;
+import io.fireweed.store.Persistence;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
@@ -163,9 +163,9 @@ public final class RepositoryFlags {
                   settings.repositories().stream()
                       .anyMatch(
                           place ->
-                              Stores.isSame(place, location)
+                              Locations.isSame(place, location)
                                   || (settings.agent().watch().isPresent()
-                                      && Stores.isWithin(location, place))));
+                                      && Locations.isWithin(location, place))));
     } catch (IOException | Fault | CommandFailure unusable) {
       return Optional.empty();
     }

@@ -1,6 +1,5 @@
 package io.fireweed.cli.fireweed.hint;
 
-import io.fireweed.archive.settings.Settings;
 import io.fireweed.cli.command.CommandFailure;
 import io.fireweed.cli.command.Flag;
 import io.fireweed.cli.command.FlagKind;
@@ -14,6 +13,7 @@ import io.fireweed.format.text.ShellWord;
 import io.fireweed.host.RunsIn;
 import io.fireweed.restore.point.BadRequestException;
 import io.fireweed.restore.repository.OpenRepository;
+import io.fireweed.settings.Settings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.ArrayList;

@@ -1,6 +1,5 @@
 package io.fireweed.cli.fireweed.hint;
 
-import io.fireweed.archive.settings.Settings;
 import io.fireweed.cli.command.Action;
 import io.fireweed.cli.command.CommandFailure;
 import io.fireweed.cli.command.Dialect;
@@ -18,6 +17,7 @@ import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.Finding;
 import io.fireweed.format.text.Json;
 import io.fireweed.restore.point.BadRequestException;
+import io.fireweed.settings.Settings;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.HashMap;

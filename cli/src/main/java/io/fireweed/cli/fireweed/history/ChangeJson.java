@@ -1,6 +1,6 @@
 package io.fireweed.cli.fireweed.history;
 
-import io.fireweed.archive.catalog.Gap;
+import io.fireweed.archive.health.Gap;
 import io.fireweed.archive.timeline.Restoration;
 import io.fireweed.archive.timeline.WriteTime;
 import io.fireweed.cli.fireweed.output.KeyPrinter;

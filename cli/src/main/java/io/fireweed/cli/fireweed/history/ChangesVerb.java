@@ -1,7 +1,7 @@
 package io.fireweed.cli.fireweed.history;
 
-import io.fireweed.archive.catalog.Gap;
 import io.fireweed.archive.catalog.Moment;
+import io.fireweed.archive.health.Gap;
 import io.fireweed.archive.timeline.Period;
 import io.fireweed.archive.timeline.Restoration;
 import io.fireweed.archive.timeline.Timeline;

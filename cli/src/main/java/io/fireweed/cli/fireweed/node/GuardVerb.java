@@ -1,6 +1,5 @@
 package io.fireweed.cli.fireweed.node;
 
-import io.fireweed.archive.settings.Settings;
 import io.fireweed.cli.command.ArgumentCount;
 import io.fireweed.cli.command.Command;
 import io.fireweed.cli.command.ExitCode;
@@ -18,6 +17,7 @@ import io.fireweed.format.fault.RefusedException;
 import io.fireweed.recovery.guard.GuardCheck;
 import io.fireweed.recovery.guard.PodGuard;
 import io.fireweed.recovery.machine.Machine;
+import io.fireweed.settings.Settings;
 import java.io.IOException;
 import java.util.Optional;
 

@@ -1,7 +1,5 @@
 package io.fireweed.cli.fireweed.node;
 
-import io.fireweed.archive.settings.Settings;
-import io.fireweed.archive.store.Persistence;
 import io.fireweed.cli.command.Invocation;
 import io.fireweed.cli.fireweed.flags.Configuration;
 import io.fireweed.cli.fireweed.flags.RepositoryFlags;
@@ -13,6 +11,8 @@ import io.fireweed.format.fault.Fault;
 import io.fireweed.format.text.RawWords;
 import io.fireweed.recovery.build.NewMachine;
 import io.fireweed.restore.repository.OpenRepository;
+import io.fireweed.settings.Settings;
+import io.fireweed.store.Persistence;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,7 +2,6 @@ package io.fireweed.cli.fireweed.node;
 
 import io.fireweed.agent.Agent;
 import io.fireweed.agent.status.AgentAlarm;
-import io.fireweed.archive.settings.Settings;
 import io.fireweed.cli.command.ArgumentCount;
 import io.fireweed.cli.command.Command;
 import io.fireweed.cli.command.CommandFailure;
@@ -21,6 +20,7 @@ import io.fireweed.recovery.node.RecoveryOutcome;
 import io.fireweed.recovery.pod.PodLoop;
 import io.fireweed.recovery.pod.PodReporter;
 import io.fireweed.recovery.probe.HashAgreement;
+import io.fireweed.settings.Settings;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

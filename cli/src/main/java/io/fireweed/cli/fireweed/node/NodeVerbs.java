@@ -1,10 +1,8 @@
 package io.fireweed.cli.fireweed.node;
 
-import io.fireweed.archive.point.Scratch;
-import io.fireweed.archive.point.Shortcut;
-import io.fireweed.archive.point.StandbyFolder;
-import io.fireweed.archive.settings.Settings;
-import io.fireweed.archive.store.Persistence;
+import io.fireweed.archive.point.replay.Scratch;
+import io.fireweed.archive.standby.FromStandby;
+import io.fireweed.archive.standby.StandbyFolder;
 import io.fireweed.cli.command.ArgumentCount;
 import io.fireweed.cli.command.Command;
 import io.fireweed.cli.command.CommandFailure;
@@ -44,6 +42,8 @@ import io.fireweed.recovery.saved.Backups;
 import io.fireweed.recovery.saved.OtherRepository;
 import io.fireweed.restore.plan.Plans;
 import io.fireweed.restore.repository.OpenRepository;
+import io.fireweed.settings.Settings;
+import io.fireweed.store.Persistence;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -301,7 +301,7 @@ public final class NodeVerbs {
         standby =
             Optional.of(
                 new Backups.Standby(
-                    Shortcut.fromStandby(dir, waiter::say),
+                    new FromStandby(dir, waiter::say),
                     new StandbyFolder(dir, machine.cluster().name())
                         .lookUpPoint(access.repository().keys())
                         .orReport(waiter::warnSkipped)));

@@ -1,6 +1,5 @@
 package io.fireweed.cli.fireweed.node;
 
-import io.fireweed.archive.settings.Settings;
 import io.fireweed.cli.command.Action;
 import io.fireweed.cli.command.ArgumentCount;
 import io.fireweed.cli.command.Command;
@@ -26,6 +25,7 @@ import io.fireweed.recovery.probe.HashAgreement;
 import io.fireweed.recovery.saved.OtherRepository;
 import io.fireweed.restore.plan.Plans;
 import io.fireweed.restore.repository.OpenRepository;
+import io.fireweed.settings.Settings;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.Optional;

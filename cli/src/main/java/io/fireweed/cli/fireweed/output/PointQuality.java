@@ -1,6 +1,6 @@
 package io.fireweed.cli.fireweed.output;
 
-import io.fireweed.archive.point.BuiltPoint;
+import io.fireweed.archive.point.write.BuiltPoint;
 import io.fireweed.cli.command.ExitCode;
 import io.fireweed.format.text.Json;
 import io.fireweed.restore.folder.TakenFile;

@@ -3,7 +3,7 @@ package io.fireweed.cli.fireweed.output;
 import io.fireweed.archive.catalog.Moment;
 import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.point.AutoBump;
-import io.fireweed.archive.point.BuiltPoint;
+import io.fireweed.archive.point.write.BuiltPoint;
 import io.fireweed.cli.command.Failures;
 import io.fireweed.cli.command.Invocation;
 import io.fireweed.cli.command.ProgressLine;

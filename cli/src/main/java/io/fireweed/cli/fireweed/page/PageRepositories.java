@@ -2,9 +2,6 @@ package io.fireweed.cli.fireweed.page;
 
 import io.fireweed.agent.page.ConfiguredRoster;
 import io.fireweed.agent.page.Shelf;
-import io.fireweed.archive.settings.Settings;
-import io.fireweed.archive.store.Persistence;
-import io.fireweed.archive.store.Stores;
 import io.fireweed.cli.command.Flag;
 import io.fireweed.cli.command.Invocation;
 import io.fireweed.cli.fireweed.flags.ClusterFlags;
@@ -16,6 +13,9 @@ import io.fireweed.cli.fireweed.hint.Hints;
 import io.fireweed.cli.fireweed.hint.UndoCommand;
 import io.fireweed.format.text.RawWords;
 import io.fireweed.restore.repository.OpenRepository;
+import io.fireweed.settings.Settings;
+import io.fireweed.store.Locations;
+import io.fireweed.store.Persistence;
 import io.fireweed.undo.changes.CommandWords;
 import java.io.Closeable;
 import java.io.IOException;
@@ -117,7 +117,7 @@ final class PageRepositories implements Closeable {
     List<String> places =
         call.arguments().stream()
             .map(place -> place.replaceFirst("^file:(?!/)", ""))
-            .map(place -> place.isEmpty() || Stores.isLocation(place) ? place : absolute(place))
+            .map(place -> place.isEmpty() || Locations.isLocation(place) ? place : absolute(place))
             .toList();
     return new Invocation(
         call.path(), places, call.afterDash(), Hints.with(files, call).flags(), call.terminal());

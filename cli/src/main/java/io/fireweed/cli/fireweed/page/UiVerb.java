@@ -2,7 +2,6 @@ package io.fireweed.cli.fireweed.page;
 
 import io.fireweed.agent.demo.Demo;
 import io.fireweed.agent.page.Page;
-import io.fireweed.archive.settings.PageSettings;
 import io.fireweed.cli.command.ArgumentCount;
 import io.fireweed.cli.command.Command;
 import io.fireweed.cli.command.CommandFailure;
@@ -27,6 +26,7 @@ import io.fireweed.format.wire.Bytes;
 import io.fireweed.kubernetes.value.StoredValue;
 import io.fireweed.net.PortUrl;
 import io.fireweed.net.tls.PortTlsOptions;
+import io.fireweed.settings.PageSettings;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Path;

@@ -1,9 +1,7 @@
 package io.fireweed.cli.fireweed.putback;
 
-import io.fireweed.archive.point.BuiltPoint;
-import io.fireweed.archive.point.Scratch;
-import io.fireweed.archive.settings.Settings;
-import io.fireweed.archive.store.Persistence;
+import io.fireweed.archive.point.replay.Scratch;
+import io.fireweed.archive.point.write.BuiltPoint;
 import io.fireweed.cli.command.Action;
 import io.fireweed.cli.command.ArgumentCount;
 import io.fireweed.cli.command.Command;
@@ -31,6 +29,8 @@ import io.fireweed.kubernetes.key.ObjectFilter;
 import io.fireweed.kubernetes.revival.Hazard;
 import io.fireweed.recovery.saved.OtherRepository;
 import io.fireweed.restore.point.OpenPoint;
+import io.fireweed.settings.Settings;
+import io.fireweed.store.Persistence;
 import io.fireweed.undo.putback.Liberty;
 import io.fireweed.undo.putback.Pace;
 import io.fireweed.undo.putback.PutBack;

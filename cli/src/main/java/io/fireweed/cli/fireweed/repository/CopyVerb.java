@@ -11,11 +11,6 @@ import io.fireweed.archive.copy.LargeExpiry;
 import io.fireweed.archive.copy.LockExtension;
 import io.fireweed.archive.copy.PlainCopy;
 import io.fireweed.archive.copy.Route;
-import io.fireweed.archive.settings.CopySettings;
-import io.fireweed.archive.settings.Settings;
-import io.fireweed.archive.store.ObjectStore;
-import io.fireweed.archive.store.Persistence;
-import io.fireweed.archive.store.Stores;
 import io.fireweed.cli.command.ArgumentCount;
 import io.fireweed.cli.command.Command;
 import io.fireweed.cli.command.CommandFailure;
@@ -34,6 +29,12 @@ import io.fireweed.format.text.Humanize;
 import io.fireweed.format.text.Json;
 import io.fireweed.format.text.RawWords;
 import io.fireweed.host.TemporaryFolders;
+import io.fireweed.settings.CopySettings;
+import io.fireweed.settings.Settings;
+import io.fireweed.store.Locations;
+import io.fireweed.store.ObjectStore;
+import io.fireweed.store.Persistence;
+import io.fireweed.store.open.Stores;
 import java.io.Closeable;
 import java.io.IOException;
 import java.time.Duration;
@@ -111,7 +112,8 @@ public final class CopyVerb {
                     .from(),
                 settings.orElseThrow().repository());
     Optional<CopySettings> configured =
-        section.filter(_ -> Stores.isSame(places.getLast(), settings.orElseThrow().repository()));
+        section.filter(
+            _ -> Locations.isSame(places.getLast(), settings.orElseThrow().repository()));
     Optional<Duration> keep = findKeep(call).or(() -> configured.map(CopySettings::keep));
     long rate =
         findBandwidth(call).or(() -> configured.map(CopySettings::bytesPerSecond)).orElse(0L);
@@ -255,7 +257,9 @@ public final class CopyVerb {
   private static ObjectStore openSource(Invocation call, Optional<Settings> settings, String place)
       throws IOException {
     Optional<CopySettings> copy =
-        settings.flatMap(all -> all.agent().copy()).filter(own -> Stores.isSame(own.from(), place));
+        settings
+            .flatMap(all -> all.agent().copy())
+            .filter(own -> Locations.isSame(own.from(), place));
     return copy.isPresent()
         ? Stores.open(
             place,
@@ -269,13 +273,14 @@ public final class CopyVerb {
       throws IOException {
     Map<String, String> environment =
         settings
-            .filter(all -> all.repositories().stream().anyMatch(own -> Stores.isSame(own, place)))
+            .filter(
+                all -> all.repositories().stream().anyMatch(own -> Locations.isSame(own, place)))
             .map(Settings::environment)
             .or(
                 () ->
                     settings
                         .flatMap(all -> all.agent().copy())
-                        .filter(copy -> Stores.isSame(copy.from(), place))
+                        .filter(copy -> Locations.isSame(copy.from(), place))
                         .map(CopySettings::environment))
             .orElse(call.terminal().environment());
     return Stores.open(

@@ -2,8 +2,8 @@ package io.fireweed.cli.fireweed.repository;
 
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.Folder;
-import io.fireweed.archive.catalog.Pins;
 import io.fireweed.archive.object.ObjectName;
+import io.fireweed.archive.pin.Pins;
 import io.fireweed.archive.retention.Expiry;
 import io.fireweed.archive.retention.Keep;
 import io.fireweed.cli.command.ArgumentCount;

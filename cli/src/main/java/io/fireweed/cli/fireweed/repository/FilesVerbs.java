@@ -2,8 +2,6 @@ package io.fireweed.cli.fireweed.repository;
 
 import io.fireweed.archive.files.SavedFile;
 import io.fireweed.archive.object.ObjectName;
-import io.fireweed.archive.settings.Settings;
-import io.fireweed.archive.store.Persistence;
 import io.fireweed.cli.command.ArgumentCount;
 import io.fireweed.cli.command.Command;
 import io.fireweed.cli.command.CommandFailure;
@@ -23,6 +21,8 @@ import io.fireweed.restore.files.FileRestore;
 import io.fireweed.restore.files.PointFiles;
 import io.fireweed.restore.point.PointName;
 import io.fireweed.restore.repository.OpenRepository;
+import io.fireweed.settings.Settings;
+import io.fireweed.store.Persistence;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;

@@ -2,10 +2,8 @@ package io.fireweed.cli.fireweed.repository;
 
 import io.fireweed.agent.request.AgentCalls;
 import io.fireweed.archive.catalog.Moment;
-import io.fireweed.archive.catalog.Pin;
-import io.fireweed.archive.catalog.Pins;
-import io.fireweed.archive.settings.Settings;
-import io.fireweed.archive.store.Persistence;
+import io.fireweed.archive.pin.Pin;
+import io.fireweed.archive.pin.Pins;
 import io.fireweed.cli.command.ArgumentCount;
 import io.fireweed.cli.command.Command;
 import io.fireweed.cli.command.CommandFailure;
@@ -23,6 +21,8 @@ import io.fireweed.recovery.backup.ThisMachine;
 import io.fireweed.restore.point.Pinning;
 import io.fireweed.restore.point.PointName;
 import io.fireweed.restore.repository.OpenRepository;
+import io.fireweed.settings.Settings;
+import io.fireweed.store.Persistence;
 import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
@@ -83,7 +83,7 @@ public final class PinVerb {
 
   private static String name(Invocation call, String flag) {
     String name = call.text(flag).strip().toLowerCase(Locale.ROOT);
-    if (!name.matches(Pin.NAMES)) {
+    if (!name.matches(Moment.PIN_NAMES)) {
       throw new CommandFailure(
           ExitCode.USAGE,
           "--"

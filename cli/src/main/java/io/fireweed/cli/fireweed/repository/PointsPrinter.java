@@ -1,17 +1,17 @@
 package io.fireweed.cli.fireweed.repository;
 
-import io.fireweed.archive.catalog.Alarms;
 import io.fireweed.archive.catalog.Clocks;
 import io.fireweed.archive.catalog.ClusterGeneration;
 import io.fireweed.archive.catalog.Folder;
-import io.fireweed.archive.catalog.Overview;
-import io.fireweed.archive.catalog.Pin;
-import io.fireweed.archive.catalog.RestoreWindows;
 import io.fireweed.archive.catalog.Span;
+import io.fireweed.archive.health.Alarms;
+import io.fireweed.archive.health.Overview;
+import io.fireweed.archive.health.RestoreWindows;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.HistoryRecord;
 import io.fireweed.archive.object.ObjectKind;
 import io.fireweed.archive.object.ObjectName;
+import io.fireweed.archive.pin.Pin;
 import io.fireweed.cli.fireweed.output.Ages;
 import io.fireweed.cli.fireweed.output.StoredText;
 import io.fireweed.cli.fireweed.output.WriteOut;

@@ -1,13 +1,12 @@
 package io.fireweed.cli.fireweed.repository;
 
-import io.fireweed.archive.capture.job.BackupHints;
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.ClusterGeneration;
-import io.fireweed.archive.catalog.Overview;
-import io.fireweed.archive.catalog.Pin;
-import io.fireweed.archive.catalog.Pins;
-import io.fireweed.archive.catalog.RepositoryProblem;
-import io.fireweed.archive.store.Persistence;
+import io.fireweed.archive.health.Overview;
+import io.fireweed.archive.health.RepositoryProblem;
+import io.fireweed.archive.pin.Pin;
+import io.fireweed.archive.pin.Pins;
+import io.fireweed.backup.job.BackupHints;
 import io.fireweed.cli.command.ArgumentCount;
 import io.fireweed.cli.command.Command;
 import io.fireweed.cli.command.CommandFailure;
@@ -28,6 +27,7 @@ import io.fireweed.restore.folder.SnapshotFolder;
 import io.fireweed.restore.plan.ReplacedBackups;
 import io.fireweed.restore.point.PlanObjections;
 import io.fireweed.restore.repository.OpenRepository;
+import io.fireweed.store.Persistence;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

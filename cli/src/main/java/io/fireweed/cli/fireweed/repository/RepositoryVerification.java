@@ -1,9 +1,8 @@
 package io.fireweed.cli.fireweed.repository;
 
-import io.fireweed.archive.catalog.Gap;
+import io.fireweed.archive.health.Gap;
 import io.fireweed.archive.point.Audit;
-import io.fireweed.archive.point.Scratch;
-import io.fireweed.archive.store.Persistence;
+import io.fireweed.archive.point.replay.Scratch;
 import io.fireweed.cli.command.CommandFailure;
 import io.fireweed.cli.command.ExitCode;
 import io.fireweed.cli.command.Invocation;
@@ -18,6 +17,7 @@ import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.text.Json;
 import io.fireweed.restore.repository.OpenRepository;
 import io.fireweed.restore.repository.RepositoryAudit;
+import io.fireweed.store.Persistence;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.util.List;

@@ -1,7 +1,6 @@
 package io.fireweed.cli.fireweed.repository;
 
-import io.fireweed.archive.point.BuiltPoint;
-import io.fireweed.archive.store.Persistence;
+import io.fireweed.archive.point.write.BuiltPoint;
 import io.fireweed.cli.command.Action;
 import io.fireweed.cli.command.ArgumentCount;
 import io.fireweed.cli.command.Command;
@@ -29,6 +28,7 @@ import io.fireweed.restore.folder.FolderAudit;
 import io.fireweed.restore.folder.SnapshotFolder;
 import io.fireweed.restore.point.PointVerification;
 import io.fireweed.restore.repository.OpenRepository;
+import io.fireweed.store.Persistence;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.util.Locale;

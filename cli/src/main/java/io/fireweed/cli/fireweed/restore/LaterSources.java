@@ -1,7 +1,6 @@
 package io.fireweed.cli.fireweed.restore;
 
 import io.fireweed.archive.catalog.Moment;
-import io.fireweed.archive.settings.Settings;
 import io.fireweed.cli.command.CommandFailure;
 import io.fireweed.cli.command.Failures;
 import io.fireweed.cli.command.Invocation;
@@ -12,6 +11,7 @@ import io.fireweed.format.fault.Fault;
 import io.fireweed.recovery.check.RestoreSources;
 import io.fireweed.restore.point.LaterWrites;
 import io.fireweed.restore.point.PointName;
+import io.fireweed.settings.Settings;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -1,6 +1,6 @@
 package io.fireweed.cli.fireweed.restore;
 
-import io.fireweed.archive.point.BuiltPoint;
+import io.fireweed.archive.point.write.BuiltPoint;
 import io.fireweed.cli.fireweed.output.PointQuality;
 import io.fireweed.cli.fireweed.output.WriteOut;
 import io.fireweed.cli.print.Table;

@@ -1,6 +1,5 @@
 package io.fireweed.cli.fireweed.restore;
 
-import io.fireweed.archive.settings.Settings;
 import io.fireweed.cli.command.Action;
 import io.fireweed.cli.command.ArgumentCount;
 import io.fireweed.cli.command.Command;
@@ -35,6 +34,7 @@ import io.fireweed.restore.point.PointName;
 import io.fireweed.restore.point.PointOpener;
 import io.fireweed.restore.point.PointRestore;
 import io.fireweed.restore.point.RestoreSource;
+import io.fireweed.settings.Settings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

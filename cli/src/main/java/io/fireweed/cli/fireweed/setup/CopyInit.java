@@ -7,13 +7,6 @@ import io.fireweed.archive.copy.CopyReport;
 import io.fireweed.archive.copy.Route;
 import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.object.ObjectName;
-import io.fireweed.archive.settings.CopySettings;
-import io.fireweed.archive.settings.Settings;
-import io.fireweed.archive.settings.SettingsEdit;
-import io.fireweed.archive.store.ObjectStore;
-import io.fireweed.archive.store.Persistence;
-import io.fireweed.archive.store.Stores;
-import io.fireweed.archive.store.UnusedLock;
 import io.fireweed.cli.command.ExitCode;
 import io.fireweed.cli.command.Invocation;
 import io.fireweed.cli.command.ProgressLine;
@@ -31,10 +24,18 @@ import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Finding;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.wire.Bytes;
-import io.fireweed.recovery.discover.ConfigurationDraft;
-import io.fireweed.recovery.discover.ServiceUnit;
-import io.fireweed.recovery.discover.StoreVariables;
 import io.fireweed.restore.repository.OpenRepository;
+import io.fireweed.settings.CopySettings;
+import io.fireweed.settings.Settings;
+import io.fireweed.settings.SettingsEdit;
+import io.fireweed.setup.discover.ConfigurationDraft;
+import io.fireweed.setup.discover.ServiceUnit;
+import io.fireweed.setup.discover.StoreVariables;
+import io.fireweed.store.Locations;
+import io.fireweed.store.ObjectStore;
+import io.fireweed.store.Persistence;
+import io.fireweed.store.UnusedLock;
+import io.fireweed.store.open.Stores;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
@@ -142,7 +143,8 @@ record CopyInit(Invocation call, String from, String to) {
           "keep the copy on a machine outside the cluster, or name another file with -c");
     }
     if (!call.isOn(MachineInit.REPLACE)
-        && !(Stores.isSame(settings.repository(), to) && Stores.isSame(copy.get().from(), from))) {
+        && !(Locations.isSame(settings.repository(), to)
+            && Locations.isSame(copy.get().from(), from))) {
       throw new RefusedException(
           Code.WRONG_SETTING,
           call.text(Configuration.FLAG) + " is already set up for another copy; it was not changed",
@@ -166,7 +168,7 @@ record CopyInit(Invocation call, String from, String to) {
     }
     PrintStream err = call.terminal().err();
     err.println("wrote the new places into " + MachineInit.file(call));
-    if (!Stores.isSame(old.repository(), to)) {
+    if (!Locations.isSame(old.repository(), to)) {
       err.println(
           "note: the agent no longer renews the locks of %s, or deletes its files"
               .formatted(CallContext.tellable(old.repository()).orElse("the old copy")));

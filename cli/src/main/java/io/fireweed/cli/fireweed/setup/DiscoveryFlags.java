@@ -1,6 +1,5 @@
 package io.fireweed.cli.fireweed.setup;
 
-import io.fireweed.archive.settings.SettingsFile;
 import io.fireweed.cli.command.CommandFailure;
 import io.fireweed.cli.command.ExitCode;
 import io.fireweed.cli.command.Flag;
@@ -8,7 +7,8 @@ import io.fireweed.cli.command.Invocation;
 import io.fireweed.client.Endpoint;
 import io.fireweed.client.UserLogin;
 import io.fireweed.net.tls.TlsFiles;
-import io.fireweed.recovery.discover.Overrides;
+import io.fireweed.settings.SettingsFile;
+import io.fireweed.setup.discover.Overrides;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

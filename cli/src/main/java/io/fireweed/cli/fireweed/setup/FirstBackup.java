@@ -1,8 +1,7 @@
 package io.fireweed.cli.fireweed.setup;
 
-import io.fireweed.archive.capture.job.BackupJob;
-import io.fireweed.archive.capture.job.BackupReport;
-import io.fireweed.archive.settings.Settings;
+import io.fireweed.backup.job.BackupJob;
+import io.fireweed.backup.job.BackupReport;
 import io.fireweed.cli.command.ExitCode;
 import io.fireweed.cli.command.Invocation;
 import io.fireweed.cli.fireweed.backup.BackupVerb;
@@ -14,12 +13,13 @@ import io.fireweed.cli.fireweed.output.StoredText;
 import io.fireweed.format.text.RawWords;
 import io.fireweed.format.text.ShellWord;
 import io.fireweed.kubernetes.kubeadm.KubeadmFolder;
-import io.fireweed.recovery.discover.ServiceUnit;
 import io.fireweed.recovery.guard.PodGuard;
 import io.fireweed.recovery.kubeadm.KubeadmSettings;
 import io.fireweed.recovery.kubeadm.StaticPods;
 import io.fireweed.recovery.kubeadm.Units;
 import io.fireweed.recovery.machine.Machine;
+import io.fireweed.settings.Settings;
+import io.fireweed.setup.discover.ServiceUnit;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;

@@ -1,6 +1,5 @@
 package io.fireweed.cli.fireweed.setup;
 
-import io.fireweed.archive.settings.PortableSettings;
 import io.fireweed.cli.command.ArgumentCount;
 import io.fireweed.cli.command.Command;
 import io.fireweed.cli.command.ExitCode;
@@ -14,6 +13,7 @@ import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.text.Humanize;
 import io.fireweed.format.text.Json;
 import io.fireweed.format.text.ShellWord;
+import io.fireweed.settings.PortableSettings;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;

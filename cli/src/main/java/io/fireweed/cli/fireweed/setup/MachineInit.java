@@ -1,9 +1,6 @@
 package io.fireweed.cli.fireweed.setup;
 
 import io.fireweed.archive.object.Repository;
-import io.fireweed.archive.settings.Settings;
-import io.fireweed.archive.settings.WritingKeys;
-import io.fireweed.archive.store.Stores;
 import io.fireweed.cli.command.CommandFailure;
 import io.fireweed.cli.command.ExitCode;
 import io.fireweed.cli.command.Flag;
@@ -26,13 +23,16 @@ import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.text.Json;
 import io.fireweed.format.text.RawWords;
 import io.fireweed.kubernetes.kubeadm.KubeadmFolder;
-import io.fireweed.recovery.discover.ConfigurationDraft;
-import io.fireweed.recovery.discover.Discovery;
-import io.fireweed.recovery.discover.ServiceUnit;
-import io.fireweed.recovery.discover.StoreVariables;
 import io.fireweed.recovery.kubeadm.KubeadmSettings;
 import io.fireweed.recovery.saved.SavedName;
 import io.fireweed.recovery.saved.SavedRecipients;
+import io.fireweed.settings.Settings;
+import io.fireweed.settings.WritingKeys;
+import io.fireweed.setup.discover.ConfigurationDraft;
+import io.fireweed.setup.discover.Discovery;
+import io.fireweed.setup.discover.ServiceUnit;
+import io.fireweed.setup.discover.StoreVariables;
+import io.fireweed.store.Locations;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
@@ -243,7 +243,7 @@ record MachineInit(Invocation call, Optional<ConfigurationDraft> draft) {
 
   /// A relative path would mean another place beside the configuration.
   static String place(String word) {
-    return Stores.isLocation(word) && !word.matches("(?is)file:[^/].*")
+    return Locations.isLocation(word) && !word.matches("(?is)file:[^/].*")
         ? word
         : "file:" + RawWords.path(word.replaceFirst("(?i)^file:", "")).toAbsolutePath().normalize();
   }

@@ -1,10 +1,5 @@
 package io.fireweed.cli.fireweed.setup;
 
-import io.fireweed.archive.settings.Settings;
-import io.fireweed.archive.settings.WatchSettings;
-import io.fireweed.archive.store.ObjectStore;
-import io.fireweed.archive.store.Persistence;
-import io.fireweed.archive.store.Stores;
 import io.fireweed.cli.command.ExitCode;
 import io.fireweed.cli.command.Invocation;
 import io.fireweed.cli.fireweed.flags.Configuration;
@@ -27,14 +22,19 @@ import io.fireweed.format.text.Humanize;
 import io.fireweed.format.text.Json;
 import io.fireweed.format.text.RawWords;
 import io.fireweed.format.wire.Bytes;
-import io.fireweed.recovery.discover.ConfigurationDraft;
-import io.fireweed.recovery.discover.ServiceUnit;
 import io.fireweed.restore.folder.FetchedFile;
 import io.fireweed.restore.folder.LocationSearch;
 import io.fireweed.restore.folder.SnapshotFolder;
 import io.fireweed.restore.point.PointName;
 import io.fireweed.restore.point.PointOpener;
 import io.fireweed.restore.repository.OpenRepository;
+import io.fireweed.settings.Settings;
+import io.fireweed.settings.WatchSettings;
+import io.fireweed.setup.discover.ConfigurationDraft;
+import io.fireweed.setup.discover.ServiceUnit;
+import io.fireweed.store.Locations;
+import io.fireweed.store.ObjectStore;
+import io.fireweed.store.Persistence;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
@@ -120,7 +120,7 @@ record WatchInit(Invocation call, String location) {
 
   private Settings requireSameSetUp() throws IOException {
     Settings settings = Configuration.read(call);
-    if (settings.agent().watch().isEmpty() || !Stores.isSame(settings.repository(), location)) {
+    if (settings.agent().watch().isEmpty() || !Locations.isSame(settings.repository(), location)) {
       throw new RefusedException(
           Code.WRONG_SETTING,
           call.text(Configuration.FLAG)

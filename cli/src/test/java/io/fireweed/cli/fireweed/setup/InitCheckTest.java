@@ -3,7 +3,7 @@ package io.fireweed.cli.fireweed.setup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.format.fault.Code;
-import io.fireweed.recovery.node.Readiness;
+import io.fireweed.recovery.doctor.Readiness;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;

@@ -6,8 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fireweed.agent.status.AgentAlarm;
 import io.fireweed.archive.object.Repository;
-import io.fireweed.archive.store.ObjectStore;
-import io.fireweed.archive.store.Stores;
 import io.fireweed.cli.kit.RecoveryKit;
 import io.fireweed.fixtures.FreePorts;
 import io.fireweed.fixtures.MinioUsers;
@@ -22,6 +20,8 @@ import io.fireweed.it.node.site.Box;
 import io.fireweed.it.node.site.Call;
 import io.fireweed.it.node.site.Scenarios;
 import io.fireweed.it.node.site.Site;
+import io.fireweed.store.ObjectStore;
+import io.fireweed.store.open.Stores;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;

@@ -3,7 +3,6 @@ package io.fireweed.it.node.pods;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.fireweed.archive.settings.Settings;
 import io.fireweed.cli.command.CommandLine;
 import io.fireweed.cli.command.Dialect;
 import io.fireweed.cli.command.Terminal;
@@ -24,7 +23,8 @@ import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.it.manual.Page;
-import io.fireweed.recovery.machine.StartPermit;
+import io.fireweed.recovery.control.StartPermit;
+import io.fireweed.settings.Settings;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;

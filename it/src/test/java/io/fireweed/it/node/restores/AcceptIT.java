@@ -2,7 +2,6 @@ package io.fireweed.it.node.restores;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fireweed.archive.store.ObjectStore;
 import io.fireweed.fixtures.FreePorts;
 import io.fireweed.fixtures.Slow;
 import io.fireweed.format.fault.Code;
@@ -10,6 +9,7 @@ import io.fireweed.it.backup.RunningAgent;
 import io.fireweed.it.node.site.Box;
 import io.fireweed.it.node.site.Call;
 import io.fireweed.it.node.site.SuccessorScenarios;
+import io.fireweed.store.ObjectStore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,8 +2,8 @@ package io.fireweed.it.node.restores;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fireweed.archive.capture.job.BackupHints;
 import io.fireweed.archive.object.RestoreRecord;
+import io.fireweed.backup.job.BackupHints;
 import io.fireweed.fixtures.Slow;
 import io.fireweed.format.fault.Code;
 import io.fireweed.it.node.site.Box;

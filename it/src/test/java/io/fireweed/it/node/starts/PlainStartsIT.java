@@ -3,8 +3,8 @@ package io.fireweed.it.node.starts;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.api.rpc.MemberAddRequest;
-import io.fireweed.archive.capture.workdir.KeptHead;
 import io.fireweed.archive.object.Head;
+import io.fireweed.backup.workdir.KeptHead;
 import io.fireweed.client.Rpc;
 import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.Slow;

@@ -1,0 +1,135 @@
+package io.fireweed.agent.maintenance;
+
+import io.fireweed.archive.catalog.Catalog;
+import io.fireweed.archive.catalog.Folder;
+import io.fireweed.archive.object.Alarm;
+import io.fireweed.archive.object.Head;
+import io.fireweed.archive.object.Repository;
+import io.fireweed.backup.snapshot.SnapshotTurn;
+import io.fireweed.format.datadir.MemberDir;
+import io.fireweed.format.disk.LocalDisk;
+import io.fireweed.format.fault.RefusedException;
+import io.fireweed.host.Room;
+import io.fireweed.recovery.backup.MachineBackup;
+import io.fireweed.recovery.directory.DiskDirectories;
+import io.fireweed.restore.plan.Plan;
+import io.fireweed.restore.plan.Plans;
+import java.io.IOException;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+
+/// What the backups and this machine's disk must show before maintenance changes the cluster.
+///
+/// @param first the repository that has the plans and the turns
+record Preconditions(MachineBackup backup, Repository first, InstantSource clock)
+    implements Defragmenter.OwnMachine {
+  private static final String STATUS = "see why: fireweed status -c FILE";
+
+  /// The log in the data directory says whose disk this is; a name could be a mistake.
+  @Override
+  public boolean runs(ClusterState cluster, ClusterState.MemberState member) throws IOException {
+    return backup.settings().memberDir().isPresent()
+        && new DiskDirectories(new LocalDisk(), place())
+            .findIdentity()
+            .filter(own -> own.clusterId() == cluster.clusterId() && own.nodeId() == member.id())
+            .isPresent();
+  }
+
+  @Override
+  public void requireReady(ClusterState cluster, ClusterState.MemberState member)
+      throws IOException {
+    long usedBytes = member.sizes().inUse();
+    Room.require(
+        place().snapDir(),
+        usedBytes + usedBytes / 5,
+        "a second copy of the db",
+        "free space on that disk, or enlarge it");
+    requireNoRecovery();
+    Catalog catalog = read(first);
+    Folder _ = requireCurrent(catalog, cluster);
+    requireShared(catalog, cluster);
+    // A member that sends a snapshot would stay paused until the end of that transfer.
+    if (new SnapshotTurn(first.store(), backup.cluster().name(), "", member.sizes().size(), clock)
+        .isTaken()) {
+      throw new RefusedException("a backup is taking a snapshot");
+    }
+  }
+
+  Catalog read(Repository repository) throws IOException {
+    return Catalog.readRecent(repository, backup.cluster().name() + "/");
+  }
+
+  void requireNoRecovery() throws IOException {
+    Optional<Plan> open = new Plans(first, backup.cluster().name()).findOpen(clock.instant());
+    if (open.isPresent()) {
+      throw new RefusedException(
+          "the recovery plan " + open.get().id() + " is open",
+          "see it: fireweed recover status REPO");
+    }
+  }
+
+  /// {@return this machine's folder, if its backups are up to date and undisputed}
+  Folder requireCurrent(Catalog catalog, ClusterState cluster) {
+    Folder own =
+        catalog.folders().stream()
+            .filter(folder -> folder.machine().equals(backup.id()))
+            .filter(folder -> folder.head().filter(head -> isCurrent(head, cluster)).isPresent())
+            .findFirst()
+            .orElseThrow(
+                () ->
+                    new RefusedException(
+                        "this machine's backup in "
+                            + catalog.repository().store().location()
+                            + " is not up to date",
+                        STATUS));
+    Head head = own.head().orElseThrow();
+    if (head.isSplit()
+        || head.has(Alarm.Kind.RIVAL)
+        || cluster.members().stream().anyMatch(member -> head.dissenters().contains(member.id()))) {
+      throw new RefusedException("the members differ from each other or from the backups", STATUS);
+    }
+    return own;
+  }
+
+  private boolean isCurrent(Head head, ClusterState cluster) {
+    return head.clusterId() == cluster.clusterId()
+        && head.reached()
+            .plus(head.every().multipliedBy(2).plusMinutes(1))
+            .isAfter(clock.instant());
+  }
+
+  /// An agent that writes to another place would not see this one's claim.
+  private static void requireShared(Catalog catalog, ClusterState cluster) {
+    List<Head> heads =
+        catalog.folders().stream()
+            .flatMap(folder -> folder.head().stream())
+            .filter(head -> head.clusterId() == cluster.clusterId())
+            .toList();
+    List<String> missing =
+        cluster.voters().stream()
+            .filter(
+                voter ->
+                    heads.stream()
+                        .noneMatch(head -> isFromMachineOf(head, voter.id(), voter.name())))
+            .map(ClusterState.MemberState::name)
+            .sorted()
+            .toList();
+    if (!missing.isEmpty() && !cluster.isAlone()) {
+      throw new RefusedException(
+          "the agents take turns through the repository, which has no backup from "
+              + String.join(", ", missing),
+          "run an agent with member.data-dir and the same repository beside every voter");
+    }
+  }
+
+  /// A machine whose settings have no name notes the id, since k3s draws a new name at each reset.
+  static boolean isFromMachineOf(Head head, long id, String name) {
+    return head.notes(Head.MEMBER_ID).contains(Long.toHexString(id))
+        || head.notes(Head.MEMBER).contains(name);
+  }
+
+  private MemberDir place() {
+    return backup.settings().memberDir().orElseThrow();
+  }
+}

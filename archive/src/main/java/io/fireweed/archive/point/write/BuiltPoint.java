@@ -1,0 +1,124 @@
+package io.fireweed.archive.point.write;
+
+import io.fireweed.archive.catalog.BackupChain;
+import io.fireweed.archive.catalog.ClusterGeneration;
+import io.fireweed.archive.object.ObjectName;
+import io.fireweed.archive.point.choose.ReplayPlan;
+import io.fireweed.archive.point.replay.Scratch;
+import io.fireweed.archive.point.replay.TickRows;
+import io.fireweed.archive.rows.Surroundings;
+import io.fireweed.format.schema.EtcdVersion;
+import io.fireweed.host.verify.CheckedDb;
+import io.fireweed.host.verify.Examination;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.stream.Stream;
+
+/// A point as a db file without a SHA-256, with how far it is verified and what it lacks.
+///
+/// @param ticks the rows beyond the chain; valid until the scratch directory is used again
+/// @param provenRevision the newest proven revision up to this point; 0 if there is none
+/// @param agreedRevision the newest revision whose hash any member confirmed, even the member that
+///     gave the base
+/// @param version the etcd version of the member that gave the base
+/// @param splits the losses which say that other members may have continued differently
+/// @param losses what is known to be missing; the point is not what was asked for
+/// @param warnings what was damaged or guessed, without a loss of revisions
+/// @param checkpoint present if a later point can be made from this file
+/// @param sourceChecksum the checksum of the replayed rows, if the replay began with a member's db
+public record BuiltPoint(
+    Path file,
+    ClusterGeneration generation,
+    ReplayPlan plan,
+    Optional<TickRows> ticks,
+    CheckedDb db,
+    Surroundings surroundings,
+    String version,
+    long provenRevision,
+    long agreedRevision,
+    List<String> splits,
+    List<String> losses,
+    List<String> warnings,
+    Optional<Checkpoint> checkpoint,
+    OptionalInt sourceChecksum) {
+
+  public BuiltPoint {
+    splits = List.copyOf(splits);
+    losses = List.copyOf(losses);
+    warnings = List.copyOf(warnings);
+  }
+
+  /// {@return this point with further losses}
+  public BuiltPoint lacking(List<String> more) {
+    return new BuiltPoint(
+        file,
+        generation,
+        plan,
+        ticks,
+        db,
+        surroundings,
+        version,
+        provenRevision,
+        agreedRevision,
+        splits,
+        Stream.concat(losses.stream(), more.stream()).distinct().toList(),
+        warnings,
+        checkpoint,
+        sourceChecksum);
+  }
+
+  public Examination examination() {
+    return db.examination();
+  }
+
+  public Examination.Contents contents() {
+    return examination().contents().orElseThrow();
+  }
+
+  public long revision() {
+    return plan.revision();
+  }
+
+  /// {@return the base and the segments of this point, without its ticks}
+  public BackupChain chain() {
+    return plan.chain();
+  }
+
+  /// Stores the rows that came from ticks as an ordinary segment, and returns its name. Does
+  /// nothing for a point without ticks.
+  ///
+  /// @param prefix what stands before the segment's name in the store
+  public Optional<ObjectName> storeTicks(String prefix, Scratch scratch) throws IOException {
+    return ticks.isEmpty()
+        ? Optional.empty()
+        : Optional.of(ticks.get().store(prefix, surroundings, scratch));
+  }
+
+  /// {@return the etcd version at the last run before this point, if all members that reported a
+  /// version agreed}
+  public Optional<EtcdVersion> findMembersVersion() {
+    List<String> told =
+        surroundings.versions().isEmpty()
+            ? List.of(version)
+            : surroundings.versions().values().stream().distinct().toList();
+    return told.size() == 1 ? EtcdVersion.find(told.getFirst()) : Optional.empty();
+  }
+
+  /// {@return whether this point has everything that was asked for}
+  public boolean isComplete() {
+    return losses.isEmpty();
+  }
+
+  /// {@return whether this point's generation has a head, so that a loss of the newest objects
+  /// would show}
+  public boolean hasHead() {
+    return generation.folders().stream().anyMatch(folder -> folder.head().isPresent());
+  }
+
+  public boolean isProven() {
+    return provenRevision == revision() && splits.isEmpty();
+  }
+}

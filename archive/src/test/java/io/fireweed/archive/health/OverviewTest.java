@@ -1,0 +1,15 @@
+package io.fireweed.archive.health;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+
+class OverviewTest {
+  @Test
+  void anAgeJustOverItsLimitIsRoundedUp() {
+    Duration limit = Duration.ofSeconds(20);
+    assertThat(Overview.findTooOld(limit.plusNanos(1), limit).orElseThrow().text())
+        .contains("21 s");
+  }
+}

@@ -1,0 +1,107 @@
+package io.fireweed.backup;
+
+import io.fireweed.archive.object.Head;
+import io.fireweed.archive.tick.OwnTicks;
+import io.fireweed.backup.continuous.AgentState;
+import io.fireweed.backup.job.BackupJob;
+import io.fireweed.backup.job.BackupReport;
+import io.fireweed.backup.member.MemberConnections;
+import io.fireweed.backup.run.BackupRun;
+import io.fireweed.backup.run.HistoryWriter;
+import io.fireweed.backup.workdir.Spool;
+import io.fireweed.backup.workdir.Workspace;
+import io.fireweed.format.fault.Fault;
+import io.fireweed.host.Progress;
+import io.fireweed.host.WorkDiskErrors;
+import java.io.Closeable;
+import java.io.IOException;
+import java.time.InstantSource;
+import java.util.Optional;
+
+/// Backs up one cluster from this machine, step by step.
+///
+/// Between steps it keeps its connections to the members and the lock of the work directory, and
+/// nothing else: each step reads the head again and asks the cluster anew. So a step gives what a
+/// new process would, also after a failed one. It is for one thread at a time.
+public final class CaptureSession implements AutoCloseable {
+  private final BackupJob job;
+  private final Workspace workspace;
+  private final InstantSource clock;
+  private final Progress progress;
+  private final MemberConnections connections = new MemberConnections();
+  private final Spool spool;
+  private final OwnTicks stored;
+  private final OwnTicks spooled;
+
+  /// Waits for another backup of the same job to end, a minute at most.
+  public CaptureSession(BackupJob job, InstantSource clock, Progress progress) throws IOException {
+    this.job = job;
+    this.clock = clock;
+    this.progress = progress;
+    this.spool = Spool.of(job.workDir(), job.cluster().name(), job.machine(), job.repository());
+    this.stored = new OwnTicks(job.repository(), job.machinePath());
+    this.spooled = new OwnTicks(spool.repository(), job.machinePath());
+    try {
+      this.workspace = new Workspace(job.workspace());
+    } catch (IOException failure) {
+      throw WorkDiskErrors.explained(job.workspace(), failure);
+    }
+  }
+
+  /// Saves what happened since the last step, and takes the witness and base that are due.
+  ///
+  /// @return what was done, once the cluster's present revision is saved
+  /// @throws Fault if that revision was not reached; the message says what is saved
+  public BackupReport step() throws IOException {
+    return step(run(job.scope(), HistoryWriter.Place.STORE, Optional.empty()));
+  }
+
+  BackupRun run(BackupJob.Scope scope, HistoryWriter.Place place, Optional<AgentState> agentState) {
+    return new BackupRun(
+        job.with(scope),
+        workspace,
+        place == HistoryWriter.Place.STORE ? stored : spooled,
+        agentState,
+        clock,
+        progress);
+  }
+
+  BackupReport step(BackupRun run) throws IOException {
+    try (Closeable _ = this::tidy) {
+      return new BackupStep(run, connections).carryOut(spool, spooled);
+    } catch (IOException failure) {
+      throw WorkDiskErrors.explained(job.workspace(), failure);
+    }
+  }
+
+  /// {@return what [BackupStep#carryOutWatchOnly] does}
+  boolean stepWatchOnly(BackupRun run, Head from, OwnTicks.Haste haste) throws IOException {
+    try (Closeable _ = this::tidy) {
+      return new BackupStep(run, connections).carryOutWatchOnly(from, haste);
+    }
+  }
+
+  Workspace workspace() {
+    return workspace;
+  }
+
+  OwnTicks spooledTicks() {
+    return spooled;
+  }
+
+  Spool spool() {
+    return spool;
+  }
+
+  private void tidy() throws IOException {
+    connections.tidy();
+    workspace.emptyScratch();
+  }
+
+  @Override
+  public void close() throws IOException {
+    try (workspace) {
+      connections.close();
+    }
+  }
+}

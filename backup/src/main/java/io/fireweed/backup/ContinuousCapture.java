@@ -1,0 +1,469 @@
+package io.fireweed.backup;
+
+import io.fireweed.archive.object.Head;
+import io.fireweed.archive.object.Label;
+import io.fireweed.archive.tick.Anchor;
+import io.fireweed.archive.tick.OwnTicks;
+import io.fireweed.archive.tick.TickClaim;
+import io.fireweed.archive.tick.TickWriter;
+import io.fireweed.archive.tick.WaitingWrites;
+import io.fireweed.backup.continuity.Continuity;
+import io.fireweed.backup.continuous.AgentState;
+import io.fireweed.backup.continuous.DeletionBurst;
+import io.fireweed.backup.continuous.DivergedMember;
+import io.fireweed.backup.continuous.SnapshotSlots;
+import io.fireweed.backup.continuous.SpareTicks;
+import io.fireweed.backup.job.BackupJob;
+import io.fireweed.backup.job.BackupReport;
+import io.fireweed.backup.run.BackupRun;
+import io.fireweed.backup.run.HistoryWriter;
+import io.fireweed.backup.watch.ChangeFeed;
+import io.fireweed.backup.watch.SharedWatch;
+import io.fireweed.backup.workdir.Workspace;
+import io.fireweed.format.fault.Fault;
+import io.fireweed.format.fault.Finding;
+import io.fireweed.format.wire.Bytes;
+import io.fireweed.host.Progress;
+import io.fireweed.host.Room;
+import io.fireweed.host.WorkDiskErrors;
+import io.fireweed.settings.AgentSettings;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.stream.Stream;
+
+/// Backs up one cluster into one repository for as long as a process lasts.
+///
+/// One thread takes [#step]s, as a timer would, but with the rows of a [SharedWatch]. Another
+/// stores a [#tick] between them. Both wait when the store hangs, so a third calls [#copyToSpool].
+/// Any may ask for the [#standing].
+public final class ContinuousCapture implements AutoCloseable {
+  /// A file in the [Workspace].
+  static final String TICKED = "ticked";
+
+  private final BackupJob job;
+  private final AgentSettings settings;
+  private final InstantSource clock;
+
+  private final CaptureSession session;
+  private final AgentState agentState;
+  private final TickWriter writer;
+  private final WaitingWrites waiting;
+  private final String owner;
+  private final ReentrantLock ticking = new ReentrantLock();
+
+  /// The last head whose objects the store has.
+  private volatile Optional<Head> head = Optional.empty();
+
+  /// What ticks in the store add to an anchor.
+  private volatile Optional<Ticked> ticked = Optional.empty();
+
+  private volatile long spoolBytes;
+  private volatile boolean isTickingIntoStore;
+  private volatile Store store = Store.THERE;
+  private long spooledNanos;
+  private boolean hasTakenSnapshot;
+
+  /// The tick claim, with the id of the one history for which it is valid.
+  private Map.Entry<String, TickClaim> claim;
+
+  /// The `reached` of the last head, and its [System#nanoTime]. Guarded by this.
+  private Map.Entry<Instant, Long> reached = Map.entry(Instant.EPOCH, 0L);
+
+  private record Ticked(ChangeFeed feed, String history, long revision, boolean isOwn) {}
+
+  /// Whether the last step could write to the store, and where the revisions went if not.
+  public enum Store {
+    THERE,
+    SPOOLING,
+    /// The spool is full or turned off, or it would take a base.
+    AWAY
+  }
+
+  /// How much of the cluster is stored.
+  ///
+  /// @param revision the newest that it has, in segments or in any agent's ticks; 0 for none
+  /// @param untilNanos every write that was acknowledged before this [System#nanoTime] is among
+  ///     them
+  /// @param seenRevision the newest that the cluster is known to have
+  /// @param isWatching whether a watch lives that goes on from the saved history
+  /// @param isTicking whether this agent writes the ticks
+  public record Standing(
+      long revision,
+      Optional<Long> untilNanos,
+      long seenRevision,
+      boolean isWatching,
+      boolean isTicking,
+      Store store,
+      long spoolBytes,
+      Optional<Head> head,
+      List<DivergedMember> divergedMembers) {}
+
+  /// Waits for another backup of the same job to end, a minute at most.
+  ///
+  /// @param progress hears of snapshots, and of each time that a step has read the cluster
+  public ContinuousCapture(
+      BackupJob job,
+      AgentSettings settings,
+      SharedWatch watch,
+      SnapshotSlots.User slots,
+      InstantSource clock,
+      Progress progress)
+      throws IOException {
+    this.job = job;
+    this.settings = settings;
+    this.waiting = new WaitingWrites(settings.mayWait());
+    this.clock = clock;
+    this.session = new CaptureSession(job, clock, progress);
+    try {
+      Workspace workspace = session.workspace();
+      Path own = job.workspace().resolve("ticks");
+      workspace.disk().createDirectories(own);
+      workspace.empty(own);
+      workspace.keep(TICKED, Bytes.ofLong(1));
+      Path spare = own.resolve("spare");
+      workspace.disk().createDirectories(spare);
+      this.agentState =
+          new AgentState(
+              watch,
+              own,
+              settings,
+              new SpareTicks(session.spool(), job.machinePath(), spare),
+              slots);
+      this.writer = new TickWriter(own);
+      this.owner = workspace.owner();
+      this.claim = newClaim("");
+      this.spoolBytes = session.spool().sizeBytes();
+    } catch (IOException failure) {
+      session.close();
+      throw WorkDiskErrors.explained(job.workspace(), failure);
+    } catch (RuntimeException failure) {
+      session.close();
+      throw failure;
+    }
+  }
+
+  /// Does what [CaptureSession#step] does. If the store fails, the spool gets the revisions.
+  public BackupReport step(BackupJob.Scope scope) throws IOException {
+    settleCopies();
+    BackupRun run = session.run(scope, HistoryWriter.Place.STORE, Optional.of(agentState));
+    try {
+      BackupReport report = session.step(run);
+      store = Store.THERE;
+      return report;
+    } catch (Fault | IOException failure) {
+      try {
+        if (run.writer().isStoreAway() && WorkDiskErrors.find(job.workspace(), failure).isEmpty()) {
+          spoolIfDue();
+        } else {
+          store = Store.THERE;
+        }
+      } catch (Fault | IOException also) {
+        failure.addSuppressed(also);
+      }
+      throw failure;
+    } finally {
+      hasTakenSnapshot = run.hasTakenSnapshot();
+      if (run.writer().isPublished()) {
+        head = run.writer().findHead();
+      }
+      spoolBytes = session.spool().sizeBytes();
+    }
+  }
+
+  /// {@return whether the last step has cost the cluster a snapshot} For the thread that steps.
+  public boolean hasTakenSnapshot() {
+    return hasTakenSnapshot;
+  }
+
+  private void spoolIfDue() throws IOException {
+    if (store != Store.SPOOLING
+        || !isWatching()
+        || System.nanoTime() - spooledNanos >= job.schedule().every().toNanos()) {
+      spool(OwnTicks.Haste.AT_THE_NEXT_SWEEP);
+    }
+  }
+
+  private void spool(OwnTicks.Haste haste) throws IOException {
+    spooledNanos = System.nanoTime();
+    Optional<Head> last =
+        findLastHead().filter(one -> !Continuity.isOfEmptyCluster(one) || one.rivals().isEmpty());
+    if (store != Store.SPOOLING) {
+      // Spare ticks may have been added, which segments will replace.
+      session.spooledTicks().forget();
+    }
+    store = hasRoomInSpool() && last.isPresent() ? Store.SPOOLING : Store.AWAY;
+    if (store == Store.SPOOLING) {
+      // The cluster may be gone too, and then no step saves what the watch has told.
+      agentState.turnTo(session.spooledTicks());
+    }
+    if (store == Store.AWAY
+        || !session.stepWatchOnly(
+            session.run(
+                BackupJob.Scope.WHAT_IS_DUE, HistoryWriter.Place.SPOOL, Optional.of(agentState)),
+            last.orElseThrow(),
+            haste)) {
+      store = Store.AWAY;
+      agentState.leave();
+    }
+  }
+
+  private boolean hasRoomInSpool() throws IOException {
+    return session.spool().sizeBytes() < settings.spoolBytes() && Room.fits(job.workspace(), 0);
+  }
+
+  /// Copies the revisions that the store lacks into the spool, without waiting for a step or a
+  /// tick.
+  public void copyToSpool() throws IOException {
+    // After a step has turned to the spool, the last tick for the store may still be waiting.
+    Optional<Anchor> anchor =
+        isTickingIntoStore && isSpooling()
+            ? agentState.findJoined().map(AgentState.Joined::anchor)
+            : findUnstored();
+    if (anchor.isPresent() && hasRoomInSpool()) {
+      agentState.spares().write(anchor.get());
+      spoolBytes = session.spool().sizeBytes();
+    }
+  }
+
+  /// Deletes those copies once the store has their revisions.
+  public void settleCopies() throws IOException {
+    // In this order: the revision must not come from a later watch, which may follow a hole.
+    long stored = standing().revision();
+    if (agentState
+        .spares()
+        .settle(agentState.findJoined().filter(joined -> isInStore(joined.anchor())), stored)) {
+      spoolBytes = session.spool().sizeBytes();
+    }
+  }
+
+  /// Takes the place of [#finish] when the store has failed.
+  public void finishInSpool() throws IOException {
+    copyToSpool();
+    if (findUnstored().isPresent() && isWatching()) {
+      spool(OwnTicks.Haste.AT_ONCE);
+      spoolBytes = session.spool().sizeBytes();
+    }
+  }
+
+  /// {@return the anchor of a watch that has revisions on their way to the store}
+  private Optional<Anchor> findUnstored() {
+    return agentState
+        .findJoined()
+        .map(AgentState.Joined::anchor)
+        .filter(anchor -> isInStore(anchor) && anchor.journal().newest() > standing().revision());
+  }
+
+  /// {@return the spool's head, or else the last head that went to the store}
+  private Optional<Head> findLastHead() throws IOException {
+    Optional<Head> spooled = session.spool().findHead();
+    return spooled.isPresent()
+        ? spooled
+        : session
+            .workspace()
+            .find(Head.NAME)
+            .map(
+                bytes ->
+                    Head.of(Label.decode(bytes, Head.NAME, job.repository().keys(), Head.NAME)));
+  }
+
+  /// Stores the revisions that have come since the last tick, unless another agent does or all of
+  /// them may wait.
+  public void tick() throws IOException {
+    ticking.lock();
+    try {
+      tick(false);
+    } catch (IOException failure) {
+      throw WorkDiskErrors.explained(job.workspace(), failure);
+    } finally {
+      ticking.unlock();
+    }
+  }
+
+  private void tick(boolean isLast) throws IOException {
+    Optional<AgentState.Joined> joined = agentState.findJoined();
+    if (joined.isEmpty()) {
+      return;
+    }
+    Anchor anchor = joined.get().anchor();
+    ChangeFeed feed = joined.get().feed();
+    isTickingIntoStore = isInStore(anchor);
+    if (!isTickingIntoStore) {
+      writer.write(anchor);
+      return;
+    }
+    if (!claim.getKey().equals(anchor.head().history())) {
+      claim = newClaim(anchor.head().history());
+    }
+    TickClaim current = claim.getValue();
+    TickClaim.Cluster cluster = claimed -> feed.lacks(claimed, job.repository().keys());
+    long clusterId = anchor.head().clusterId();
+    long seen = anchor.journal().newest();
+    // The writer's member may have died first, and a recovery does not wait for its claim to pass.
+    boolean isUrgent = isLast || (!feed.isAlive() && seen > current.claimed());
+    try {
+      long stored = writer.reached(anchor).revision();
+      if (seen > stored && (isUrgent || current.isOurs(clusterId, seen, cluster))) {
+        if (!isUrgent && current.allowsWaiting() && waiting.areAllAfter(stored, anchor.journal())) {
+          return;
+        }
+        job.requireMounted();
+        writer.write(anchor);
+      }
+    } finally {
+      ticked =
+          Optional.of(
+              new Ticked(
+                  feed,
+                  anchor.head().history(),
+                  Math.max(writer.reached(anchor).revision(), Math.min(seen, current.claimed())),
+                  current.isHeld()));
+    }
+    if (current.isDue(writer.reached(anchor).revision())) {
+      job.requireMounted();
+      current.renew(clusterId, writer.reached(anchor), cluster);
+    }
+  }
+
+  private Map.Entry<String, TickClaim> newClaim(String history) {
+    return Map.entry(
+        history,
+        new TickClaim(
+            job.repository(),
+            job.cluster().name(),
+            owner,
+            settings.tick().orElse(Duration.ZERO),
+            settings.mayWait(),
+            System::nanoTime));
+  }
+
+  private boolean isInStore(Anchor anchor) {
+    return anchor.ticks().repository().equals(job.repository());
+  }
+
+  /// Stores what it has before the process ends: at once as a tick, then as a segment if the
+  /// cluster answers. For the thread that steps, after its last step.
+  public void finish() throws IOException {
+    Optional<Anchor> anchor = agentState.findJoined().map(AgentState.Joined::anchor);
+    Optional<Head> last = findLastHead();
+    if (anchor.isPresent() && last.isPresent() && isWatching()) {
+      HistoryWriter.Place place =
+          isInStore(anchor.get()) ? HistoryWriter.Place.STORE : HistoryWriter.Place.SPOOL;
+      if (place == HistoryWriter.Place.STORE) {
+        job.requireMounted();
+      }
+      BackupRun run = session.run(BackupJob.Scope.WHAT_IS_DUE, place, Optional.of(agentState));
+      if (session.stepWatchOnly(run, last.get(), OwnTicks.Haste.AT_ONCE)
+          && place == HistoryWriter.Place.STORE) {
+        head = run.writer().findHead();
+      }
+    }
+  }
+
+  /// Stores a last tick, whoever has the claim, and gives that up. For the thread that ticks.
+  public void tickForTheLastTime() throws IOException {
+    ticking.lock();
+    try {
+      tick(true);
+      Optional<Anchor> anchor =
+          agentState.findJoined().map(AgentState.Joined::anchor).filter(this::isInStore);
+      if (anchor.isPresent()) {
+        claim.getValue().resign(anchor.get().head().clusterId());
+      }
+    } finally {
+      ticking.unlock();
+    }
+  }
+
+  public boolean isSpooling() {
+    return store == Store.SPOOLING;
+  }
+
+  private boolean isWatching() {
+    return agentState.findJoined().filter(joined -> joined.feed().isAlive()).isPresent();
+  }
+
+  public Standing standing() {
+    Optional<AgentState.Joined> joined = agentState.findJoined();
+    Optional<Head> saved =
+        joined
+            .map(AgentState.Joined::anchor)
+            .filter(this::isInStore)
+            .map(Anchor::head)
+            .filter(
+                anchored ->
+                    head.filter(
+                            last ->
+                                last.history().equals(anchored.history())
+                                    && last.revision() >= anchored.revision())
+                        .isEmpty())
+            .or(() -> head);
+    Optional<Ticked> ticks =
+        ticked.filter(
+            last -> saved.filter(one -> one.history().equals(last.history())).isPresent());
+    long revision =
+        Math.max(saved.map(Head::revision).orElse(0L), ticks.map(Ticked::revision).orElse(0L));
+    Optional<ChangeFeed> feed =
+        joined
+            .filter(
+                one ->
+                    saved
+                        .filter(last -> last.history().equals(one.anchor().head().history()))
+                        .isPresent())
+            .map(AgentState.Joined::feed);
+    Optional<Long> until =
+        Stream.of(
+                saved
+                    .map(Head::reached)
+                    .filter(time -> !time.equals(Instant.EPOCH))
+                    .map(this::nanosOf),
+                feed.flatMap(one -> one.findLastNanosAt(revision)),
+                ticks.flatMap(last -> last.feed().findLastNanosAt(last.revision())))
+            .flatMap(Optional::stream)
+            .max((one, other) -> Long.signum(one - other));
+    return new Standing(
+        revision,
+        until,
+        Math.max(
+            saved.map(Head::seenRevision).orElse(0L), feed.map(ChangeFeed::revision).orElse(0L)),
+        isWatching(),
+        ticks.filter(Ticked::isOwn).isPresent(),
+        store,
+        spoolBytes,
+        head,
+        agentState.divergedMembers());
+  }
+
+  /// The time of a head is converted once, so that later steps of the clock do not change its age.
+  private synchronized long nanosOf(Instant time) {
+    if (!reached.getKey().equals(time)) {
+      long ageMillis = Math.max(0, Duration.between(time, clock.instant()).toMillis());
+      reached = Map.entry(time, System.nanoTime() - TimeUnit.MILLISECONDS.toNanos(ageMillis));
+    }
+    return reached.getValue();
+  }
+
+  /// {@return the bursts that steps have found since the last call} For the thread that steps.
+  public List<DeletionBurst> takeBursts() {
+    return agentState.deletions().take();
+  }
+
+  /// {@return a problem for each spool that was put aside}
+  public List<Finding> asides() throws IOException {
+    return session.spool().asides();
+  }
+
+  @Override
+  public void close() throws IOException {
+    try (session) {
+      agentState.leave();
+    }
+  }
+}

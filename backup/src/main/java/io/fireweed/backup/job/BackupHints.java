@@ -1,0 +1,25 @@
+package io.fireweed.backup.job;
+
+import io.fireweed.backup.member.AnsweringMember;
+import io.fireweed.backup.member.LiveCluster;
+import io.fireweed.client.EtcdctlFlags;
+
+/// The hints that several findings share.
+public final class BackupHints {
+  /// The hint for a cluster that contradicts other backups under its name.
+  public static final String ACCEPT =
+      "if the running cluster is the one that counts, accept it; this shows what that gives up: fireweed accept -c FILE";
+
+  /// The hint for an extract that was restored under a cluster id which a recovery has replaced.
+  public static final String NEW_TOKEN =
+      "this cluster was restored from an extract with the old cluster's token, which gave it the old id. Stop its members, extract again, and restore that file with a new --initial-cluster-token";
+
+  private BackupHints() {}
+
+  /// {@return the hint for a member whose data differs from the others'}
+  public static String compareMembers(LiveCluster cluster) {
+    return "a member may be corrupt; compare them with: etcdctl endpoint hashkv "
+        + EtcdctlFlags.of(
+            cluster.options(), cluster.voters().stream().map(AnsweringMember::endpoint).toList());
+  }
+}

@@ -1,0 +1,116 @@
+package io.fireweed.backup.save;
+
+import io.fireweed.archive.files.FileLack;
+import io.fireweed.archive.files.FileSet;
+import io.fireweed.archive.files.SavedFile;
+import io.fireweed.archive.files.StoredSet;
+import io.fireweed.archive.files.Valuables;
+import io.fireweed.archive.object.Alarm;
+import io.fireweed.archive.object.Head;
+import io.fireweed.archive.object.Keys;
+import io.fireweed.archive.object.Label;
+import io.fireweed.archive.object.ObjectKind;
+import io.fireweed.archive.object.Repository;
+import io.fireweed.backup.job.BackupJob;
+import io.fireweed.backup.run.BackupRun;
+import io.fireweed.format.fault.Code;
+import io.fireweed.format.fault.FailureText;
+import io.fireweed.format.fault.Fault;
+import io.fireweed.format.wire.Bytes;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.util.List;
+
+/// Saves the files beside the data at the end of a step: with each base, and when they have
+/// changed. What goes wrong becomes an alarm, and never fails the step.
+public record FileSaver(BackupRun run) {
+  /// In the workspace: what was last stored and with which base, then the revision of the last
+  /// look.
+  private static final String SAVED = "files";
+
+  private static final String VALUABLES = "valuables";
+
+  public void carryOut() throws IOException {
+    List<String> troubles;
+    try {
+      troubles = run.job().files().isEmpty() ? List.of() : save();
+    } catch (InterruptedIOException interrupted) {
+      throw interrupted;
+    } catch (Fault | IOException failure) {
+      troubles = List.of(FailureText.of(failure));
+    }
+    List<String> alarms =
+        troubles.stream().map(found -> "some files were not backed up: " + found).toList();
+    alarms.stream().map(Code.FILES_NOT_SAVED::tag).forEach(run::note);
+    run.writer().change(head -> head.withAlarms(Alarm.Kind.FILES, alarms));
+  }
+
+  private List<String> save() throws IOException {
+    Keys keys = run.keys();
+    if (!keys.hasRecipient()) {
+      return List.of("the repository is not encrypted");
+    }
+    Repository repository = run.job().repository();
+    Head head = run.writer().head();
+    String history = run.job().machinePath() + head.history() + "/";
+    FileSet set = collect();
+    String state =
+        String.join(
+            " ",
+            head.history(),
+            set.digest(keys).toHex(),
+            Boolean.toString(set.lacks().isEmpty()),
+            keys.findRecipientsDigest().orElse(""));
+    List<String> last =
+        List.of(run.workspace().find(SAVED).orElse(Bytes.EMPTY).toUtf8().split("\n"));
+    boolean isKnown = last.size() == 3 && last.getFirst().startsWith(head.history());
+    String path = isKnown ? last.get(1) : "";
+    if (!isKnown
+        || !last.getFirst().equals(state)
+        || run.report().base().isPresent()
+        || !isStillThere(path)) {
+      List<StoredSet> before = StoredSet.all(repository, history);
+      long looked =
+          isKnown
+              ? Long.parseLong(last.get(2))
+              : before.isEmpty() ? 0 : before.getLast().name().to();
+      long found = Math.max(head.revision(), head.seenRevision());
+      path =
+          StoredSet.put(
+                  repository,
+                  history,
+                  Label.of(
+                      ObjectKind.FILES,
+                      Math.min(looked, found),
+                      found,
+                      before.stream().mapToLong(one -> one.name().serial() + 1).max().orElse(1),
+                      run.clock().instant()),
+                  set,
+                  run.workspace().scratch())
+              .path();
+      run.note(
+          "saved "
+              + set.files().stream().filter(file -> file.type() != SavedFile.Type.DIRECTORY).count()
+              + " files beside the data");
+    }
+    run.workspace().keep(SAVED, Bytes.ofUtf8(state + "\n" + path + "\n" + head.revision()));
+    return set.lacks().stream().map(FileLack::text).toList();
+  }
+
+  /// `fireweed save` is the operator's word that the files are as they should be.
+  private FileSet collect() throws IOException {
+    Bytes noted = run.workspace().find(VALUABLES).orElse(Bytes.EMPTY);
+    Valuables known =
+        Valuables.decode(run.job().scope() == BackupJob.Scope.WITH_BASE ? Bytes.EMPTY : noted);
+    FileSet found = FileSet.of(run.job().files());
+    Bytes next = known.after(found, run.job().files()).encode();
+    if (!next.equals(noted)) {
+      run.workspace().keep(VALUABLES, next);
+    }
+    return known.check(found);
+  }
+
+  private boolean isStillThere(String path) throws IOException {
+    return run.job().repository().store().exists(path);
+  }
+}

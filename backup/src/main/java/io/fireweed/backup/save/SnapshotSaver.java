@@ -1,0 +1,401 @@
+package io.fireweed.backup.save;
+
+import io.fireweed.archive.catalog.Catalog;
+import io.fireweed.archive.object.Alarm;
+import io.fireweed.archive.object.BaseUsers;
+import io.fireweed.archive.object.EarlyCompression;
+import io.fireweed.archive.object.Head;
+import io.fireweed.archive.object.HistoryRecord;
+import io.fireweed.archive.object.Position;
+import io.fireweed.archive.object.Witness;
+import io.fireweed.archive.rows.LastWrites;
+import io.fireweed.archive.rows.RowLedger;
+import io.fireweed.archive.rows.Users;
+import io.fireweed.backup.continuity.Continuity;
+import io.fireweed.backup.continuity.HistoryEnds;
+import io.fireweed.backup.continuous.SnapshotSlots;
+import io.fireweed.backup.job.BackupHints;
+import io.fireweed.backup.lineage.ConflictingHistories;
+import io.fireweed.backup.lineage.GapCheck;
+import io.fireweed.backup.lineage.HistoryRelations;
+import io.fireweed.backup.lineage.LostUsers;
+import io.fireweed.backup.lineage.RestoreRecordImport;
+import io.fireweed.backup.lineage.SecondClusterCheck;
+import io.fireweed.backup.member.AnsweringMember;
+import io.fireweed.backup.member.AuthState;
+import io.fireweed.backup.member.LinearizableRead;
+import io.fireweed.backup.member.MemberFailure;
+import io.fireweed.backup.member.MemberHashCheck;
+import io.fireweed.backup.run.BackupRun;
+import io.fireweed.backup.run.BaseFreshness;
+import io.fireweed.backup.run.HistoryWriter;
+import io.fireweed.backup.run.ObservedCluster;
+import io.fireweed.backup.run.SlowWork;
+import io.fireweed.backup.snapshot.GuardedSnapshot;
+import io.fireweed.backup.snapshot.LiveSnapshot;
+import io.fireweed.backup.snapshot.SnapshotTurn;
+import io.fireweed.backup.snapshot.TakenSnapshot;
+import io.fireweed.backup.watch.SnapshotNeeded;
+import io.fireweed.backup.workdir.FailedBases;
+import io.fireweed.backup.workdir.KeptUsers;
+import io.fireweed.format.fault.Code;
+import io.fireweed.format.fault.CorruptException;
+import io.fireweed.format.fault.Fault;
+import io.fireweed.format.fault.Finding;
+import io.fireweed.format.fault.UnavailableException;
+import io.fireweed.host.Room;
+import io.fireweed.host.Waiting;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+
+/// Saves from a snapshot: a base, and the revisions that a watch does not give.
+///
+/// A base takes these passes. Those in one row run at the same time.
+///
+/// | over | pass | shows that |
+/// |---|---|---|
+/// | the db | receive, write, SHA-256, CRC-32C, compress | it has arrived as the member sent it |
+/// | the db | read ahead, check the pages, check the rows | etcd can start on it |
+/// | the db | fill the ledger, a member's HashKV | the cluster has the same rows |
+/// | the object | encrypt, digest the result | |
+/// | the object | upload | |
+/// | the object | read back and compare | the store has it |
+final class SnapshotSaver {
+  /// A base that is only due, and failed, is not asked of the cluster again in every run.
+  private static final Duration BASE_RETRY = Duration.ofMinutes(10);
+
+  private final BackupRun run;
+  private final HistoryWriter writer;
+  private final ObservedCluster observed;
+  private final LinearizableRead now;
+  private final HashVerifier verifier;
+  private final SlowWork slow;
+
+  SnapshotSaver(BackupRun run, ObservedCluster observed, HashVerifier verifier, SlowWork slow) {
+    this.run = run;
+    this.writer = run.writer();
+    this.observed = observed;
+    this.now = observed.now();
+    this.verifier = verifier;
+    this.slow = slow;
+  }
+
+  Optional<String> findBaseReason() {
+    Head head = writer.head();
+    Duration full = run.job().schedule().full();
+    // Up to a quarter early, by chance, so that machines which began together drift apart.
+    Duration due =
+        full.minus(full.dividedBy(1024).multipliedBy(head.base().text().hashCode() & 0xff));
+    boolean mayRetry =
+        run.hasTriedBase()
+            || observed.hasPassed(Collections.min(List.of(full, BASE_RETRY)), head.baseTried());
+    if (head.has(Alarm.Kind.UPGRADE) && !run.wantsBase()) {
+      return Optional.of("etcd had data that could not be read").filter(_ -> mayRetry);
+    }
+    boolean isOld = observed.hasPassed(due, head.base().time()) && mayRetry;
+    return head.findBaseWanted()
+        .or(() -> observed.freshness().findReason(head))
+        .or(() -> Optional.of("it was asked for").filter(_ -> run.wantsBase()))
+        .or(() -> Optional.of("the last one is old").filter(_ -> isOld));
+  }
+
+  /// Takes a snapshot, which becomes a base if there is a reason for one.
+  ///
+  /// @param gap why the watch did not reach "now"
+  void take(Optional<String> gap, SnapshotSlots.Held slot) throws IOException {
+    Optional<String> reason = observed.findNewHistoryCause().or(this::findBaseReason);
+    if (!now.member().isSmall() && !run.wantsBase()) {
+      new FailedBases(run.workspace()).requireRetryDue(now.asked());
+    }
+
+    Room.require(
+        run.workspace().scratch(),
+        observed.roomForSnapshot(),
+        "a snapshot and its packed copy",
+        "free some, or name another disk as backup.work-dir");
+    if (observed.continuesHead()) {
+      run.tryBase(now.asked());
+      writer.publish("");
+    }
+    Path file = run.workspace().scratch().resolve("snapshot.db");
+    run.workspace().disk().delete(file);
+    // Encrypted values do not shrink, so the compressed file may be as large as the db.
+    if (reason.isEmpty() || !slot.tryReserve(now.status().getDbSize())) {
+      save(receive(file), Optional.empty(), reason, gap);
+      return;
+    }
+    try (EarlyCompression early = new EarlyCompression(run.workspace().disk(), file)) {
+      LiveSnapshot live = receive(file);
+      early.endAt(live.transfer().sizeBytes());
+      save(live, Optional.of(early), reason, gap);
+    }
+  }
+
+  private LiveSnapshot receive(Path file) throws IOException {
+    try (SnapshotTurn turn = run.turn(now.status().getDbSize())) {
+      turn.await();
+      run.tookSnapshot();
+      return GuardedSnapshot.take(now.member(), run.workspace().disk(), file, run.progress());
+    } catch (MemberFailure failure) {
+      if (failure.fault() instanceof CorruptException) {
+        run.problem(
+            new Finding(
+                Code.MEMBERS_DIFFER,
+                "the snapshot of " + now.member() + " was damaged",
+                BackupHints.compareMembers(observed.cluster())));
+      }
+      throw failure;
+    }
+  }
+
+  /// @param firstReason why a base was wanted before the snapshot was seen
+  private void save(
+      LiveSnapshot live,
+      Optional<EarlyCompression> early,
+      Optional<String> firstReason,
+      Optional<String> gap)
+      throws IOException {
+    Optional<String> reason;
+    try (TakenSnapshot taken =
+        new TakenSnapshot(live, run.workspace().disk(), run.clock().instant().plusMillis(1))) {
+      if (taken.revision() < now.revision()) {
+        throw new MemberFailure(
+            "the snapshot of %s ends at revision %d, although the member had reported %d"
+                .formatted(now.member(), taken.revision(), now.revision()));
+      }
+      Optional<MemberHashCheck> hashCheck =
+          MemberHashCheck.perform(
+              observed.cluster(),
+              now.member().id(),
+              Set.of(),
+              member -> askWhileReading(member, taken),
+              witness -> taken.ledger().agreesWith(witness));
+      if (hashCheck.filter(held -> held.verdict() == Witness.Verdict.DIFFERS).isPresent()) {
+        run.distrust(
+            observed.cluster(),
+            now.member(),
+            "the HashKV of "
+                + now.member()
+                + " at revision "
+                + taken.revision()
+                + " differs from that of the others");
+      }
+      if (gap.isPresent()) {
+        observed.leases().learn(taken.surroundings().leases());
+        observed.takeLeases();
+      }
+      if (observed.continuesHead() && lacksUsers(taken.users())) {
+        observed.lacksUsers();
+      }
+      if (observed.continuesHead()) {
+        observed.vanished().findUnknownTo(taken).ifPresent(observed::contradicts);
+      }
+      Optional<String> hole = observed.continuesHead() ? saveSegmentsFrom(taken) : Optional.empty();
+      if (hole.isEmpty() && observed.continuesHead()) {
+        observed.joinWatch();
+      }
+      reason = observed.findNewHistoryCause().or(() -> hole).or(() -> firstReason);
+      if (reason.isPresent()) {
+        base(taken, early, hashCheck, hole.isEmpty() && observed.continuesHead());
+        run.tookBase(
+            live.examination().requireSound().status(),
+            (!observed.continuesHead() ? "a new history begins, because " : "a new base, because ")
+                + reason.get());
+      } else {
+        run.note("revisions were read from a snapshot, because " + gap.orElseThrow());
+      }
+      observed.lastRow().noting(taken.rows()).read(taken.revision(), _ -> {});
+      observed.lastRow().keep(writer.head());
+    }
+    if (!observed.isOutdated()) {
+      writer.change(head -> head.withFill(observed.backlog().fill()));
+    }
+    if (!writer.head().reached().equals(now.asked().truncatedTo(ChronoUnit.MILLIS))
+        && !(observed.isOutdated() && writer.head().reached().isAfter(now.asked()))) {
+      observed.reached();
+    }
+    if (reason.isEmpty()) {
+      verifier.followCompaction();
+      if (verifier.isDue()) {
+        verifier.verify();
+      }
+    }
+  }
+
+  /// {@return a member's HashKV} While the member scans its db, this thread fills the ledger.
+  private static Optional<Witness> askWhileReading(AnsweringMember member, TakenSnapshot taken) {
+    try (ExecutorService other = Executors.newSingleThreadExecutor()) {
+      Future<Optional<Witness>> hash =
+          other.submit(() -> MemberHashCheck.ask(member, taken.revision()));
+      RowLedger _ = taken.ledger();
+      return Waiting.on(hash);
+    } catch (IOException interrupted) {
+      throw new UnavailableException("interrupted while waiting for the HashKV of " + member);
+    }
+  }
+
+  private boolean lacksUsers(Users now) {
+    try {
+      return writer.savedUsers().areLostIn(now, writer.head());
+    } catch (Fault | IOException unread) {
+      // A base that cannot be read must not keep the next one from being saved.
+      run.noteSkipped("users and roles were not compared with the last base", unread);
+      return false;
+    }
+  }
+
+  /// Saves the revisions up to a snapshot's from that snapshot. {@return the cause of a hole}
+  private Optional<String> saveSegmentsFrom(TakenSnapshot taken) throws IOException {
+    long saved = writer.head().revision();
+    try {
+      if (!hasSavedRows(taken)) {
+        observed.revertObservation();
+        observed.readsDifferently(saved);
+        return Optional.empty();
+      }
+      if (taken.compactRevision() > saved) {
+        throw SnapshotNeeded.by(taken.compactRevision(), saved);
+      }
+      if (observed.hasUnsavedChanges()) {
+        writer.saveSegments(
+            taken.rows(),
+            new HistoryWriter.Goal(
+                now,
+                now.revision(),
+                now.answered(),
+                _ -> observed.surroundings(),
+                taken::compactRevision,
+                observed.notes()));
+      }
+      if (writer.head().revision() < taken.revision()) {
+        writer.saveSegments(
+            taken.rows(),
+            new HistoryWriter.Goal(
+                now,
+                taken.revision(),
+                Instant.EPOCH,
+                _ -> taken.surroundings(),
+                taken::compactRevision,
+                observed.notes()));
+      }
+      return Optional.empty();
+    } catch (SnapshotNeeded needed) {
+      Optional<String> broken = new GapCheck(run, observed, taken).findBreak();
+      if (broken.isPresent()) {
+        observed.revertObservation();
+        observed.beginNewHistory(broken.get());
+        return Optional.empty();
+      }
+      writer.saveHole(Math.max(writer.head().revision(), taken.compactRevision()), needed.told());
+      return Optional.of(needed.told());
+    } catch (HistoryWriter.TickMismatch mismatch) {
+      observed.revertObservation();
+      observed.readsDifferently(mismatch.revision);
+      return Optional.empty();
+    }
+  }
+
+  /// Compares the last saved revision, or if that was compacted, the older rows that are left.
+  private boolean hasSavedRows(TakenSnapshot taken) throws IOException {
+    Head head = writer.head();
+    Optional<Boolean> hasTip = taken.tip(run.keys(), head.revision()).hasRowsOf(head.position());
+    return (hasTip.isPresent() ? hasTip.get() : taken.goesOnFrom(run.workspace(), head))
+        && !taken.hasOtherLiveKeys(run.keys(), head)
+        && !taken.hasOtherPast(run.workspace(), head);
+  }
+
+  /// @param isLinked whether segments lead up to it
+  private void base(
+      TakenSnapshot taken,
+      Optional<EarlyCompression> early,
+      Optional<MemberHashCheck> hashCheck,
+      boolean isLinked)
+      throws IOException {
+    BaseFreshness freshness = observed.freshness();
+    boolean haveAccountsMoved = !observed.accountsNow().equals(freshness.accounts());
+    BaseUsers users =
+        new BaseUsers(taken.authRevision(), now.member().status().getRaftAppliedIndex());
+    Optional<HistoryRecord> begun = Optional.empty();
+    if (!observed.continuesHead()) {
+      long clusterId = now.member().clusterId();
+      Catalog catalog = run.readCatalog();
+      if (taken.claimExtract(catalog, clusterId)) {
+        catalog = run.readCatalog();
+      }
+      HistoryEnds others =
+          new HistoryEnds(
+              RestoreRecordImport.adopt(run, catalog, clusterId, taken), run.workspace());
+      HistoryRelations relations =
+          new HistoryRelations(
+              others,
+              new Continuity(run.keys(), LinearizableRead.take(now.member(), run.clock())),
+              taken,
+              new HistoryRelations.Users(
+                  new LostUsers(observed, run.keys()), now.status().getRaftAppliedIndex()),
+              writer.isHeadAdopted());
+      begun =
+          Optional.of(
+              relations.record(
+                  writer.findHead(),
+                  observed.continuesParent(),
+                  writer.findRemoved(),
+                  observed.findNewHistoryCause().orElseThrow(),
+                  now.answered()));
+      run.began(begun.get());
+      new SecondClusterCheck(run).begin(begun.get());
+      relations.problems().forEach(run::problem);
+      relations.findDoubt().ifPresent(run::noteSkipped);
+      if (writer.findHead().isPresent()) {
+        others.keep(writer.head());
+      }
+    }
+    List<String> rivals =
+        begun.map(ConflictingHistories::of).orElseGet(() -> writer.head().rivals());
+    Position position = isLinked ? writer.head().position() : taken.start(run.keys());
+
+    observed.takeSurroundings(taken.surroundings());
+    LastWrites written = LastWrites.of(run.keys(), taken.ledger(), 0, taken.revision());
+    FailedBases failed = new FailedBases(run.workspace());
+    failed.tried(run.clock().instant());
+    writer.saveBase(
+        new HistoryWriter.Base(
+            (haveAccountsMoved ? freshness.withoutRoster() : freshness)
+                .into(users.into(taken.label(position)))
+                .with("member", now.member().id())
+                .with("version", now.status().getVersion()),
+            taken.file(),
+            early,
+            begun,
+            head ->
+                observed
+                    .notedIn(wantsWrites(head) ? written.into(head) : head)
+                    .withSurroundings(observed.surroundings().digest())
+                    .withRivals(rivals)),
+        slow);
+    failed.stored();
+    new KeptUsers(run.workspace()).keep(writer.head().base(), taken.users());
+    if (haveAccountsMoved && AuthState.isFromLists(freshness.accounts())) {
+      writer.change(
+          head -> head.wantingBase("users or roles changed while the last one was taken"));
+    }
+    run.workspace().keepLedger(taken.ledger(), position.link());
+    verifier.keepForBase(hashCheck, position.link());
+  }
+
+  /// The last writes of a segment are preferred, since they include deletions that were compacted
+  /// since.
+  private boolean wantsWrites(Head head) {
+    return run.keys().hasRecipient()
+        && LastWrites.find(head).filter(last -> last.revision() == head.revision()).isEmpty();
+  }
+}

@@ -1,0 +1,37 @@
+package io.fireweed.backup.save;
+
+import io.fireweed.archive.object.Alarm;
+import io.fireweed.archive.object.Head;
+import io.fireweed.backup.run.BackupRun;
+import io.fireweed.format.fault.Code;
+import io.fireweed.format.fault.Finding;
+import io.fireweed.format.fault.NewerEtcdException;
+import java.util.List;
+
+/// Says that a newer etcd has data which cannot be backed up, until a base is stored again.
+///
+/// Runs that only store segments succeed meanwhile, and would otherwise make all look well.
+public final class UpgradeAlarm {
+  public static final String TEXT =
+      "the backups are incomplete, because etcd has data that this Fireweed cannot read; "
+          + NewerEtcdException.UPGRADE;
+
+  private UpgradeAlarm() {}
+
+  public static Head raise(Head head) {
+    return head.withAlarms(Alarm.Kind.UPGRADE, List.of(TEXT));
+  }
+
+  /// Ends the alarm after a run that stored a base, and makes it a problem of any other run.
+  public static void review(BackupRun run) {
+    if (run.report().base().isPresent()) {
+      run.writer().change(head -> head.withAlarms(Alarm.Kind.UPGRADE, List.of()));
+    } else if (run.writer().head().has(Alarm.Kind.UPGRADE)) {
+      run.problem(
+          new Finding(
+              Code.NEWER_ETCD,
+              TEXT,
+              "after the upgrade, store a full snapshot at once: fireweed save REPO -c FILE"));
+    }
+  }
+}

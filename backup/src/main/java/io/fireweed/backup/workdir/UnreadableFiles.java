@@ -1,0 +1,51 @@
+package io.fireweed.backup.workdir;
+
+import io.fireweed.archive.object.HistoryRecord;
+import io.fireweed.format.disk.Disk;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/// Moves aside the files in a [Workspace] that this user cannot read. Root leaves such files when
+/// it is killed, and earlier releases always did. Backups continue as if the files were lost.
+final class UnreadableFiles {
+  private static final String PREFIX = "unreadable-";
+
+  /// Another process may hold the locks, and a spool may have the only copy of some writes.
+  private static final Pattern STAYING = Pattern.compile("lock|agent|spool.*|" + PREFIX + ".*");
+
+  private UnreadableFiles() {}
+
+  /// For the holder of the workspace's lock. {@return a note for the operator, if any were moved}
+  static Optional<String> moveAside(Disk disk, Path workspace) throws IOException {
+    List<String> moved = new ArrayList<>();
+    for (Path entry : disk.list(workspace)) {
+      String name = String.valueOf(entry.getFileName());
+      if (!STAYING.matcher(name).matches() && hasUnreadable(entry)) {
+        disk.rename(entry, workspace.resolve(PREFIX + HistoryRecord.newId() + "-" + name));
+        moved.add(name);
+      }
+    }
+    return moved.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            "another user left files in %s that this one cannot read (%s); backups go on without them. They were renamed to %s*, and root may delete them"
+                .formatted(workspace, String.join(", ", moved), PREFIX));
+  }
+
+  private static boolean hasUnreadable(Path entry) {
+    try (Stream<Path> tree = Files.walk(entry)) {
+      return tree.anyMatch(path -> !Files.isReadable(path) && Files.exists(path));
+    } catch (IOException | UncheckedIOException failure) {
+      return failure instanceof AccessDeniedException
+          || failure.getCause() instanceof AccessDeniedException;
+    }
+  }
+}

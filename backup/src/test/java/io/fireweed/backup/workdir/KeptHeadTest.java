@@ -1,0 +1,41 @@
+package io.fireweed.backup.workdir;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class KeptHeadTest {
+  @TempDir Path workDir;
+  private final List<String> unreadable = new ArrayList<>();
+
+  @Test
+  void whatIsMissingOrNotOursIsNotReported() throws IOException {
+    Files.createDirectory(workDir.resolve("prod-m1-0123456789ab"));
+    Files.writeString(workDir.resolve("machine-id"), "m1");
+    Files.writeString(
+        Files.createDirectory(workDir.resolve("lost+found")).resolve("head"), "other");
+    assertThat(KeptHead.all(workDir, unreadable::add)).isEmpty();
+    assertThat(KeptHead.all(workDir.resolve("missing"), unreadable::add)).isEmpty();
+    assertThat(unreadable).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"head", "spool/prod/m1/head", "spool-aside-1/prod/m1/head"})
+  void aDamagedHeadIsReportedForItsOwnCluster(String name) throws IOException {
+    Path head = workDir.resolve("prod-m1-0123456789ab").resolve(name);
+    Files.createDirectories(head.getParent());
+    Files.writeString(head, "torn");
+    assertThat(KeptHead.allOf(workDir, "test", "m1", unreadable::add)).isEmpty();
+    assertThat(unreadable).isEmpty();
+    assertThat(KeptHead.allOf(workDir, "prod", "m1", unreadable::add)).isEmpty();
+    assertThat(unreadable).singleElement().asString().contains(head.toString());
+  }
+}

@@ -1,0 +1,16 @@
+package io.fireweed.recovery.control;
+
+import java.io.IOException;
+
+/// The etcd clients on this machine. They must be stopped during a recovery, because they would
+/// write the old state back from their caches.
+public interface Clients {
+  /// Returns when none of them runs.
+  void stop() throws IOException;
+
+  void start() throws IOException;
+
+  /// {@return whether this or an earlier command has stopped the clients and not started them
+  /// again}
+  boolean areStopped() throws IOException;
+}

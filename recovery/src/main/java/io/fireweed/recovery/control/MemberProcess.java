@@ -1,0 +1,63 @@
+package io.fireweed.recovery.control;
+
+import io.fireweed.format.datadir.MemberDir;
+import io.fireweed.format.disk.Disk;
+import io.fireweed.format.fault.Finding;
+import io.fireweed.recovery.directory.Directories;
+import io.fireweed.recovery.machine.Machine;
+import io.fireweed.recovery.machine.Waiter;
+import io.fireweed.recovery.process.EtcdUser;
+import io.fireweed.recovery.process.RunningMember;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/// This machine's member as a process.
+public interface MemberProcess {
+  static MemberProcess of(Machine machine, Disk disk, Directories directories, Waiter waiter) {
+    if (machine.isPod()) {
+      return new PermitProcess(machine, disk, directories, waiter);
+    }
+    return machine
+        .findKubeadm()
+        .<MemberProcess>map(folder -> new PodProcess(folder, directories, waiter))
+        .orElseGet(() -> new ShellProcess(machine, disk, directories, waiter));
+  }
+
+  /// Stops the member. Call this even if it is down, so that no service manager restarts it.
+  void stop() throws IOException;
+
+  /// Gives the member that was built to the user as whom it will run. A failure is only a warning,
+  /// because on some file systems etcd can open the files of any owner.
+  ///
+  /// @param saved the user that the backups have recorded
+  default void handOver(Supplier<Optional<EtcdUser>> saved) throws IOException {}
+
+  /// Starts the member unless it is running, and returns without waiting for it.
+  void start() throws IOException;
+
+  /// {@return where `--force-new-cluster` is set, if it is in settings that can be read}
+  Optional<String> findForceFlag() throws IOException;
+
+  /// {@return the directories that etcd's own settings name, as far as those can be read}
+  default List<MemberDir> configuredDirectories() throws IOException {
+    return List.of();
+  }
+
+  /// {@return a finding if the start would certainly run etcd on other directories}
+  default Optional<Finding> findOtherDirectory() throws IOException {
+    return Optional.empty();
+  }
+
+  /// {@return a setting with which the member could not be stopped or started}
+  default Optional<Finding> findFlaw() throws IOException {
+    return Optional.empty();
+  }
+
+  /// Fails if the member that is waited for does not run.
+  void requireAlive() throws IOException;
+
+  /// {@return the members that run on this machine, as far as their processes can be seen}
+  List<RunningMember> running();
+}

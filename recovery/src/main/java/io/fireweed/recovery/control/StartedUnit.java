@@ -1,0 +1,85 @@
+package io.fireweed.recovery.control;
+
+import io.fireweed.format.datadir.MemberDir;
+import io.fireweed.recovery.process.EtcdFlags;
+import io.fireweed.recovery.process.EtcdUser;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/// A systemd service that `member.start` starts: as whom it would run etcd, and where.
+///
+/// @param shown what `systemctl show` prints; nothing if systemd does not answer
+record StartedUnit(String name, String shown, EtcdFlags flags) {
+  /// With these settings, a path of the service may be another one of the machine.
+  static final List<String> OTHER_PATHS = List.of("RootDirectory", "RootImage", "BindPaths");
+
+  /// {@return whether its program is etcd, and not a script or a container runtime}
+  boolean runsEtcdItself() {
+    return flags.words().getFirst().matches("(.*/)?etcd");
+  }
+
+  /// systemd then chooses a user at each start, and gives it the directories.
+  boolean hasDynamicUser() {
+    return find("DynamicUser").equals(Optional.of("yes"));
+  }
+
+  /// {@return its user; nothing for root}
+  Optional<EtcdUser> findUser() {
+    return find("User")
+        .map(user -> new EtcdUser(List.of(user), find("Group").stream().toList()))
+        .filter(user -> !user.isRoot());
+  }
+
+  /// {@return etcd's directories, if they are certainly not the configured ones}
+  Optional<MemberDir> findOtherPlace(MemberDir configured) throws IOException {
+    Optional<MemberDir> named = flags.findPlace();
+    // systemctl shows a command without its quotes, so a path with a blank cannot be read from it.
+    if (named.isEmpty()
+        || flags.find("wal-dir").filter(wal -> !wal.startsWith("/")).isPresent()
+        || !runsEtcdItself()
+        || !UnitSettings.isComplete(shown)
+        || OTHER_PATHS.stream().anyMatch(setting -> find(setting).isPresent())
+        || (configured.dataDir() + ":" + configured.walDir()).matches("(?s).*\\s.*")) {
+      return Optional.empty();
+    }
+    return isSame(named.get().dataDir(), configured.dataDir())
+            && isSame(named.get().walDir(), configured.walDir())
+        ? Optional.empty()
+        : named;
+  }
+
+  /// Directories that are still to be made are the same if they will be made in the same place.
+  private static boolean isSame(Path one, Path other) throws IOException {
+    if (Files.exists(one) && Files.exists(other)) {
+      return Files.isSameFile(one, other);
+    }
+    if (Files.isSymbolicLink(one) || Files.isSymbolicLink(other)) {
+      // A link that leads nowhere has its own refusal, and a loop of links ends here.
+      return !Files.exists(Files.isSymbolicLink(one) ? one : other);
+    }
+    Path above = one.getParent();
+    Path aboveOther = other.getParent();
+    return above != null
+        && aboveOther != null
+        && above.relativize(one).equals(aboveOther.relativize(other))
+        && isSame(above, aboveOther);
+  }
+
+  private Optional<String> find(String property) {
+    return Pattern.compile("(?m)^" + property + "=(.+)")
+        .matcher(shown)
+        .results()
+        .map(found -> found.group(1))
+        .findFirst();
+  }
+
+  /// Its variables may hold secrets.
+  @Override
+  public String toString() {
+    return "the unit " + name;
+  }
+}

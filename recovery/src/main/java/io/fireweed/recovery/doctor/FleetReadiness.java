@@ -1,0 +1,63 @@
+package io.fireweed.recovery.doctor;
+
+import io.fireweed.archive.catalog.Catalog;
+import io.fireweed.format.fault.Code;
+import io.fireweed.format.fault.Finding;
+import io.fireweed.format.text.Humanize;
+import io.fireweed.format.text.ListText;
+import io.fireweed.settings.ClusterFile;
+import io.fireweed.settings.ClusterFolder;
+import io.fireweed.settings.ConfiguredClusters;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/// What `doctor` checks on a machine that backs up several clusters and has no member: whether
+/// each cluster has usable settings and backups. It builds no restore point.
+public final class FleetReadiness {
+  private FleetReadiness() {}
+
+  /// @param catalog of the whole repository
+  public static List<Readiness.Item> examine(ConfiguredClusters clusters, Catalog catalog)
+      throws IOException {
+    List<Readiness.Item> items = new ArrayList<>();
+    items.add(
+        Readiness.Item.ok(
+            Readiness.Part.SETTINGS,
+            Humanize.count(clusters.usable().size(), "cluster") + " with usable settings"));
+    Optional<ClusterFolder> folder = clusters.folder();
+    List<Path> ignored = folder.isPresent() ? folder.get().ignored(clusters.files()) : List.of();
+    if (!ignored.isEmpty()) {
+      items.add(
+          Readiness.Item.ok(
+              Readiness.Part.SETTINGS,
+              "ignored, because the name is not NAME.yaml: "
+                  + ListText.of(ignored.stream().map(Path::getFileName).toList())));
+    }
+    for (ClusterFile.Broken file : clusters.broken()) {
+      Finding mistake = file.mistake();
+      items.add(
+          new Readiness.Item(
+              Readiness.Part.SETTINGS,
+              Readiness.State.FAILED,
+              Optional.of(mistake.code()),
+              mistake.message(),
+              Optional.of(mistake.hint())));
+    }
+    Set<String> saved = Set.copyOf(catalog.clusters());
+    List<String> unsaved = clusters.names().stream().filter(name -> !saved.contains(name)).toList();
+    if (!unsaved.isEmpty()) {
+      items.add(
+          Readiness.Item.warning(
+              Readiness.Part.BACKUPS,
+              new Finding(
+                  Code.BACKUPS_NOT_FOUND,
+                  "there are no backups yet of " + ListText.ofFirst(unsaved),
+                  "see why with: fireweed status -c FILE")));
+    }
+    return items;
+  }
+}

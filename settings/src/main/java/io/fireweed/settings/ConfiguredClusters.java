@@ -1,0 +1,64 @@
+package io.fireweed.settings;
+
+import io.fireweed.format.fault.Finding;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// The clusters of a configuration: those that it lists itself, and those of its folder.
+///
+/// @param files what the folder had when the configuration was read
+public record ConfiguredClusters(
+    List<Settings.Cluster> listed, Optional<ClusterFolder> folder, List<ClusterFile> files) {
+  public ConfiguredClusters {
+    listed = List.copyOf(listed);
+    files = List.copyOf(files);
+  }
+
+  public static ConfiguredClusters of(Settings.Cluster only) {
+    return new ConfiguredClusters(List.of(only), Optional.empty(), List.of());
+  }
+
+  /// {@return the clusters whose settings can be used}
+  public List<Settings.Cluster> usable() {
+    return Stream.concat(
+            listed.stream(),
+            files.stream()
+                .filter(ClusterFile.Usable.class::isInstance)
+                .map(file -> ((ClusterFile.Usable) file).cluster()))
+        .toList();
+  }
+
+  public List<ClusterFile.Broken> broken() {
+    return files.stream()
+        .filter(ClusterFile.Broken.class::isInstance)
+        .map(ClusterFile.Broken.class::cast)
+        .toList();
+  }
+
+  public Optional<Finding> findMistake(String name) {
+    return broken().stream()
+        .filter(file -> file.name().equalsIgnoreCase(name))
+        .map(ClusterFile.Broken::mistake)
+        .findFirst();
+  }
+
+  /// {@return the names of all clusters, also of those whose files are broken}
+  public List<String> names() {
+    return Stream.concat(
+            listed.stream().map(Settings.Cluster::name), files.stream().map(ClusterFile::name))
+        .distinct()
+        .toList();
+  }
+
+  /// {@return whether there is more than one cluster, or can be at any moment}
+  public boolean areSeveral() {
+    return listed.size() > 1 || folder.isPresent();
+  }
+
+  /// {@return these clusters with what the folder has now}
+  public ConfiguredClusters readAgain() throws IOException {
+    return folder.isEmpty() ? this : new ConfiguredClusters(listed, folder, folder.get().readAll());
+  }
+}

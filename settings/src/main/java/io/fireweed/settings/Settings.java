@@ -1,0 +1,198 @@
+package io.fireweed.settings;
+
+import io.fireweed.archive.files.FileSelection;
+import io.fireweed.archive.object.Keys;
+import io.fireweed.archive.retention.Keep;
+import io.fireweed.client.ClientOptions;
+import io.fireweed.client.Endpoint;
+import io.fireweed.format.datadir.MemberDir;
+import io.fireweed.format.fault.RefusedException;
+import io.fireweed.format.schema.EtcdRelease;
+import io.fireweed.format.wire.Bytes;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SequencedSet;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/// What `fireweed.yaml` says, checked.
+///
+/// @param repository a location, as [io.fireweed.store.open.Stores] takes it
+/// @param second another place that gets the same backups
+/// @param environment for the store: that of the process, and what the file adds
+/// @param machineId absent for that of systemd
+/// @param workDir absent for the usual place
+/// @param member absent if the section has only directories, which are not enough to control etcd
+/// @param memberDir the directories of this machine's member, by which maintenance knows it
+/// @param kubeadm the folder whose manifests tell the member; there is none while they cannot be
+///     read
+public record Settings(
+    String repository,
+    Optional<String> second,
+    Map<String, String> environment,
+    Keys keys,
+    ConfiguredClusters configured,
+    Optional<String> machineId,
+    Optional<Path> workDir,
+    Schedule schedule,
+    Optional<Keep> keep,
+    Optional<Member> member,
+    Optional<MemberDir> memberDir,
+    Optional<Path> kubeadm,
+    FileSelection files,
+    AgentSettings agent) {
+  public Settings {
+    environment = Map.copyOf(environment);
+  }
+
+  /// {@return the clusters whose settings can be used} With a folder, there may be none.
+  public List<Cluster> clusters() {
+    return configured.usable();
+  }
+
+  /// {@return the one or two locations; plans are in the first}
+  public List<String> repositories() {
+    return Stream.concat(Stream.of(repository), second.stream()).toList();
+  }
+
+  /// {@return these settings with the second repository first, if there is one}
+  public Optional<Settings> findSwapped() {
+    return second.map(
+        other ->
+            new Settings(
+                other,
+                Optional.of(repository),
+                environment,
+                keys,
+                configured,
+                machineId,
+                workDir,
+                schedule,
+                keep,
+                member,
+                memberDir,
+                kubeadm,
+                files,
+                agent));
+  }
+
+  /// {@return whether the member runs in a pod of a StatefulSet}
+  public boolean isOfPod() {
+    return member.filter(own -> !own.pods().isEmpty()).isPresent();
+  }
+
+  /// A cluster to back up.
+  ///
+  /// @param quotaBytes for the members whose quota cannot be found
+  public record Cluster(
+      String name, ClientOptions client, Listing listing, Optional<Long> quotaBytes) {
+    public Cluster(String name, ClientOptions client) {
+      this(name, client, Listing.EVERY_MEMBER, Optional.empty());
+    }
+
+    /// {@return how to reach it, also at some URLs that were learned if not all are configured}
+    public ClientOptions clientKnowing(List<String> urls) {
+      SequencedSet<Endpoint> all = new LinkedHashSet<>(client.endpoints());
+      for (String url : listing == Listing.OWN_MEMBER ? urls : List.<String>of()) {
+        try {
+          all.add(Endpoint.parse(url));
+        } catch (IllegalArgumentException odd) {
+          // Members may advertise anything.
+        }
+      }
+      return client.withEndpoints(List.copyOf(all));
+    }
+  }
+
+  /// Whose endpoints a configuration has.
+  public enum Listing {
+    EVERY_MEMBER,
+    /// The others are learned from it, and kept in the head.
+    OWN_MEMBER
+  }
+
+  /// The shell commands for those clients of a machine that must not see a recovery.
+  public record Clients(String start, String stop) {}
+
+  /// The member of this machine.
+  ///
+  /// @param start a shell command that returns once it has started the member
+  /// @param release of the etcd that `start` starts
+  /// @param founder the name of the member that the others join after a restore
+  /// @param kubeadm the folder of its static pod, which then has neither `start` nor `stop`
+  /// @param pods all pods of its StatefulSet, the founder first; none on a machine
+  public record Member(
+      String name,
+      Path dataDir,
+      Optional<Path> walDir,
+      Optional<String> start,
+      Optional<String> stop,
+      Optional<EtcdRelease> release,
+      Optional<String> founder,
+      Optional<Clients> clients,
+      Optional<Path> kubeadm,
+      List<Pod> pods) {
+    public Member {
+      pods = List.copyOf(pods);
+    }
+
+    public MemberDir place() {
+      return placeOf(dataDir, walDir);
+    }
+  }
+
+  static MemberDir placeOf(Path dataDir, Optional<Path> walDir) {
+    Path data = dataDir.toAbsolutePath().normalize();
+    return walDir
+        .map(wal -> MemberDir.of(data, wal.toAbsolutePath().normalize()))
+        .orElse(MemberDir.of(data));
+  }
+
+  /// A pod of a StatefulSet, whose member has the same name.
+  public record Pod(String name, String peerUrl) {
+    /// {@return the pod as `--initial-cluster` and `--members` list it}
+    @Override
+    public String toString() {
+      return name + "=" + peerUrl;
+    }
+  }
+
+  /// How often there is a run, a base and a witness.
+  ///
+  /// @param scanBudgetShares how many repositories share the budget for scans of a large db; 0 if
+  ///     no budget applies, because the operator has set `witness`
+  public record Schedule(Duration every, Duration full, Duration witness, int scanBudgetShares) {
+    public static final Schedule USUAL =
+        new Schedule(Duration.ofSeconds(30), Duration.ofHours(6), Duration.ofMinutes(4), 1);
+
+    /// A schedule whose witnesses are taken whatever they cost.
+    public Schedule(Duration every, Duration full, Duration witness) {
+      this(every, full, witness, 0);
+    }
+  }
+
+  /// {@return the name of a cluster or machine as its folder has it}
+  ///
+  /// @throws RefusedException if no store could hold it
+  public static String folderName(String name, String what) {
+    String lower = name.strip().toLowerCase(Locale.ROOT);
+    if (!lower.matches("[a-z0-9][a-z0-9._-]{0,62}")
+        || lower.endsWith(".")
+        || Set.of("plans", "survivors", "turns", "head", "repository").contains(lower)) {
+      throw new RefusedException(
+          "%s cannot be '%s': use up to 63 letters, digits, '.', '_' or '-', and none of the words plans, survivors, turns, head, repository"
+              .formatted(what, Bytes.ofUtf8(name)));
+    }
+    return lower;
+  }
+
+  @Override
+  public String toString() {
+    return "settings, which hold secrets";
+  }
+}

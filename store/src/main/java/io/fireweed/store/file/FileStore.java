@@ -1,0 +1,402 @@
+package io.fireweed.store.file;
+
+import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
+import static java.util.Objects.requireNonNull;
+
+import io.fireweed.format.disk.Disk;
+import io.fireweed.format.disk.FileOwner;
+import io.fireweed.format.disk.LocalDisk;
+import io.fireweed.format.fault.Code;
+import io.fireweed.format.fault.NotFoundException;
+import io.fireweed.format.fault.RefusedException;
+import io.fireweed.format.fault.UnavailableException;
+import io.fireweed.format.wire.Bytes;
+import io.fireweed.host.WorkDiskErrors;
+import io.fireweed.store.Names;
+import io.fireweed.store.ObjectStore;
+import io.fireweed.store.Skipping;
+import java.io.BufferedOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
+import java.util.function.Predicate;
+
+/// Objects as files below a directory, which several processes may share.
+public final class FileStore implements ObjectStore {
+  /// How often a writer starts again because its empty folder was removed under it.
+  private static final int RACES_MAX = 100;
+
+  private static final int BUFFER_BYTES = 1 << 17;
+  private static final int NAMES_BEFORE_SIFTING = 4096;
+
+  private final Disk disk = LocalDisk.allowingShares();
+  private final Set<Path> swept = ConcurrentHashMap.newKeySet();
+  private final Path root;
+  private final Optional<MountWatch> mount;
+
+  private FileStore(Path root, Optional<MountWatch> mount) {
+    this.root = root;
+    this.mount = mount;
+  }
+
+  public static ObjectStore disposable(Path root) {
+    return new FileStore(root.toAbsolutePath(), Optional.empty());
+  }
+
+  public static ObjectStore at(String path) {
+    if (path.isEmpty() || path.indexOf(0) >= 0) {
+      throw new RefusedException("the location lacks the path of a directory", "write file:/PATH");
+    }
+    Path root = Path.of(path).toAbsolutePath();
+    if (Files.exists(root) && !Files.isDirectory(root)) {
+      throw new RefusedException(root + " is a file, not a directory");
+    }
+    return new FileStore(root, Optional.of(new MountWatch(root)));
+  }
+
+  @Override
+  public String location() {
+    return "file:" + root;
+  }
+
+  @Override
+  public List<Entry> list(String folder) throws IOException {
+    return list(folder, Skipping.NOTHING);
+  }
+
+  @Override
+  public List<Entry> list(String folder, Skipping skipping) throws IOException {
+    List<Entry> entries = new ArrayList<>();
+    visit(folder, skipping, (name, file) -> entries.add(new Entry(name, file.size())));
+    entries.sort(Comparator.comparing(Entry::name));
+    return entries;
+  }
+
+  @Override
+  public List<Dated> listDated() throws IOException {
+    List<Dated> files = new ArrayList<>();
+    visit("", Skipping.NOTHING, (name, file) -> files.add(dated(name, file)));
+    files.sort(Comparator.comparing(one -> one.entry().name()));
+    return files;
+  }
+
+  @Override
+  public Optional<Dated> findDated(String name) throws IOException {
+    try {
+      return find(path(name))
+          .filter(BasicFileAttributes::isRegularFile)
+          .map(file -> dated(name, file));
+    } catch (IOException e) {
+      throw failed(path(name), e);
+    }
+  }
+
+  private static Dated dated(String name, BasicFileAttributes file) {
+    return new Dated(
+        new Entry(name, file.size()), Optional.of(file.lastModifiedTime().toInstant()));
+  }
+
+  private void visit(
+      String folder, Skipping skipping, BiConsumer<String, BasicFileAttributes> files)
+      throws IOException {
+    Path path = root.resolve(Names.requireFolder(folder));
+    try {
+      if (find(path).filter(BasicFileAttributes::isDirectory).isPresent()) {
+        walk(path, folder, skipping, new HashSet<>(), files);
+      }
+    } catch (IOException e) {
+      throw failed(path, e);
+    }
+  }
+
+  /// @param above the directories that lead here; a link back to one of them is not followed
+  private static void walk(
+      Path directory,
+      String folder,
+      Skipping skipping,
+      Set<Path> above,
+      BiConsumer<String, BasicFileAttributes> files)
+      throws IOException {
+    try (DirectoryStream<Path> children = Files.newDirectoryStream(directory)) {
+      Path real = directory.toRealPath();
+      if (!above.add(real)) {
+        return;
+      }
+      for (Path child : needed(children, folder, skipping)) {
+        String name = lastName(child);
+        if (name.startsWith(Names.PART)
+            || (Names.isOfTheSystem(name) && !Files.isRegularFile(child))) {
+          continue;
+        }
+        Optional<BasicFileAttributes> found = find(child);
+        if (found.isPresent() && found.get().isDirectory()) {
+          walk(child, folder + name + "/", skipping, above, files);
+        } else if (found.isPresent() && found.get().isRegularFile()) {
+          files.accept(folder + name, found.get());
+        }
+      }
+      above.remove(real);
+    } catch (NoSuchFileException vanished) {
+      // It went with its last object.
+    } catch (DirectoryIteratorException e) {
+      throw new IOException(directory + ": " + e.getMessage(), e);
+    }
+  }
+
+  /// A directory has no order, so a name may turn out to be needless only after later ones.
+  private static List<Path> needed(Iterable<Path> children, String folder, Skipping skipping) {
+    Predicate<Path> isSkipped = child -> skipping.findEnd(folder, lastName(child)).isPresent();
+    List<Path> needed = new ArrayList<>();
+    int limit = NAMES_BEFORE_SIFTING;
+    for (Path child : children) {
+      if (!isSkipped.test(child)) {
+        needed.add(child);
+      }
+      if (needed.size() > limit) {
+        needed.removeIf(isSkipped);
+        limit = Math.max(limit, 2 * needed.size());
+      }
+    }
+    needed.removeIf(isSkipped);
+    return needed;
+  }
+
+  /// [Path#getFileName] would parse the whole path of each of a million files.
+  static String lastName(Path file) {
+    String path = file.toString();
+    return path.substring(path.lastIndexOf('/') + 1);
+  }
+
+  private static Optional<BasicFileAttributes> find(Path path) throws IOException {
+    try {
+      return Optional.of(Files.readAttributes(path, BasicFileAttributes.class));
+    } catch (NoSuchFileException absent) {
+      for (Path at = path; at != null && !Files.exists(at); at = at.getParent()) {
+        if (Files.isSymbolicLink(at)) {
+          throw new UnavailableException(
+              Code.BACKUPS_NOT_FOUND,
+              at + " is a link to " + Files.readSymbolicLink(at) + ", which does not exist",
+              "mount its disk, or remove the link");
+        }
+      }
+      return Optional.empty();
+    }
+  }
+
+  @Override
+  public boolean exists(String name) throws IOException {
+    try {
+      boolean isThere = find(path(name)).filter(BasicFileAttributes::isRegularFile).isPresent();
+      if (isThere && mount.isPresent()) {
+        mount.get().sawObject();
+      }
+      return isThere;
+    } catch (IOException e) {
+      throw failed(path(name), e);
+    }
+  }
+
+  @Override
+  public InputStream open(String name) throws IOException {
+    try {
+      if (exists(name)) {
+        return Files.newInputStream(path(name));
+      }
+    } catch (NoSuchFileException vanished) {
+      // The same as if it had gone a moment earlier.
+    } catch (IOException e) {
+      throw failed(path(name), e);
+    }
+    throw new NotFoundException("file:" + path(name) + ": no such object");
+  }
+
+  @Override
+  public void put(String name, Path file) throws IOException {
+    try (FileChannel source = FileChannel.open(file)) {
+      write(name, out -> copy(source, out), this::replace);
+    }
+  }
+
+  @Override
+  public void put(String name, Bytes content) throws IOException {
+    write(name, out -> out.write(content.toArray()), this::replace);
+  }
+
+  @Override
+  public boolean putIfAbsent(String name, Bytes content) throws IOException {
+    return write(name, out -> out.write(content.toArray()), this::link);
+  }
+
+  /// Writes an object from its first byte on, as often as it is asked to.
+  private interface Content {
+    void writeTo(OutputStream out) throws IOException;
+  }
+
+  private static void copy(FileChannel source, OutputStream out) throws IOException {
+    OutputStream buffered =
+        new BufferedOutputStream(out, Math.clamp(source.size(), 1, BUFFER_BYTES));
+    Channels.newInputStream(source.position(0)).transferTo(buffered);
+    buffered.flush();
+  }
+
+  /// Gives a finished file its name, and says whether that name now has its content.
+  private interface Naming {
+    boolean give(Path part, Path target) throws IOException;
+  }
+
+  private boolean replace(Path part, Path target) throws IOException {
+    disk.replace(part, target);
+    return true;
+  }
+
+  private boolean link(Path part, Path target) throws IOException {
+    try {
+      Files.createLink(target, part);
+      return true;
+    } catch (FileAlreadyExistsException taken) {
+      return Files.mismatch(part, target) < 0;
+    } catch (NoSuchFileException raced) {
+      throw raced;
+    } catch (FileSystemException noLinksHere) {
+      return disk.exists(target) ? Files.mismatch(part, target) < 0 : replace(part, target);
+    }
+  }
+
+  private boolean write(String name, Content content, Naming naming) throws IOException {
+    Path target = path(name);
+    Path folder = requireNonNull(target.getParent());
+    sweepOnce(folder);
+    for (int race = 0; ; race++) {
+      try {
+        if (mount.isPresent()) {
+          mount.get().requireMounted();
+        }
+        makeFolder(folder);
+        try (PartFile part = PartFile.create(folder)) {
+          handOver(part.path(), folder);
+          content.writeTo(Channels.newOutputStream(part.channel()));
+          part.channel().force(true);
+          boolean ours = naming.give(part.path(), target);
+          disk.forceDirectory(folder);
+          return ours;
+        }
+      } catch (IOException e) {
+        if (!(e instanceof NoSuchFileException) || race == RACES_MAX) {
+          throw failed(target, e);
+        }
+      }
+    }
+  }
+
+  private void makeFolder(Path folder) throws IOException {
+    if (find(folder).isPresent()) {
+      return;
+    }
+    Path parent = requireNonNull(folder.getParent());
+    makeFolder(parent);
+    try {
+      Files.createDirectory(
+          folder,
+          PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+      handOver(folder, parent);
+    } catch (FileAlreadyExistsException raced) {
+      // Its maker may not have forced it yet.
+    }
+    disk.forceDirectory(parent);
+  }
+
+  /// What root makes in another user's store becomes that user's, who could not read it otherwise.
+  private void handOver(Path made, Path folder) {
+    if (folder.startsWith(root) || isSpool()) {
+      FileOwner.inherit(made);
+    }
+  }
+
+  /// The one disposable store is the spool, which is part of the work directory.
+  private boolean isSpool() {
+    return mount.isEmpty();
+  }
+
+  @Override
+  public void delete(String name) throws IOException {
+    Path target = path(name);
+    try {
+      if (exists(name)) {
+        disk.delete(target);
+      }
+    } catch (IOException e) {
+      throw failed(target, e);
+    }
+    Path folder = requireNonNull(target.getParent());
+    sweepOnce(folder);
+    // The kernel refuses to remove a directory into which somebody has begun to write.
+    while (!folder.equals(root)
+        && Files.isDirectory(folder, NOFOLLOW_LINKS)
+        && folder.toFile().delete()) {
+      folder = requireNonNull(folder.getParent());
+    }
+  }
+
+  @Override
+  public void close() {}
+
+  private void sweepOnce(Path folder) {
+    if (swept.add(folder)) {
+      PartFile.sweep(folder);
+    }
+  }
+
+  private Path path(String name) {
+    return root.resolve(Names.requireObject(name));
+  }
+
+  private IOException failed(Path path, IOException failure) {
+    return isSpool() && !(failure instanceof NoSuchFileException)
+        ? WorkDiskErrors.explained(root, failure)
+        : explained(path, failure);
+  }
+
+  /// Throws the fault that a failure stands for. {@return the failure, if it stands for none}
+  public static IOException explained(Path path, IOException failure) {
+    String reason = String.valueOf(failure.getMessage());
+    if (failure instanceof AccessDeniedException denied) {
+      throw new RefusedException(
+          Code.STORAGE_MISCONFIGURED,
+          denied.getFile() + ": permission denied",
+          "run it as the user that owns the repository, or as root");
+    }
+    if (reason.contains("Read-only file system")) {
+      throw new RefusedException(
+          Code.STORAGE_MISCONFIGURED,
+          path + ": cannot write to a read-only file system",
+          "mount it for writing; under systemd, name it in ReadWritePaths=");
+    }
+    if (reason.contains("No space left") || reason.contains("uota exceeded")) {
+      throw new UnavailableException(
+          Code.NOT_ENOUGH_SPACE,
+          path + ": no space left: the disk is full, or the quota used up",
+          "enlarge that disk, or make room there; old backups can go with fireweed expire");
+    }
+    return failure;
+  }
+}

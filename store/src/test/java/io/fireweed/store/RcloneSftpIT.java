@@ -1,0 +1,19 @@
+package io.fireweed.store;
+
+import io.fireweed.fixtures.Slow;
+import io.fireweed.fixtures.StoreServer;
+import java.io.IOException;
+
+@Slow
+class RcloneSftpIT extends ObjectStoreContract {
+  @Override
+  String start() throws IOException {
+    server = StoreServer.sftp(scratch);
+    return server.location("place");
+  }
+
+  @Override
+  boolean isAtomic() {
+    return false;
+  }
+}
