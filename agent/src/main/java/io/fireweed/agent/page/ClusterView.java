@@ -185,8 +185,8 @@ record ClusterView(
                 ? Verdict.ALARM
                 : coverage.stored().isEmpty() ? Verdict.STARTING : Verdict.COVERED;
     Optional<Overview> overview = listing.found().map(Listing.Found::overview);
-    List<ClusterGeneration> lines = overview.map(Overview::generations).orElse(List.of());
-    MemberAgreement agreement = MemberAgreement.of(lines, coverage, now);
+    List<ClusterGeneration> generations = overview.map(Overview::generations).orElse(List.of());
+    MemberAgreement agreement = MemberAgreement.of(generations, coverage, now);
     List<MemberRow> named = listing.found().map(Listing.Found::members).orElse(List.of());
     return new ClusterView(
         listing.id(),
@@ -208,7 +208,7 @@ record ClusterView(
             .map(Machine::of)
             .sorted(Comparator.comparing(Machine::state).thenComparing(Machine::name))
             .toList(),
-        ClusterMembers.clientUrls(lines, named).entrySet().stream()
+        ClusterMembers.clientUrls(generations, named).entrySet().stream()
             .map(member -> new Member(member.getKey(), member.getValue()))
             .toList(),
         new Hashes(agreement.verdict(), agreement.evidence()),

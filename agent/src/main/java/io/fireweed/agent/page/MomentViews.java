@@ -90,7 +90,7 @@ record MomentViews(Visits visits, Values values, Discoveries discoveries) {
     if (visit.revision() < visit.listedRevision()) {
       discoveries.note(listing, visit.revision() + 1);
     }
-    GenerationOutline lane = outline.outlineOf(asked, visit.line(), visit.revision());
+    GenerationOutline lane = outline.outlineOf(asked, visit.generation(), visit.revision());
     List<String> remarks = new ArrayList<>(visit.remarks());
     switch (lane.state()) {
       case CURRENT -> {}

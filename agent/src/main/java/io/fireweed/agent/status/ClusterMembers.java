@@ -28,11 +28,11 @@ public final class ClusterMembers {
   private ClusterMembers() {}
 
   /// {@return the members in the newest segment; none if that cannot be read}
-  public static List<MemberRow> read(Catalog catalog, List<ClusterGeneration> lines)
+  public static List<MemberRow> read(Catalog catalog, List<ClusterGeneration> generations)
       throws IOException {
     Optional<Folder> newest =
-        lines.stream()
-            .flatMap(line -> line.folders().stream())
+        generations.stream()
+            .flatMap(generation -> generation.folders().stream())
             .max(Comparator.comparing(Folder::reached));
     Optional<ObjectName> segment =
         newest.flatMap(
@@ -52,12 +52,12 @@ public final class ClusterMembers {
   /// {@return the client URLs that the newest head lists, by member name} A member whose name is in
   /// no head and not in `named` is called by its host and port.
   ///
-  /// @param lines the backups that no restore has replaced
+  /// @param generations the backups that no restore has replaced
   public static SortedMap<String, List<String>> clientUrls(
-      List<ClusterGeneration> lines, List<MemberRow> named) {
+      List<ClusterGeneration> generations, List<MemberRow> named) {
     List<Head> heads =
-        lines.stream()
-            .flatMap(line -> line.folders().stream())
+        generations.stream()
+            .flatMap(generation -> generation.folders().stream())
             .flatMap(folder -> folder.head().stream())
             .sorted(Comparator.comparing(Head::reached))
             .toList();

@@ -25,9 +25,11 @@ public record MemberAgreement(Verdict verdict, String evidence) {
     UNKNOWN
   }
 
-  /// @param lines the backups that no restore has replaced
-  public static MemberAgreement of(List<ClusterGeneration> lines, Coverage coverage, Instant now) {
-    List<Folder> folders = lines.stream().flatMap(line -> line.folders().stream()).toList();
+  /// @param generations the backups that no restore has replaced
+  public static MemberAgreement of(
+      List<ClusterGeneration> generations, Coverage coverage, Instant now) {
+    List<Folder> folders =
+        generations.stream().flatMap(generation -> generation.folders().stream()).toList();
     Optional<String> alarm = findAgentAlarm(coverage).or(() -> findSplitInNewestHead(folders));
     if (alarm.isPresent()) {
       return new MemberAgreement(Verdict.DIFFER, alarm.get());
@@ -46,7 +48,7 @@ public record MemberAgreement(Verdict verdict, String evidence) {
       return new MemberAgreement(
           Verdict.UNKNOWN, "Nothing has been compared since revision " + revision + ".");
     }
-    if (lines.size() > 1) {
+    if (generations.size() > 1) {
       return new MemberAgreement(Verdict.UNKNOWN, "The backups hold more than one cluster.");
     }
     return new MemberAgreement(

@@ -52,7 +52,7 @@ public final class RepositoryFacts {
     this.overview = overview;
     Set<String> paths =
         overview.generations().stream()
-            .flatMap(line -> line.folders().stream())
+            .flatMap(generation -> generation.folders().stream())
             .map(Folder::path)
             .collect(Collectors.toSet());
     this.current =
@@ -165,9 +165,9 @@ public final class RepositoryFacts {
     if (catalog.repository().keys().hasIdentity()) {
       return false;
     }
-    ClusterGenerations lines = new ClusterGenerations(catalog);
-    for (ClusterGeneration line : overview.generations()) {
-      for (Folder folder : new UnlinkedHistories(lines).unopenedByRuns(line)) {
+    ClusterGenerations generations = new ClusterGenerations(catalog);
+    for (ClusterGeneration generation : overview.generations()) {
+      for (Folder folder : new UnlinkedHistories(generations).unopenedByRuns(generation)) {
         if (folder.lastRevision() + 1 >= hole.span().first()
             && folder.savedRevision() <= hole.span().last()) {
           return true;
@@ -216,7 +216,7 @@ public final class RepositoryFacts {
   private Optional<Coverage.Mark> findStored(Optional<Coverage.Mark> complete) {
     Optional<Coverage.Mark> listed =
         overview.generations().stream()
-            .flatMap(line -> Stream.concat(line.data(), line.ticks()))
+            .flatMap(generation -> Stream.concat(generation.data(), generation.ticks()))
             .max(ObjectName.ORDER)
             .map(name -> new Coverage.Mark(name.to(), name.time()));
     return listed

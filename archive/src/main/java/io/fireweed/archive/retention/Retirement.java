@@ -30,15 +30,15 @@ public record Retirement(Catalog catalog, Folder heir) {
   /// Longer than a repair, since that machine may have had another `keep`.
   private static final Duration SILENCE = Duration.ofDays(7);
 
-  /// {@return those of the heir's line; none while histories contradict each other}
+  /// {@return those of the heir's generation; none while histories contradict each other}
   public List<Folder> folders() throws IOException {
     List<Folder> silent = catalog.folders().stream().filter(this::isRetired).toList();
-    List<ClusterGeneration> lines =
+    List<ClusterGeneration> generations =
         silent.isEmpty() ? List.of() : new ClusterGenerations(catalog).current();
-    if (lines.size() != 1) {
+    if (generations.size() != 1) {
       return List.of();
     }
-    List<String> paths = lines.getFirst().folders().stream().map(Folder::path).toList();
+    List<String> paths = generations.getFirst().folders().stream().map(Folder::path).toList();
     return silent.stream()
         .filter(folder -> paths.contains(heir.path()) && paths.contains(folder.path()))
         .toList();

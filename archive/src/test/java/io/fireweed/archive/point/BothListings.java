@@ -42,7 +42,7 @@ record BothListings(ModelSite site) {
     List<String> answers = new ArrayList<>(overview.problems());
     answers.add("newest " + overview.newest());
     answers.add("bump " + AutoBump.of(catalog, 0, site.now).revision());
-    overview.generations().forEach(line -> answers.add("line " + ids(line)));
+    overview.generations().forEach(generation -> answers.add("line " + ids(generation)));
     answers.add("latest " + told(site.restore(catalog, new Moment.Latest(), Optional.empty())));
     for (Moment moment : moments) {
       answers.add(moment + " " + told(site.restore(catalog, moment, Optional.empty())));
@@ -64,8 +64,8 @@ record BothListings(ModelSite site) {
     return answers;
   }
 
-  private static List<String> ids(ClusterGeneration line) {
-    return line.folders().stream().map(Folder::id).toList();
+  private static List<String> ids(ClusterGeneration generation) {
+    return generation.folders().stream().map(Folder::id).toList();
   }
 
   /// Sizes and lists of revisions in a message may differ: a short list shows no lost old segment.

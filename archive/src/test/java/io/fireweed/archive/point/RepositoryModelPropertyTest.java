@@ -46,10 +46,10 @@ import org.junit.jupiter.api.io.TempDir;
 /// Timers and agents, clones, wipes, restores, returns, wrong clocks, changed users, expiry, rules
 /// of the bucket, lost files and late ticks, against five promises:
 ///
-/// 1. No point is the state of another line, or of a later time than the names allow; and none that
-///    is called whole has users who were gone by then.
-/// 2. Neither expiry nor a loss turns a refusal into another line's answer, or clears its alarm,
-///    while the head or the last object of the refused line remains.
+/// 1. No point is the state of another generation, or of a later time than the names allow; and
+///    none that is called whole has users who were gone by then.
+/// 2. Neither expiry nor a loss turns a refusal into another generation's answer, or clears its
+///    alarm, while the head or the last object of the refused generation remains.
 /// 3. If `points --max-age` is content, `restore @latest` lacks nothing; and it is content with
 ///    sound, fresh backups.
 /// 4. A list without the old chains gives the same answers as a full one.
@@ -383,8 +383,9 @@ class RepositoryModelPropertyTest {
     private void requireSkewTold(ModelMachine machine) throws IOException {
       Head own = machine.head.orElseThrow();
       Overview overview = site.monitor();
-      for (ClusterGeneration line : overview.generations()) {
-        List<Head> heads = line.folders().stream().flatMap(one -> one.head().stream()).toList();
+      for (ClusterGeneration generation : overview.generations()) {
+        List<Head> heads =
+            generation.folders().stream().flatMap(one -> one.head().stream()).toList();
         if (heads.stream().anyMatch(head -> head.history().equals(own.history()))
             && heads.stream()
                 .anyMatch(
@@ -676,7 +677,8 @@ class RepositoryModelPropertyTest {
       }
     }
 
-    /// Fails if a tick at the end of a folder of its line wrote something else than a whole point.
+    /// Fails if a tick at the end of a folder of its generation wrote something else than a whole
+    /// point.
     private void requireNoRivalTicks(Answer.Point point) {
       for (Folder other : isWhole(point) ? point.generation().folders() : List.<Folder>of()) {
         for (ObjectName tick : other.online().all(ObjectKind.TICK)) {

@@ -110,9 +110,9 @@ public final class ConflictingHistories {
   }
 
   private static List<Folder> standing(Catalog catalog, List<String> noted) throws IOException {
-    ClusterGenerations lines = new ClusterGenerations(catalog);
+    ClusterGenerations generations = new ClusterGenerations(catalog);
     return catalog.folders().stream()
-        .filter(folder -> noted.contains(folder.history()) && !lines.isReplaced(folder))
+        .filter(folder -> noted.contains(folder.history()) && !generations.isReplaced(folder))
         .toList();
   }
 

@@ -123,7 +123,7 @@ public record GapCheck(BackupRun run, ObservedCluster observed, TakenSnapshot ta
   /// {@return the folders of this cluster that end inside the gap} This machine's folder counts
   /// only if it has ticks there, or if its ledger was not compared.
   private List<Folder> endingInside(Catalog catalog, Head head) throws IOException {
-    ClusterGenerations lines = new ClusterGenerations(catalog);
+    ClusterGenerations generations = new ClusterGenerations(catalog);
     boolean isOwnUncompared = run.writer().isHeadAdopted() || !hasLedger(head);
     return catalog.folders().stream()
         .filter(folder -> folder.history().equals(head.history()))
@@ -132,7 +132,8 @@ public record GapCheck(BackupRun run, ObservedCluster observed, TakenSnapshot ta
             folder ->
                 endOf(folder) > head.revision()
                     || (folder.history().equals(head.history()) && isOwnUncompared))
-        .filter(folder -> folder.savedRevision() <= taken.revision() && !lines.isReplaced(folder))
+        .filter(
+            folder -> folder.savedRevision() <= taken.revision() && !generations.isReplaced(folder))
         .toList();
   }
 }

@@ -287,18 +287,18 @@ public final class HistoryRelations {
     agrees.forEach(replaced::remove);
     // A cluster that went on after the restore was given up only if its own machines go over.
     // Else this may be a rehearsal, which must not take its place on the day that it is down.
-    ClusterGenerations lines = new ClusterGenerations(catalog);
+    ClusterGenerations generations = new ClusterGenerations(catalog);
     List<Predecessor> predecessors = Predecessor.of(catalog, restore);
     for (Folder folder : catalog.folders()) {
       if (predecessors.stream().noneMatch(old -> old.has(folder.id()))
           && hasWrittenSince(restore, folder)
-          && !lines.isReplaced(folder)
+          && !generations.isReplaced(folder)
           && !hasSwitchedFrom(parent, folder)) {
         replaced.remove(folder.id());
       }
     }
     for (Predecessor old : predecessors) {
-      if (old.findGrown().filter(folder -> !lines.isReplaced(folder)).isPresent()
+      if (old.findGrown().filter(folder -> !generations.isReplaced(folder)).isPresent()
           && !hasSwitchedFrom(parent, old.furthest())) {
         old.folders().forEach(folder -> replaced.remove(folder.id()));
       } else {

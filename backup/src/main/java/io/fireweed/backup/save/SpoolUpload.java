@@ -100,11 +100,11 @@ public record SpoolUpload(BackupRun run, Spool spool) {
   /// A history that grows after its cluster was restored would contradict the new one.
   private boolean hasEnded(Set<String> paths) throws IOException {
     Catalog catalog = run.readCatalog();
-    ClusterGenerations lines = new ClusterGenerations(catalog);
+    ClusterGenerations generations = new ClusterGenerations(catalog);
     for (Folder folder : catalog.folders()) {
       Optional<Long> cluster = folder.findClusterId();
       if (paths.stream().anyMatch(path -> path.startsWith(folder.path()))
-          && (lines.isReplaced(folder)
+          && (generations.isReplaced(folder)
               || (cluster.isPresent()
                   && run.job()
                       .recoveryRecords()

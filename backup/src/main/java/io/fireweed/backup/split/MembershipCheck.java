@@ -88,11 +88,11 @@ record MembershipCheck(SeenMembers seen, List<Long> forced) {
   private static Optional<List<SeenMembers>> findOfOtherMachines(BackupRun run) {
     Head own = run.writer().head();
     try {
-      List<ClusterGeneration> lines = new ClusterGenerations(run.readCatalog()).current();
+      List<ClusterGeneration> generations = new ClusterGenerations(run.readCatalog()).current();
 
       return Optional.of(
-          lines.stream()
-              .flatMap(line -> line.folders().stream())
+          generations.stream()
+              .flatMap(generation -> generation.folders().stream())
               .flatMap(folder -> folder.head().stream())
               .filter(own::mayShareClusterWith)
               .map(Head::members)

@@ -40,11 +40,12 @@ import java.util.function.Consumer;
 /// @param losses none if nothing contradicts it
 public record Succession(
     Acceptances acceptances, long serial, ClusterGeneration accepted, List<Loss> losses) {
-  /// A line that is given up.
+  /// A generation that is given up.
   ///
   /// @param pin of its end; nothing if no point of it can be built
   /// @param writes nothing if they cannot be read
-  public record Loss(ClusterGeneration line, Optional<Pin> pin, Optional<LostWrites> writes) {}
+  public record Loss(
+      ClusterGeneration generation, Optional<Pin> pin, Optional<LostWrites> writes) {}
 
   public Succession {
     losses = List.copyOf(losses);
@@ -94,46 +95,46 @@ public record Succession(
       Consumer<String> warnings,
       Instant now)
       throws IOException {
-    List<ClusterGeneration> lines = new ClusterGenerations(catalog).dividedBy(history);
-    ClusterGeneration accepted = lines.getFirst();
+    List<ClusterGeneration> generations = new ClusterGenerations(catalog).dividedBy(history);
+    ClusterGeneration accepted = generations.getFirst();
     Acceptances acceptances =
         new Acceptances(catalog.repository(), accepted.folders().getFirst().cluster());
     long serial = acceptances.nextSerial();
     List<Loss> losses = new ArrayList<>();
-    for (ClusterGeneration line : lines.subList(1, lines.size())) {
-      requireOwnFolders(accepted, line);
+    for (ClusterGeneration generation : generations.subList(1, generations.size())) {
+      requireOwnFolders(accepted, generation);
       Optional<Pin> pin = Optional.empty();
       Optional<LostWrites> writes = Optional.empty();
       try {
         pin =
             Optional.of(
                 Pinning.ofEnd(
-                    catalog, line, "given-up-" + serial + "-" + (losses.size() + 1), now));
+                    catalog, generation, "given-up-" + serial + "-" + (losses.size() + 1), now));
         if (catalog.repository().keys().hasIdentity()
-            || line.data().noneMatch(ObjectName::isEncrypted)) {
+            || generation.data().noneMatch(ObjectName::isEncrypted)) {
           try (Scratch one = folders.newScratch();
               Scratch other = folders.newScratch()) {
             writes =
                 Optional.of(
                     LostWrites.between(
-                        newest(catalog, line, one), newest(catalog, accepted, other)));
+                        newest(catalog, generation, one), newest(catalog, accepted, other)));
           }
         } else {
           warnings.accept(
               "history "
-                  + line.id()
+                  + generation.id()
                   + " is encrypted; to see which keys are given up, add --identity");
         }
       } catch (CorruptException | NotFoundException | RefusedException unread) {
         warnings.accept(
             "the writes of history "
-                + line.id()
+                + generation.id()
                 + (pin.isPresent()
                     ? " could not be read: "
                     : " could not be read, and its end gets no pin: ")
                 + unread.getMessage());
       }
-      losses.add(new Loss(line, pin, writes));
+      losses.add(new Loss(generation, pin, writes));
     }
     return new Succession(acceptances, serial, accepted, losses);
   }
@@ -149,13 +150,13 @@ public record Succession(
     }
   }
 
-  private static BuiltPoint newest(Catalog catalog, ClusterGeneration line, Scratch scratch)
+  private static BuiltPoint newest(Catalog catalog, ClusterGeneration generation, Scratch scratch)
       throws IOException {
     return new PointBuilder(
             catalog,
             new PointRequest(
                 new Moment.Latest(),
-                Optional.of(line.id()),
+                Optional.of(generation.id()),
                 PointRequest.Shape.AS_IT_WAS,
                 PointRequest.Dissent.REFUSED),
             scratch,
@@ -185,7 +186,7 @@ public record Succession(
     }
     Map<String, Acceptance.End> ends = new HashMap<>();
     losses.stream()
-        .flatMap(loss -> loss.line().folders().stream())
+        .flatMap(loss -> loss.generation().folders().stream())
         .forEach(
             folder ->
                 ends.merge(folder.history(), Acceptance.End.of(folder), Acceptance.End::orLater));

@@ -97,7 +97,7 @@ abstract sealed class DiskComparison implements DbOperations.Later {
 
     private Judgement judgementOf(MemberDir place) throws IOException {
       long pointRevision = verdict.offer().revision();
-      ClusterGeneration saved = dbOperations.node().lineOf(plan);
+      ClusterGeneration saved = dbOperations.node().generationOf(plan);
       Node node = dbOperations.node();
       long start =
           node.startOf(
@@ -249,8 +249,8 @@ abstract sealed class DiskComparison implements DbOperations.Later {
         place, tail, (earlier, log) -> judgement.of(earlier, later, passwordsOf(earlier, log)));
   }
 
-  final Agreement compareWithSaved(ReadTx tx, ClusterGeneration line) throws IOException {
-    return new SavedEnd(tx, backups.catalog()).compareWith(line);
+  final Agreement compareWithSaved(ReadTx tx, ClusterGeneration generation) throws IOException {
+    return new SavedEnd(tx, backups.catalog()).compareWith(generation);
   }
 
   static Users.Passwords passwordsOf(ReadTx db, Optional<Inquest> log) throws IOException {

@@ -49,12 +49,12 @@ record KubernetesReview(
     long revision = verdict.offer().revision();
     Set<Encryption> used = dbOperations.planDb().encryptions(plan, verdict);
     ClusterGenerations generations = new ClusterGenerations(backups.catalog());
-    ClusterGeneration line =
+    ClusterGeneration generation =
         generations.choose(
             new Moment.AtRevision(revision), plan.opening().findHistoryToName(generations));
     List<String> warnings =
         new ArrayList<>(
-            new SecretKeys(folder, MachineFiles.all(backups.catalog(), line), revision)
+            new SecretKeys(folder, MachineFiles.all(backups.catalog(), generation), revision)
                 .check(used));
     List<String> lost = new ArrayList<>();
     if (plan.opening().at().isPresent()) {
@@ -71,7 +71,10 @@ record KubernetesReview(
               + revision
               + (verdict.offer().end().equals(LogPosition.START)
                   ? ", which the backups had at "
-                      + verdict.offer().savedUntil(line.reached()).truncatedTo(ChronoUnit.SECONDS)
+                      + verdict
+                          .offer()
+                          .savedUntil(generation.reached())
+                          .truncatedTo(ChronoUnit.SECONDS)
                   : "")
               + "; no backup or disk shows any such write");
     }

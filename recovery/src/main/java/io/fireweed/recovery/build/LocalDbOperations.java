@@ -89,7 +89,7 @@ public record LocalDbOperations(
             machine.cluster().name(),
             machine.id(),
             backups.repository(),
-            node.lineOf(plan).folders());
+            node.generationOf(plan).folders());
     if (count > 0) {
       node.waiter().say("stored " + count + " objects that waited in this machine's spool");
     }
@@ -453,7 +453,7 @@ public record LocalDbOperations(
   @Override
   public void recordRestore(Plan plan, Verdict verdict, ClusterId made) throws IOException {
     // The point is built from its own objects alone, and does not know what comes after them.
-    long undoneUpTo = plan.opening().at().isEmpty() ? 0 : node.lineOf(plan).lastRevision();
+    long undoneUpTo = plan.opening().at().isEmpty() ? 0 : node.generationOf(plan).lastRevision();
     BuiltPoint _ =
         planDb.read(
             plan,

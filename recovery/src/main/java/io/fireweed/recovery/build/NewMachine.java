@@ -89,14 +89,14 @@ public record NewMachine(
     Plans plans = new Plans(catalog.repository(), catalog.clusters().getFirst());
     Optional<Opening> open = plans.findOpen(now).map(Plan::opening);
     ClusterGenerations generations = new ClusterGenerations(catalog);
-    ClusterGeneration line =
+    ClusterGeneration generation =
         generations.choose(
             new Moment.Latest(),
             history.isEmpty() && open.isPresent()
                 ? open.get().findHistoryToName(generations)
                 : history);
     Map<String, FileSet> byMember = new TreeMap<>();
-    for (MachineFiles machine : MachineFiles.all(catalog, line)) {
+    for (MachineFiles machine : MachineFiles.all(catalog, generation)) {
       FileSet set = machine.read(machine.newest());
       if (set.source().kubeadm().isPresent()) {
         set.source().member().ifPresent(name -> byMember.putIfAbsent(name, set));

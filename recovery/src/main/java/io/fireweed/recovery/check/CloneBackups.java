@@ -40,22 +40,23 @@ public record CloneBackups(Node node) {
             one -> one.id() == own.get().nodeId() && node.options().decisions().callsLost(one))) {
       return;
     }
-    for (ClusterGeneration line : new ClusterGenerations(node.backups().catalog()).current()) {
-      if (BackupView.isOf(line, own.get().clusterId())) {
-        requireNone(line, voters);
+    for (ClusterGeneration generation :
+        new ClusterGenerations(node.backups().catalog()).current()) {
+      if (BackupView.isOf(generation, own.get().clusterId())) {
+        requireNone(generation, voters);
       }
     }
   }
 
-  private void requireNone(ClusterGeneration line, List<Peer> voters) {
+  private void requireNone(ClusterGeneration generation, List<Peer> voters) {
     List<Address> known =
         Address.all(voters.stream().flatMap(voter -> voter.clientUrls().stream()).toList());
     Predicate<Head> isHere =
         head -> !Collections.disjoint(known, Address.all(head.listedAddresses()));
-    Optional<Folder> here = findFurthest(line, isHere);
+    Optional<Folder> here = findFurthest(generation, isHere);
     Optional<Folder> there =
         findFurthest(
-                line,
+                generation,
                 isHere
                     .negate()
                     .and(head -> !head.listedAddresses().isEmpty())
@@ -81,8 +82,9 @@ public record CloneBackups(Node node) {
     }
   }
 
-  private static Optional<Folder> findFurthest(ClusterGeneration line, Predicate<Head> wanted) {
-    return line.folders().stream()
+  private static Optional<Folder> findFurthest(
+      ClusterGeneration generation, Predicate<Head> wanted) {
+    return generation.folders().stream()
         .filter(folder -> folder.head().filter(wanted).isPresent())
         .max(Comparator.comparingLong(Folder::lastRevision));
   }

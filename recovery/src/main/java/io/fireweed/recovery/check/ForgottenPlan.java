@@ -96,8 +96,8 @@ public record ForgottenPlan(Node node, Plan plan) {
               .formatted(plan.id(), Bytes.ofUtf8(history)),
           "for the backups that there are now, first: fireweed recover cancel REPO");
     }
-    ClusterGeneration own = node.lineOf(plan);
-    ClusterGenerations lines = new ClusterGenerations(node.backups().catalog());
+    ClusterGeneration own = node.generationOf(plan);
+    ClusterGenerations generations = new ClusterGenerations(node.backups().catalog());
     Optional<Long> made = plan.findClusterId();
     for (Folder folder : folders()) {
       boolean isOwn =
@@ -110,7 +110,7 @@ public record ForgottenPlan(Node node, Plan plan) {
       boolean isLate =
           isBackedUpAfter(folder, GracePeriods.SWITCHOVER)
               && !(folder.reached().isAfter(node.now().plus(GracePeriods.CLOCK_SKEW))
-                  && lines.isReplaced(folder));
+                  && generations.isReplaced(folder));
       if (!isOwn && (isBeyond || isLate)) {
         throw overtakenBy(folder);
       }
@@ -138,7 +138,7 @@ public record ForgottenPlan(Node node, Plan plan) {
               .filter(maker -> !maker.has(Step.ABANDONED, ""))
               .isPresent()
           && saved.stream().allMatch(this::wasUnknownAtOpening)
-          && saved.getFirst().lastRevision() > node.lineOf(plan).lastRevision()) {
+          && saved.getFirst().lastRevision() > node.generationOf(plan).lastRevision()) {
         throw overtakenBy(saved.getFirst());
       }
     }

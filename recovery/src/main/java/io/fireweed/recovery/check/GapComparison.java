@@ -60,11 +60,11 @@ public final class GapComparison {
   private static List<String> unopened(Catalog catalog, long cluster) throws IOException {
     List<String> ids = new ArrayList<>();
     if (catalog.repository().keys().hasIdentity()) {
-      ClusterGenerations lines = new ClusterGenerations(catalog);
-      for (ClusterGeneration line : lines.current()) {
-        if (BackupView.isOf(line, cluster)) {
-          new UnlinkedHistories(lines)
-              .unopenedByRuns(line).stream().map(Folder::id).forEach(ids::add);
+      ClusterGenerations generations = new ClusterGenerations(catalog);
+      for (ClusterGeneration generation : generations.current()) {
+        if (BackupView.isOf(generation, cluster)) {
+          new UnlinkedHistories(generations)
+              .unopenedByRuns(generation).stream().map(Folder::id).forEach(ids::add);
         }
       }
     }

@@ -310,12 +310,12 @@ public record JoinCheck(Node node, ClientProbe.Responder serving) {
 
   /// {@return the backups of a cluster, if the serving one is known to go on from them}
   private Optional<ClusterGeneration> findSaved(long cluster) throws IOException {
-    ClusterGenerations lines = new ClusterGenerations(node.backups().catalog());
+    ClusterGenerations generations = new ClusterGenerations(node.backups().catalog());
     List<ClusterGeneration> own =
-        Stream.concat(lines.current().stream(), lines.replaced().stream())
+        Stream.concat(generations.current().stream(), generations.replaced().stream())
             .filter(
-                line ->
-                    line.folders().stream()
+                generation ->
+                    generation.folders().stream()
                         .anyMatch(folder -> folder.findClusterId().equals(Optional.of(cluster))))
             .toList();
     return own.stream().findFirst().filter(_ -> own.size() == 1 && isOfTheBackups());

@@ -142,8 +142,8 @@ public record Node(
   }
 
   /// {@return the backups that a plan restores}
-  public ClusterGeneration lineOf(Plan plan) throws IOException {
-    return plan.lineIn(backups.catalog());
+  public ClusterGeneration generationOf(Plan plan) throws IOException {
+    return plan.generationIn(backups.catalog());
   }
 
   /// {@return the revision at which a cluster began}

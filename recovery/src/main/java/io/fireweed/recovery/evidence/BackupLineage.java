@@ -153,15 +153,15 @@ public record BackupLineage(
     if (awaitsBackup(cluster)) {
       return List.of();
     }
-    List<ClusterGeneration> lines =
+    List<ClusterGeneration> generations =
         history.isPresent() && isSaved(catalog, cluster)
             ? List.of(named(new ClusterGenerations(catalog)))
             : candidates(cluster, Long.MAX_VALUE);
-    return lines.size() > 1
+    return generations.size() > 1
         ? List.of()
         : Stream.of(
-                lines.stream()
-                    .flatMap(line -> line.folders().stream())
+                generations.stream()
+                    .flatMap(generation -> generation.folders().stream())
                     .flatMap(folder -> folder.head().stream()),
                 findRemembered(cluster, Long.MAX_VALUE).map(KeptHead::head).stream(),
                 headsElsewhere(cluster).stream())
@@ -281,8 +281,8 @@ public record BackupLineage(
       return breaks(serving, revision.get(), "it was given up with plan " + abandoned.get().id());
     }
     try {
-      List<ClusterGeneration> lines = candidates(serving.clusterId(), revision.get());
-      List<String> contending = conflictingHistories(lines);
+      List<ClusterGeneration> generations = candidates(serving.clusterId(), revision.get());
+      List<String> contending = conflictingHistories(generations);
       if (!contending.isEmpty()) {
         return new Result.Breaks(
             Code.SEVERAL_HISTORIES,
@@ -296,28 +296,31 @@ public record BackupLineage(
       }
       Optional<String> outdated = findBelowStart(serving.clusterId(), revision.get());
       if (outdated.isEmpty()) {
-        outdated = findOutdated(serving.clusterId(), lines);
+        outdated = findOutdated(serving.clusterId(), generations);
       }
       if (outdated.isEmpty()) {
         outdated = findOtherOrigin(serving.clusterId());
       }
       Optional<String> broken =
-          outdated.isPresent() ? outdated : findBreak(serving, revision.get(), lines);
+          outdated.isPresent() ? outdated : findBreak(serving, revision.get(), generations);
       Optional<String> spooled = findSpooled(serving.clusterId());
       Optional<String> passed = findSavedAfterRestore(serving.clusterId()).or(() -> spooled);
       Optional<String> why =
-          (broken.isPresent() ? broken : findOnlyInReportOrSpool(serving, revision.get(), lines))
-              .or(() -> findForcedAndCompacted(serving, lines));
+          (broken.isPresent()
+                  ? broken
+                  : findOnlyInReportOrSpool(serving, revision.get(), generations))
+              .or(() -> findForcedAndCompacted(serving, generations));
       return why.isPresent()
           ? breaks(serving, revision.get(), why.get())
           : new Result.Continues(
-              doubt(Code.CHECK_SKIPPED, findCompactedEnd(serving, lines))
+              doubt(Code.CHECK_SKIPPED, findCompactedEnd(serving, generations))
                   .or(() -> doubt(Code.WRITES_MISSING, passed))
                   .or(
                       () ->
                           doubt(
                               Code.SEVERAL_HISTORIES,
-                              findIgnoredHistory(serving.clusterId(), revision.get(), lines))));
+                              findIgnoredHistory(
+                                  serving.clusterId(), revision.get(), generations))));
     } catch (UnavailableException silent) {
       return new Result.Unknown();
     }
@@ -325,45 +328,50 @@ public record BackupLineage(
 
   /// {@return a warning if `--history` ignores later backups that nothing contradicts}
   private Optional<String> findIgnoredHistory(
-      long cluster, long revision, List<ClusterGeneration> lines) {
-    return lines.stream()
-        .filter(_ -> history.isPresent() && lines.size() == 1)
-        .filter(line -> BackupView.isOf(line, cluster) && line.lastRevision() > revision)
+      long cluster, long revision, List<ClusterGeneration> generations) {
+    return generations.stream()
+        .filter(_ -> history.isPresent() && generations.size() == 1)
+        .filter(
+            generation ->
+                BackupView.isOf(generation, cluster) && generation.lastRevision() > revision)
         .findFirst()
         .map(
-            line ->
+            generation ->
                 "another history goes up to revision %d, and may be of this cluster, which is at %d; unless that is a clone's, this is an old copy"
-                    .formatted(line.lastRevision(), revision));
+                    .formatted(generation.lastRevision(), revision));
   }
 
   /// {@return the histories between which a restore would ask the operator to choose}
-  private List<String> conflictingHistories(List<ClusterGeneration> lines) throws IOException {
-    if (history.isPresent() || lines.isEmpty()) {
+  private List<String> conflictingHistories(List<ClusterGeneration> generations)
+      throws IOException {
+    if (history.isPresent() || generations.isEmpty()) {
       return List.of();
     }
-    return lines.size() > 1
-        ? lines.stream().map(ClusterGeneration::id).toList()
-        : strangers(lines.getFirst()).stream()
+    return generations.size() > 1
+        ? generations.stream().map(ClusterGeneration::id).toList()
+        : strangers(generations.getFirst()).stream()
             .flatMap(pair -> Stream.of(pair.one().id(), pair.other().id()))
             .distinct()
             .toList();
   }
 
-  private List<TickDisputes.Conflict> strangers(ClusterGeneration line) throws IOException {
-    return new TickDisputes(catalog, line).conflictsAt(line.lastRevision());
+  private List<TickDisputes.Conflict> strangers(ClusterGeneration generation) throws IOException {
+    return new TickDisputes(catalog, generation).conflictsAt(generation.lastRevision());
   }
 
-  /// {@return the line of `--history`, without folders whose ticks show another cluster}
-  private ClusterGeneration named(ClusterGenerations lines) throws IOException {
-    ClusterGeneration line = lines.choose(new Moment.Latest(), history);
+  /// {@return the generation of `--history`, without folders whose ticks show another cluster}
+  private ClusterGeneration named(ClusterGenerations generations) throws IOException {
+    ClusterGeneration generation = generations.choose(new Moment.Latest(), history);
     String start = history.orElseThrow().strip().toLowerCase(Locale.ROOT);
-    List<Folder> folders = new ArrayList<>(line.folders());
-    for (TickDisputes.Conflict pair : strangers(line)) {
+    List<Folder> folders = new ArrayList<>(generation.folders());
+    for (TickDisputes.Conflict pair : strangers(generation)) {
       if (pair.one().id().startsWith(start) || pair.other().id().startsWith(start)) {
         folders.removeIf(folder -> pair.has(folder) && !folder.id().startsWith(start));
       }
     }
-    return folders.size() == line.folders().size() ? line : lines.generationOf(folders);
+    return folders.size() == generation.folders().size()
+        ? generation
+        : generations.generationOf(folders);
   }
 
   /// {@return evidence that a recovered cluster has lost its db} The cluster id is in the log, so
@@ -383,14 +391,15 @@ public record BackupLineage(
   /// {@return what a cluster of one lacks at a revision} It would serve clients as soon as it
   /// starts.
   public Optional<String> findBeyond(long cluster, long revision) throws IOException {
-    List<ClusterGeneration> lines = history.isPresent() ? List.of() : candidates(cluster, revision);
+    List<ClusterGeneration> generations =
+        history.isPresent() ? List.of() : candidates(cluster, revision);
     Optional<KeptHead> kept =
         findRemembered(cluster, revision).filter(one -> one.revision() > revision);
-    return lines.stream()
-        .filter(line -> lines.size() == 1 && BackupView.isOf(line, cluster))
-        .filter(line -> line.lastRevision() > revision)
+    return generations.stream()
+        .filter(generation -> generations.size() == 1 && BackupView.isOf(generation, cluster))
+        .filter(generation -> generation.lastRevision() > revision)
         .findFirst()
-        .map(line -> "they reach revision " + line.lastRevision())
+        .map(generation -> "they reach revision " + generation.lastRevision())
         .or(() -> kept.map(BackupLineage::describeKept));
   }
 
@@ -399,9 +408,10 @@ public record BackupLineage(
     if (history.isPresent() || Plans.isGivenBack(plans, cluster)) {
       return findOtherOrigin(cluster);
     }
-    List<ClusterGeneration> lines = candidates(cluster, Long.MAX_VALUE);
-    return lines.isEmpty() || lines.stream().anyMatch(line -> BackupView.isOf(line, cluster))
-        ? findOutdated(cluster, lines)
+    List<ClusterGeneration> generations = candidates(cluster, Long.MAX_VALUE);
+    return generations.isEmpty()
+            || generations.stream().anyMatch(generation -> BackupView.isOf(generation, cluster))
+        ? findOutdated(cluster, generations)
         : Optional.of(OTHER_ID);
   }
 
@@ -410,19 +420,21 @@ public record BackupLineage(
   /// Restored directories may be started long after the restore. An agent backs them up within
   /// seconds, so a backup proves nothing. Only a day of backups or the operator's choice settles
   /// it.
-  private Optional<String> findOutdated(long cluster, List<ClusterGeneration> lines)
+  private Optional<String> findOutdated(long cluster, List<ClusterGeneration> generations)
       throws IOException {
     boolean isSettled =
-        lines.stream()
-            .filter(line -> BackupView.isOf(line, cluster))
+        generations.stream()
+            .filter(generation -> BackupView.isOf(generation, cluster))
             .anyMatch(
-                line ->
+                generation ->
                     history.isPresent()
-                        || line.folders().stream().anyMatch(Folder::isAccepted)
-                        || line.findContinuation()
+                        || generation.folders().stream().anyMatch(Folder::isAccepted)
+                        || generation
+                            .findContinuation()
                             .filter(
                                 record ->
-                                    line.reached()
+                                    generation
+                                        .reached()
                                         .isBefore(record.time().plus(GracePeriods.SETTLED)))
                             .isEmpty());
     for (RestoreRecord restore : isSettled ? List.<RestoreRecord>of() : graph().into(cluster)) {
@@ -503,7 +515,7 @@ public record BackupLineage(
 
   /// {@return the writes that the cluster lacks and that only a disk report or the spool holds}
   private Optional<String> findOnlyInReportOrSpool(
-      ClientProbe.Responder serving, long revision, List<ClusterGeneration> lines)
+      ClientProbe.Responder serving, long revision, List<ClusterGeneration> generations)
       throws IOException {
     Keys keys = catalog.repository().keys();
     for (UnusedReport one : unusedReports(serving.clusterId())) {
@@ -515,8 +527,8 @@ public record BackupLineage(
         if (end.isPresent() && !serving.connection().hasRowsOf(end.get(), keys).orElse(true)) {
           return Optional.of(one.told() + ", which reads differently there");
         }
-        for (ClusterGeneration line : lines) {
-          if (one.wasLatelyPassed(catalog, line)) {
+        for (ClusterGeneration generation : generations) {
+          if (one.wasLatelyPassed(catalog, generation)) {
             return Optional.of(one.toldPassed());
           }
         }
@@ -559,12 +571,12 @@ public record BackupLineage(
   }
 
   private Optional<String> findCompactedEnd(
-      ClientProbe.Responder serving, List<ClusterGeneration> lines) throws IOException {
+      ClientProbe.Responder serving, List<ClusterGeneration> generations) throws IOException {
     Optional<ClusterGeneration> compacted =
-        lines.stream()
-            .filter(line -> BackupView.isOf(line, serving.clusterId()))
+        generations.stream()
+            .filter(generation -> BackupView.isOf(generation, serving.clusterId()))
             .max(Comparator.comparingLong(ClusterGeneration::knownRevision))
-            .filter(line -> serving.hasCompacted(line.knownRevision()));
+            .filter(generation -> serving.hasCompacted(generation.knownRevision()));
     return compacted.isEmpty()
             || survivorsOf(serving, compacted.get()) == SurvivingRowCheck.Finding.HAS_END
         ? Optional.empty()
@@ -575,29 +587,29 @@ public record BackupLineage(
   }
 
   private SurvivingRowCheck.Finding survivorsOf(
-      ClientProbe.Responder serving, ClusterGeneration line) throws IOException {
-    if (line.lastRevision() <= comparedRevision) {
+      ClientProbe.Responder serving, ClusterGeneration generation) throws IOException {
+    if (generation.lastRevision() <= comparedRevision) {
       return SurvivingRowCheck.Finding.UNSHOWN;
     }
     return serving
         .connection()
         .survivorsOf(
             new CompactedEnd(
-                line.folders().stream()
+                generation.folders().stream()
                     .max(Comparator.comparingLong(Folder::lastRevision))
                     .map(folder -> new CompactedEnd.Stored(catalog, folder)),
                 remembered.filter(
                     kept ->
                         kept.head().clusterId() == serving.clusterId()
-                            && line.folders().stream()
+                            && generation.folders().stream()
                                 .anyMatch(folder -> folder.id().equals(kept.head().history())))));
   }
 
   /// A forced member may have lacked the last saved writes, and only rows would show it.
   private static Optional<String> findForcedAndCompacted(
-      ClientProbe.Responder serving, List<ClusterGeneration> lines) {
-    return lines.stream()
-        .flatMap(line -> line.folders().stream())
+      ClientProbe.Responder serving, List<ClusterGeneration> generations) {
+    return generations.stream()
+        .flatMap(generation -> generation.folders().stream())
         .flatMap(folder -> folder.head().stream())
         .filter(head -> head.clusterId() == serving.clusterId())
         .max(Comparator.comparingLong(Head::revision))
@@ -626,8 +638,8 @@ public record BackupLineage(
             + "; what it has written stays only in its directories. Then on each machine: fireweed node recover");
   }
 
-  /// {@return the lines that the cluster may have to continue} A restore rules out the other lines
-  /// that the operator could have chosen.
+  /// {@return the generations that the cluster may have to continue} A restore rules out the other
+  /// generations that the operator could have chosen.
   private List<ClusterGeneration> candidates(long cluster, long revision) throws IOException {
     Optional<Plan> maker = Plans.findMaker(plans, cluster);
     List<RestoreRecord> restores = graph().into(cluster, revision);
@@ -646,10 +658,13 @@ public record BackupLineage(
                 || (isNew
                     && (restores.stream().anyMatch(restore -> restore.saw().contains(folder.id()))
                         || folder.record().flatMap(HistoryRecord::restore).isEmpty()));
-    List<ClusterGeneration> lines = new ArrayList<>(new ClusterGenerations(catalog).current());
-    lines.removeIf(
-        line -> !BackupView.isOf(line, cluster) && line.folders().stream().allMatch(isLeftBehind));
-    return lines;
+    List<ClusterGeneration> generations =
+        new ArrayList<>(new ClusterGenerations(catalog).current());
+    generations.removeIf(
+        generation ->
+            !BackupView.isOf(generation, cluster)
+                && generation.folders().stream().allMatch(isLeftBehind));
+    return generations;
   }
 
   private Optional<String> findBreak(
@@ -658,70 +673,78 @@ public record BackupLineage(
     if (all.isEmpty()) {
       return Optional.empty();
     }
-    ClusterGenerations lines = new ClusterGenerations(catalog);
+    ClusterGenerations generations = new ClusterGenerations(catalog);
     long id = serving.clusterId();
-    ClusterGeneration line = history.isPresent() ? named(lines) : all.getFirst();
+    ClusterGeneration generation = history.isPresent() ? named(generations) : all.getFirst();
     // The history that the operator names goes on in the cluster that was restored from it.
-    List<String> named = line.folders().stream().map(Folder::id).toList();
-    for (ClusterGeneration own : BackupView.isOf(line, id) ? List.<ClusterGeneration>of() : all) {
+    List<String> named = generation.folders().stream().map(Folder::id).toList();
+    for (ClusterGeneration own :
+        BackupView.isOf(generation, id) ? List.<ClusterGeneration>of() : all) {
       if (BackupView.isOf(own, id)
           && own.findContinuation()
               .flatMap(HistoryRecord::continues)
               .filter(named::contains)
               .isPresent()) {
-        line = own;
+        generation = own;
       }
     }
-    if (!BackupView.isOf(line, id) && Plans.isGivenBack(plans, id)) {
-      line =
-          lines.generationOf(
+    if (!BackupView.isOf(generation, id) && Plans.isGivenBack(plans, id)) {
+      generation =
+          generations.generationOf(
               catalog.folders().stream().filter(folder -> isOf(folder, id)).toList());
     }
     Optional<Head> head =
-        line.folders().stream()
+        generation.folders().stream()
             .flatMap(folder -> folder.head().stream())
             .max(Comparator.comparingLong(Head::revision).thenComparingLong(Head::appliedIndex));
     Optional<String> why;
-    if (!BackupView.isOf(line, id)) {
+    if (!BackupView.isOf(generation, id)) {
       why = Optional.of(OTHER_ID);
-    } else if (revision < line.lastRevision()) {
-      why = Optional.of("they reach revision " + line.lastRevision());
+    } else if (revision < generation.lastRevision()) {
+      why = Optional.of("they reach revision " + generation.lastRevision());
     } else if (findRemembered(id, revision)
         .filter(kept -> kept.revision() > revision)
         .isPresent()) {
       why = remembered.map(BackupLineage::describeKept);
-    } else if (isBumpedFrom(line, serving, revision)) {
+    } else if (isBumpedFrom(generation, serving, revision)) {
       why = Optional.empty();
     } else if (head.isPresent()) {
-      why = findContradiction(serving, line, head.get());
+      why = findContradiction(serving, generation, head.get());
       if (why.isEmpty() && serving.hasCompacted(head.get().revision())) {
-        why = findRival(serving, line, all);
-        if (why.isEmpty() && survivorsOf(serving, line) == SurvivingRowCheck.Finding.DIFFERS) {
+        why = findRival(serving, generation, all);
+        if (why.isEmpty()
+            && survivorsOf(serving, generation) == SurvivingRowCheck.Finding.DIFFERS) {
           why = Optional.of(OTHER_SURVIVORS);
         }
       }
     } else {
       // Every machine has left that history for another.
       why =
-          Optional.of("they went on with another history than " + line.id())
+          Optional.of("they went on with another history than " + generation.id())
               .filter(_ -> all.size() > 1);
     }
     String cause =
-        BackupView.isOf(line, id) ? "" : "; or repository names an old copy, or another cluster's";
+        BackupView.isOf(generation, id)
+            ? ""
+            : "; or repository names an old copy, or another cluster's";
     return why.map(text -> text + "; it has started empty, or from old copies" + cause);
   }
 
-  /// {@return whether the cluster was restored from this line under the line's own cluster token}
+  /// {@return whether the cluster was restored from this generation under the generation's own
+  /// cluster token}
   ///
   /// A bump compacts at exactly the revision that its record names.
-  private boolean isBumpedFrom(ClusterGeneration line, ClientProbe.Responder serving, long revision)
+  private boolean isBumpedFrom(
+      ClusterGeneration generation, ClientProbe.Responder serving, long revision)
       throws IOException {
     return graph().all().reversed().stream()
         .limit(1)
         .filter(last -> last.clusterId() == serving.clusterId() && last.startRevision() <= revision)
         .filter(
-            last -> line.folders().stream().anyMatch(folder -> folder.id().equals(last.history())))
-        .filter(last -> RestoreGraph.isBumpBetween(line.lastRevision(), last.startRevision()))
+            last ->
+                generation.folders().stream()
+                    .anyMatch(folder -> folder.id().equals(last.history())))
+        .filter(last -> RestoreGraph.isBumpBetween(generation.lastRevision(), last.startRevision()))
         .filter(
             last ->
                 Predecessor.of(catalog, last).stream()
@@ -732,7 +755,8 @@ public record BackupLineage(
                     && serving.canRead(last.startRevision()));
   }
 
-  /// {@return another line that the cluster matches, if it has compacted the end of the named line}
+  /// {@return another generation that the cluster matches, if it has compacted the end of the named
+  /// generation}
   private Optional<String> findRival(
       ClientProbe.Responder serving, ClusterGeneration named, List<ClusterGeneration> all)
       throws IOException {
@@ -755,10 +779,10 @@ public record BackupLineage(
 
   /// Copies that were made after the last segment match the head, so only ticks reveal them.
   private Optional<String> findContradiction(
-      ClientProbe.Responder serving, ClusterGeneration line, Head head) throws IOException {
+      ClientProbe.Responder serving, ClusterGeneration generation, Head head) throws IOException {
     Keys keys = catalog.repository().keys();
     Optional<SavedUsers.Stored> stored =
-        line.folders().stream()
+        generation.folders().stream()
             .filter(folder -> folder.history().equals(head.history()))
             .findFirst()
             .map(folder -> new SavedUsers.Stored(catalog.repository(), folder.path()));
@@ -768,7 +792,7 @@ public record BackupLineage(
             .findContradiction(
                 head, new SavedUsers(stored, remembered.map(KeptHead::folder)), keys);
     Optional<LastTick> tick =
-        line.folders().stream()
+        generation.folders().stream()
             .flatMap(folder -> LastTick.find(folder).stream())
             .max(Comparator.comparing(LastTick::name, ObjectName.ORDER))
             .filter(last -> last.name().to() > head.revision());

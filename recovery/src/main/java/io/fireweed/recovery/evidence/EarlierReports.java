@@ -74,7 +74,8 @@ public record EarlierReports(Node node, Plan plan) {
     for (UnusedReport one : ofThisLine()) {
       if (isBeyond(one, revision) && !plan.has(Step.REPORT, one.seat())) {
         losses.add(describe(one, revision));
-      } else if (!one.isForced() && one.differsFrom(node.backups().catalog(), node.lineOf(plan))) {
+      } else if (!one.isForced()
+          && one.differsFrom(node.backups().catalog(), node.generationOf(plan))) {
         losses.add(one.toldPassed());
       }
     }
@@ -99,7 +100,7 @@ public record EarlierReports(Node node, Plan plan) {
             .toList();
     List<UnusedReport> found = new ArrayList<>();
     for (UnusedReport one : UnusedReport.all(earlier)) {
-      if (one.isFor(node.lineOf(plan))) {
+      if (one.isFor(node.generationOf(plan))) {
         found.add(one);
       }
     }

@@ -80,7 +80,8 @@ public record LocalBackups(Node node, Plan plan) {
     return standby.isEmpty() || findKept(revision).isPresent()
         ? Optional.empty()
         : PointCheck.findInStandby(
-            standby.get(), new Comparison(node.backups().catalog(), node.lineOf(plan), revision));
+            standby.get(),
+            new Comparison(node.backups().catalog(), node.generationOf(plan), revision));
   }
 
   /// {@return the changes of users and roles that the point lacks} This waits until the point is
@@ -94,7 +95,7 @@ public record LocalBackups(Node node, Plan plan) {
     }
     Head last = kept.orElseThrow();
     Optional<Head> stored =
-        node.lineOf(plan).folders().stream()
+        node.generationOf(plan).folders().stream()
             .flatMap(folder -> folder.head().stream())
             .max(Comparator.comparingLong(Head::appliedIndex))
             .filter(head -> head.clusterId() == last.clusterId() && last.hasLaterUsersThan(head));
@@ -182,7 +183,7 @@ public record LocalBackups(Node node, Plan plan) {
   }
 
   private Optional<KeptHead> findLast() throws IOException {
-    List<String> line = node.lineOf(plan).folders().stream().map(Folder::history).toList();
+    List<String> line = node.generationOf(plan).folders().stream().map(Folder::history).toList();
     List<String> known = node.backups().catalog().folders().stream().map(Folder::history).toList();
     Optional<Long> made = plan.findClusterId();
     return node.files().keptHeads().stream()

@@ -178,7 +178,7 @@ public final class OldDirectory {
     Optional<Long> cluster = findCluster(place);
     Optional<Plan> maker = node.plans().findAbandoned(cluster);
     return maker.isPresent()
-            && node.lineOf(plan).folders().stream()
+            && node.generationOf(plan).folders().stream()
                 .noneMatch(folder -> folder.findClusterId().equals(cluster))
         ? maker
         : Optional.empty();
@@ -399,7 +399,7 @@ public final class OldDirectory {
     }
     long there = findRevision(other).orElse(0L);
     Optional<MemberDir> own = node.directories().findRemains();
-    return there <= node.lineOf(plan).lastRevision()
+    return there <= node.generationOf(plan).lastRevision()
         || (own.isPresent() && there <= findRevision(own.get()).orElse(0L));
   }
 

@@ -63,7 +63,7 @@ public record OtherRepositoryCheck(
     Optional<Long> later =
         new ClusterGenerations(catalog)
             .current().stream()
-                .flatMap(line -> line.folders().stream())
+                .flatMap(generation -> generation.folders().stream())
                 .filter(
                     folder ->
                         folder.lastRevision() > revision

@@ -81,7 +81,7 @@ public final class RemoteBackups {
   private Optional<Lack> findBeyondBackups() throws IOException {
     List<Folder> current =
         new ClusterGenerations(backups.catalog())
-            .current().stream().flatMap(line -> line.folders().stream()).toList();
+            .current().stream().flatMap(generation -> generation.folders().stream()).toList();
     String advice = "run this command on every machine " + other.switching();
     return findIn(
             other.contents(),
@@ -95,7 +95,7 @@ public final class RemoteBackups {
   private Optional<Lack> findBeyondPoint(Plan plan, Verdict verdict, Set<Long> ignored)
       throws IOException {
     Catalog catalog = backups.catalog();
-    List<Folder> folders = plan.lineIn(catalog).folders();
+    List<Folder> folders = plan.generationIn(catalog).folders();
     Map<Long, Long> users = OtherRepository.authRevisionsOf(folders);
     users.keySet().removeAll(ignored);
     Optional.ofNullable(plan.reports().get(verdict.source()))
@@ -159,9 +159,9 @@ public final class RemoteBackups {
         all.folders().stream()
             .filter(one -> one.cluster().equals(plans.cluster()) || one.lastRevision() > revision)
             .toList();
-    for (ClusterGeneration line : new ClusterGenerations(backups.catalog()).current()) {
+    for (ClusterGeneration generation : new ClusterGenerations(backups.catalog()).current()) {
       Optional<RenamedCluster> found =
-          RenamedCluster.find(new Catalog(all.repository(), further, List.of()), line);
+          RenamedCluster.find(new Catalog(all.repository(), further, List.of()), generation);
       if (found.isPresent()) {
         return Optional.of(new Lack(found.get().revision(), found.get().message(), advice));
       }

@@ -155,7 +155,7 @@ public record RestartedMembers(Node node, Plan plan) {
       return Optional.empty();
     }
     Offer point = verdict.get().offer();
-    return Optional.of(node.lineOf(plan).lastRevision())
+    return Optional.of(node.generationOf(plan).lastRevision())
         .filter(saved -> saved > verdict.get().reachedRevision())
         .filter(_ -> !StoredSentences.mayConcernRevisions(point.losses()));
   }
@@ -167,7 +167,7 @@ public record RestartedMembers(Node node, Plan plan) {
     if (catalog.folders().stream().noneMatch(folder -> folder.history().equals(head.history()))) {
       return new ClusterGenerations(catalog).current().size() == 1;
     }
-    return node.lineOf(plan).folders().stream()
+    return node.generationOf(plan).folders().stream()
         .anyMatch(folder -> folder.history().equals(head.history()));
   }
 }

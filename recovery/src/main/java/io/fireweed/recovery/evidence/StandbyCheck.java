@@ -66,7 +66,9 @@ public record StandbyCheck(Machine machine, BackupLineage lineage, Consumer<Stri
         point.hasHistoryIn(catalog)
             ? new ClusterGenerations(catalog)
                 .current().stream()
-                    .anyMatch(line -> point.isOf(line) && BackupView.isOf(line, cluster))
+                    .anyMatch(
+                        generation ->
+                            point.isOf(generation) && BackupView.isOf(generation, cluster))
             : point.isAheadOf(catalog);
     // The cluster is asked last, because the standby may still be following it.
     return isOfCluster

@@ -191,11 +191,11 @@ public record SuccessorSearch(BackupView backups, Plans plans) {
               "To lose those writes"));
     }
     Catalog catalog = backups.catalog();
-    for (ClusterGeneration line :
+    for (ClusterGeneration generation :
         history.isPresent()
             ? List.<ClusterGeneration>of()
             : new ClusterGenerations(catalog).current()) {
-      Optional<Predecessor> old = plans.findOutdated(catalog, line);
+      Optional<Predecessor> old = plans.findOutdated(catalog, generation);
       if (old.isPresent()) {
         return Optional.of(
             new Sign(
@@ -264,9 +264,9 @@ public record SuccessorSearch(BackupView backups, Plans plans) {
     if (history.isEmpty()) {
       return Optional.empty();
     }
-    ClusterGenerations lines = new ClusterGenerations(backups.catalog());
-    ClusterGeneration named = lines.choose(new Moment.Latest(), history);
-    Optional<Folder> heir = lines.findSuccessor(named);
+    ClusterGenerations generations = new ClusterGenerations(backups.catalog());
+    ClusterGeneration named = generations.choose(new Moment.Latest(), history);
+    Optional<Folder> heir = generations.findSuccessor(named);
     return plans.findAbandoned(heir.flatMap(Folder::findClusterId)).isPresent()
         ? Optional.empty()
         : heir.map(folder -> Replacements.describeSuccessor(named, folder));

@@ -103,7 +103,7 @@ public record SoleCluster(Settings.Cluster cluster, Consumer<String> notes, Inst
           new ClusterGenerations(catalog)
               .dividedBy(history).stream()
                   .skip(1)
-                  .flatMap(line -> line.folders().stream())
+                  .flatMap(generation -> generation.folders().stream())
                   .filter(
                       folder ->
                           folder.head().filter(head -> BackupReads.isFresh(head, now)).isPresent())

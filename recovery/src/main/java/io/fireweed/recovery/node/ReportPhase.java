@@ -544,15 +544,16 @@ final class ReportPhase {
       return;
     }
     Rewind rewind = back.orElseThrow().opening().rewind().orElseThrow();
-    ClusterGeneration line = node.lineOf(plan);
-    if (rewind.undoes(line, offer.revision()) && offer.revision() < then.get().startRevision()) {
+    ClusterGeneration generation = node.generationOf(plan);
+    if (rewind.undoes(generation, offer.revision())
+        && offer.revision() < then.get().startRevision()) {
       String id = back.orElseThrow().id();
       throw new RefusedException(
           Code.PLAN_OUTDATED,
           "this recovery would bring back the writes up to revision %d that plan %s has undone: no disk or backup is left of the cluster that went back in time"
               .formatted(offer.revision(), id),
           "to go back again: fireweed recover cancel REPO; fireweed recover REPO --at "
-              + rewind.word(line)
+              + rewind.word(generation)
               + rewind.dropped().map(_ -> " --drop-stale-locks").orElse("")
               + ". To have those writes after all, end both plans: fireweed recover cancel REPO; fireweed recover cancel REPO --id "
               + id

@@ -24,15 +24,16 @@ import java.util.stream.Stream;
 /// restores the last revision that was saved by that time.
 ///
 /// @param revision the revision that was chosen for the time
-public record TimeGap(ClusterGeneration line, Instant time, long revision) {
+public record TimeGap(ClusterGeneration generation, Instant time, long revision) {
 
   /// Refuses a time after the backups had stopped.
   public void requireCovered(Catalog catalog, Instant now) throws IOException {
     for (RestoreRecord restore : RestoreGraph.of(catalog).all().reversed()) {
       if (restore.revision() < revision
           && restore.time().isBefore(time)
-          && line.endsBefore(restore.time())
-          && line.folders().stream().anyMatch(folder -> folder.id().equals(restore.history()))) {
+          && generation.endsBefore(restore.time())
+          && generation.folders().stream()
+              .anyMatch(folder -> folder.id().equals(restore.history()))) {
         throw new RefusedException(
             Code.POINT_UNAVAILABLE,
             "cannot recover to %s: the backups end earlier, with revision %d, and a restore of %s went back to revision %d"
@@ -43,43 +44,45 @@ public record TimeGap(ClusterGeneration line, Instant time, long revision) {
                     restore.revision()),
             "for what that restore began with, run the command again with --at %s; for the writes that it left out too, with --at %s. For all that the disks have, leave --at out"
                 .formatted(
-                    point(catalog, line, restore.revision()), point(catalog, line, revision)));
+                    point(catalog, generation, restore.revision()),
+                    point(catalog, generation, revision)));
       }
     }
     Duration twoRuns =
-        line.folders().stream()
+        generation.folders().stream()
             .flatMap(folder -> folder.head().stream())
             .map(head -> head.every().multipliedBy(2))
             .max(Comparator.naturalOrder())
             .orElse(Duration.ZERO);
-    if (line.endsBefore(time.minus(twoRuns))) {
+    if (generation.endsBefore(time.minus(twoRuns))) {
       if (time.isAfter(now.plus(GracePeriods.CLOCK_SKEW))) {
         throw new RefusedException(
             Code.POINT_UNAVAILABLE,
             "--at names %s, which is in the future: this machine's time is %s"
                 .formatted(time, now.truncatedTo(ChronoUnit.SECONDS)),
             "check the date and the time zone. For all that the disks have, leave --at out. For the end of the backups, run the command again with --at "
-                + point(catalog, line, revision));
+                + point(catalog, generation, revision));
       }
       throw new RefusedException(
           Code.POINT_UNAVAILABLE,
           "cannot recover to %s: the backups end at %s, with revision %d, and disks or spools may have later writes"
-              .formatted(time, line.reached().truncatedTo(ChronoUnit.SECONDS), revision),
+              .formatted(time, generation.reached().truncatedTo(ChronoUnit.SECONDS), revision),
           "if the cluster runs, first: fireweed backup. For all that the disks have, leave --at out. For the end of the backups, run the command again with --at "
-              + point(catalog, line, revision));
+              + point(catalog, generation, revision));
     }
   }
 
-  /// {@return what follows `--at` for a revision of a line} After a restore without a bump, a
+  /// {@return what follows `--at` for a revision of a generation} After a restore without a bump, a
   /// revision alone stands for that of the later cluster.
-  static String point(Catalog catalog, ClusterGeneration line, long at) {
+  static String point(Catalog catalog, ClusterGeneration generation, long at) {
     boolean isShared =
         catalog.folders().stream()
             .filter(
-                folder -> line.folders().stream().noneMatch(own -> own.id().equals(folder.id())))
+                folder ->
+                    generation.folders().stream().noneMatch(own -> own.id().equals(folder.id())))
             .flatMap(folder -> folder.data().stream())
             .anyMatch(name -> name.from() <= at && at <= name.to());
-    return "rev:" + at + (isShared ? " --history " + ShellWord.of(line.id()) : "");
+    return "rev:" + at + (isShared ? " --history " + ShellWord.of(generation.id()) : "");
   }
 
   /// {@return a warning if revisions that were saved later may have been written before the time}
@@ -87,7 +90,7 @@ public record TimeGap(ClusterGeneration line, Instant time, long revision) {
     if (wasWatched(catalog)) {
       return Optional.empty();
     }
-    return Stream.concat(line.data(), line.ticks())
+    return Stream.concat(generation.data(), generation.ticks())
         .filter(name -> name.to() > revision && name.timeMillis() != 0)
         .min(Comparator.comparing(ObjectName::time))
         .filter(next -> next.kind() != ObjectKind.TICK && next.to() > revision + 1)
@@ -100,7 +103,7 @@ public record TimeGap(ClusterGeneration line, Instant time, long revision) {
 
   /// {@return whether the segment with the next revision says when that was written}
   private boolean wasWatched(Catalog catalog) throws IOException {
-    for (Folder folder : line.folders()) {
+    for (Folder folder : generation.folders()) {
       for (ObjectName name : folder.all(ObjectKind.SEGMENT)) {
         if (name.from() <= revision
             && revision < name.to()

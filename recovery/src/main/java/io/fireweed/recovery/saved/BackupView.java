@@ -27,7 +27,7 @@ public interface BackupView {
   /// @param membersRevision the revision at which the members were listed. Later ticks do not
   ///     record members.
   /// @param history of the folder that it is built from
-  /// @param line the ids of all folders with that history
+  /// @param generation the ids of all folders with that history
   /// @param ends its base, and the last object that it needs
   /// @param losses what it is known to lack
   record Saved(
@@ -112,9 +112,9 @@ public interface BackupView {
 
   /// {@return whether some backups may belong to a cluster} A copy that lacks its records has no
   /// cluster id, and matches any cluster.
-  static boolean isOf(ClusterGeneration line, long cluster) {
+  static boolean isOf(ClusterGeneration generation, long cluster) {
     List<Long> ids =
-        line.folders().stream().flatMap(folder -> folder.findClusterId().stream()).toList();
-    return ids.contains(cluster) || (ids.isEmpty() && !line.folders().isEmpty());
+        generation.folders().stream().flatMap(folder -> folder.findClusterId().stream()).toList();
+    return ids.contains(cluster) || (ids.isEmpty() && !generation.folders().isEmpty());
   }
 }

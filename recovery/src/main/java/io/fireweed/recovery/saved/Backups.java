@@ -230,20 +230,20 @@ public final class Backups implements BackupView {
 
   private BuiltPoint build(Opening opening, Moment moment, Optional<String> history)
       throws IOException {
-    ClusterGeneration line = new ClusterGenerations(catalog).choose(moment, history);
-    Optional<Pin> pin = opening.rewind().flatMap(rewind -> findPin(opening, rewind, line));
+    ClusterGeneration generation = new ClusterGenerations(catalog).choose(moment, history);
+    Optional<Pin> pin = opening.rewind().flatMap(rewind -> findPin(opening, rewind, generation));
     Optional<BuiltPoint> kept =
         findUnused()
             .filter(
                 point ->
-                    point.revision() == opening.at().orElse(line.lastRevision())
+                    point.revision() == opening.at().orElse(generation.lastRevision())
                         && pin.stream()
                             .allMatch(one -> one.objects().contains(point.chain().base()))
                         && point
                             .generation()
                             .data()
                             .collect(Collectors.toSet())
-                            .equals(line.data().collect(Collectors.toSet())));
+                            .equals(generation.data().collect(Collectors.toSet())));
     BuiltPoint point = kept.isPresent() ? kept.get() : build(catalog, moment, history, pin);
     return point.lacking(opening.rewind().map(Rewind::losses).orElse(List.of()));
   }
@@ -273,8 +273,8 @@ public final class Backups implements BackupView {
   }
 
   /// {@return a pin on the objects that made up a plan's point when the plan was written}
-  private Optional<Pin> findPin(Opening opening, Rewind rewind, ClusterGeneration line) {
-    List<ObjectName> objects = rewind.objectsIn(line);
+  private Optional<Pin> findPin(Opening opening, Rewind rewind, ClusterGeneration generation) {
+    List<ObjectName> objects = rewind.objectsIn(generation);
     if (objects.size() < rewind.digests().size()) {
       throw new CorruptException(
           Code.BACKUP_DAMAGED,

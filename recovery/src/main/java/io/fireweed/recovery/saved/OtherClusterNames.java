@@ -42,10 +42,10 @@ public final class OtherClusterNames {
   /// {@return a finding if the cluster's backups continue under another name, beyond its revision}
   public Optional<Finding> findLack(
       ClientProbe.Responder serving, Catalog own, Consumer<String> unchecked) throws IOException {
-    for (ClusterGeneration line : new ClusterGenerations(own).current()) {
+    for (ClusterGeneration generation : new ClusterGenerations(own).current()) {
       Optional<RenamedCluster> renamed =
-          BackupView.isOf(line, serving.clusterId())
-              ? RenamedCluster.find(whole(own, unchecked), line)
+          BackupView.isOf(generation, serving.clusterId())
+              ? RenamedCluster.find(whole(own, unchecked), generation)
               : Optional.empty();
       if (renamed.isPresent()
           && serving.findRevision().filter(at -> at < renamed.get().revision()).isPresent()) {

@@ -279,8 +279,8 @@ public final class OtherRepository implements Closeable {
     }
     Set<Long> seen = new HashSet<>();
     Set<Long> contested = new HashSet<>();
-    for (ClusterGeneration line : new ClusterGenerations(listed).current()) {
-      line.folders().stream()
+    for (ClusterGeneration generation : new ClusterGenerations(listed).current()) {
+      generation.folders().stream()
           .flatMap(folder -> folder.findClusterId().stream())
           .distinct()
           .filter(id -> !seen.add(id))

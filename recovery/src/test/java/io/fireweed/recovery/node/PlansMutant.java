@@ -52,8 +52,8 @@ enum PlansMutant {
   THE_CLUSTER_ID_IS_ENOUGH(
       new Edit(
           "evidence.BackupLineage",
-          "} else if (revision < line.lastRevision()) {",
-          "} else if (true) { why = Optional.empty(); } else if (revision < line.lastRevision()) {")),
+          "} else if (revision < generation.lastRevision()) {",
+          "} else if (true) { why = Optional.empty(); } else if (revision < generation.lastRevision()) {")),
   A_DOWN_STEP_COUNTS_FOR_EVER(
       Edit.returning("fence.DownSteps", "isFresh(String name, Label step) {", "true")),
   AN_OPEN_PORT_DOES_NOT_COUNT(

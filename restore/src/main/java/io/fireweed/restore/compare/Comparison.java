@@ -16,8 +16,8 @@ import java.util.Optional;
 /// had. Rows are expensive, so the caller fetches them only if [#needsRows] says so.
 ///
 /// @param catalog all backups under the point's `cluster.name`
-/// @param line the backups that lead to the point
-public record Comparison(Catalog catalog, ClusterGeneration line, long revision) {
+/// @param generation the backups that lead to the point
+public record Comparison(Catalog catalog, ClusterGeneration generation, long revision) {
   /// Whether the point has the rows of a state's last revision.
   public enum Rows {
     SAME,
@@ -46,7 +46,7 @@ public record Comparison(Catalog catalog, ClusterGeneration line, long revision)
     if (rows == Rows.DIFFERENT && !hasReplaced(state.history())) {
       return Relation.DIVERGED;
     }
-    if (state.revision() >= line.knownRevision()
+    if (state.revision() >= generation.knownRevision()
         && state.head().filter(this::lacksUsersOf).isPresent()) {
       return Relation.LACKS_USERS;
     }
@@ -58,16 +58,16 @@ public record Comparison(Catalog catalog, ClusterGeneration line, long revision)
   }
 
   public boolean isOfCluster(long clusterId) {
-    return line.folders().stream().anyMatch(folder -> isOf(folder, clusterId));
+    return generation.folders().stream().anyMatch(folder -> isOf(folder, clusterId));
   }
 
   public boolean isOfHistory(String history) {
-    return line.folders().stream().anyMatch(folder -> folder.history().equals(history));
+    return generation.folders().stream().anyMatch(folder -> folder.history().equals(history));
   }
 
   /// {@return whether a cluster that existed at this time may run in place of the point's cluster}
   public boolean isReplacedBy(long clusterId, Instant time) {
-    return !catalog.hasBackupsOf(clusterId) && time.isAfter(line.reached());
+    return !catalog.hasBackupsOf(clusterId) && time.isAfter(generation.reached());
   }
 
   public boolean lacksUsersOf(Head head) {
@@ -75,12 +75,12 @@ public record Comparison(Catalog catalog, ClusterGeneration line, long revision)
   }
 
   private Optional<Head> findNewestHead() {
-    return line.folders().stream()
+    return generation.folders().stream()
         .flatMap(folder -> folder.head().stream())
         .max(Comparator.comparingLong(Head::appliedIndex));
   }
 
-  /// {@return the folders outside the line that may have saved the same cluster as the state}
+  /// {@return the folders outside the generation that may have saved the same cluster as the state}
   private List<Folder> rivalsOf(SavedState state) {
     return isOfHistory(state.history())
         ? List.of()
@@ -95,7 +95,7 @@ public record Comparison(Catalog catalog, ClusterGeneration line, long revision)
   }
 
   private boolean hasReplaced(String history) {
-    return line.folders().stream()
+    return generation.folders().stream()
         .flatMap(folder -> folder.record().stream())
         .anyMatch(record -> record.replaces().containsKey(history));
   }

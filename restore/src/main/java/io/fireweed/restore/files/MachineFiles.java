@@ -30,7 +30,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 
-/// The sets of files that one machine has saved in a line of history.
+/// The sets of files that one machine has saved in a cluster generation.
 ///
 /// @param sets at least one, the oldest first
 /// @param earlier those of any machine that were saved before, the last first
@@ -44,10 +44,11 @@ public record MachineFiles(
   /// {@return those of every machine that has any, the one that has saved last first}
   ///
   /// A machine that has saved nothing since a restore has those from before it.
-  public static List<MachineFiles> all(Catalog catalog, ClusterGeneration line) throws IOException {
+  public static List<MachineFiles> all(Catalog catalog, ClusterGeneration generation)
+      throws IOException {
     List<MachineFiles> found = new ArrayList<>();
     Set<String> seen = new HashSet<>();
-    for (Optional<ClusterGeneration> at = Optional.of(line);
+    for (Optional<ClusterGeneration> at = Optional.of(generation);
         at.isPresent() && seen.add(at.get().id());
         at = findEarlier(catalog, at.get())) {
       found.addAll(in(catalog, at.get()));
@@ -63,9 +64,9 @@ public record MachineFiles(
     return List.copyOf(all.values());
   }
 
-  private static Optional<ClusterGeneration> findEarlier(Catalog catalog, ClusterGeneration line)
-      throws IOException {
-    Optional<String> history = line.findContinuation().flatMap(HistoryRecord::continues);
+  private static Optional<ClusterGeneration> findEarlier(
+      Catalog catalog, ClusterGeneration generation) throws IOException {
+    Optional<String> history = generation.findContinuation().flatMap(HistoryRecord::continues);
     try {
       return history.isEmpty()
           ? Optional.empty()
@@ -75,9 +76,10 @@ public record MachineFiles(
     }
   }
 
-  private static List<MachineFiles> in(Catalog catalog, ClusterGeneration line) throws IOException {
+  private static List<MachineFiles> in(Catalog catalog, ClusterGeneration generation)
+      throws IOException {
     Map<String, SortedSet<StoredSet>> byMachine = new TreeMap<>();
-    for (Folder folder : line.folders()) {
+    for (Folder folder : generation.folders()) {
       for (StoredSet set : StoredSet.all(catalog.repository(), folder.path())) {
         byMachine
             .computeIfAbsent(

@@ -32,12 +32,13 @@ public record PointFiles(String machine, StoredSet stored, FileSet set, List<Str
   public static List<PointFiles> all(
       Catalog catalog, Moment moment, Optional<String> history, Optional<String> wanted)
       throws IOException {
-    ClusterGenerations lines = new ClusterGenerations(catalog);
+    ClusterGenerations generations = new ClusterGenerations(catalog);
     // The newest files must be at hand however the data is damaged.
     ResolvedPoint bearing =
         moment instanceof Moment.Latest
-            ? new ResolvedPoint(lines.choose(moment, history), Long.MAX_VALUE, List.of(), List.of())
-            : ResolvedPoint.of(catalog, lines, moment, history);
+            ? new ResolvedPoint(
+                generations.choose(moment, history), Long.MAX_VALUE, List.of(), List.of())
+            : ResolvedPoint.of(catalog, generations, moment, history);
     List<MachineFiles> machines = MachineFiles.all(catalog, bearing.generation());
     if (machines.isEmpty()) {
       throw new NotFoundException(

@@ -66,9 +66,9 @@ public final class TokenSearch {
         : new TokenSearch(keys, point.revision()).in(catalog, point.generation());
   }
 
-  private Optional<ServerToken> in(Catalog catalog, ClusterGeneration line) {
+  private Optional<ServerToken> in(Catalog catalog, ClusterGeneration generation) {
     try {
-      for (MachineFiles machine : MachineFiles.all(catalog, line)) {
+      for (MachineFiles machine : MachineFiles.all(catalog, generation)) {
         Optional<ServerToken> found = findIn(machine);
         if (found.isPresent()) {
           return found;

@@ -138,9 +138,10 @@ public record LockSearch(LockPolicy policy, Predicate<Bytes> selection) {
       Catalog catalog, BuiltPoint point, Scratch scratch, Comparison comparison)
       throws IOException {
     try {
-      ClusterGenerations lines = new ClusterGenerations(catalog);
-      ClusterGeneration own = lines.choose(new Latest(), Optional.of(point.chain().folder().id()));
-      Optional<String> heir = lines.findSuccessor(own).map(Folder::id);
+      ClusterGenerations generations = new ClusterGenerations(catalog);
+      ClusterGeneration own =
+          generations.choose(new Latest(), Optional.of(point.chain().folder().id()));
+      Optional<String> heir = generations.findSuccessor(own).map(Folder::id);
       if (heir.isEmpty() && own.lastRevision() <= point.revision()) {
         return StaleLocks.NONE;
       }
@@ -152,7 +153,7 @@ public record LockSearch(LockPolicy policy, Predicate<Bytes> selection) {
         return StaleLocks.NONE;
       }
       StaleLocks stale = comparison.of(leased, heir.orElse(own.id()), heir.isPresent());
-      for (ClusterGeneration left : lines.deadEnds(own)) {
+      for (ClusterGeneration left : generations.deadEnds(own)) {
         if (left.lastRevision() > point.revision()) {
           stale = stale.and(inDeadEnd(comparison, leased, left.id(), !left.equals(own)));
         }

@@ -452,7 +452,7 @@ public final class Plan {
   }
 
   /// {@return the backups that it restores}
-  public ClusterGeneration lineIn(Catalog catalog) throws IOException {
+  public ClusterGeneration generationIn(Catalog catalog) throws IOException {
     ClusterGenerations generations = new ClusterGenerations(catalog);
     return generations.choose(new Moment.Latest(), opening().findHistoryToName(generations));
   }

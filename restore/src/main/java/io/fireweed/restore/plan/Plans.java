@@ -161,11 +161,12 @@ public final class Plans {
   }
 
   /// {@return the cluster that went on after `fireweed restore` had taken its newest point for a
-  /// line} A day of backups settles that; and a plan leaves nothing behind unasked.
-  public Optional<Predecessor> findOutdated(Catalog catalog, ClusterGeneration line)
+  /// generation} A day of backups settles that; and a plan leaves nothing behind unasked.
+  public Optional<Predecessor> findOutdated(Catalog catalog, ClusterGeneration generation)
       throws IOException {
     for (Predecessor old :
-        Predecessor.goneOn(catalog, new ClusterGenerations(catalog), line, line.reached())) {
+        Predecessor.goneOn(
+            catalog, new ClusterGenerations(catalog), generation, generation.reached())) {
       if (old.restore().isOfNewestPoint()
           && old.has(old.restore().history())
           && findMaker(old.restore().clusterId()).isEmpty()) {

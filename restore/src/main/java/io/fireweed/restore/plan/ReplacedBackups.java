@@ -88,17 +88,17 @@ public record ReplacedBackups(Code code, String text, String hint) {
   private static Optional<ReplacedBackups> findAbandoned(Catalog catalog, Plans plans)
       throws IOException {
     Map<Long, Plan> abandoned = Plans.abandoned(plans.all());
-    for (ClusterGeneration line :
+    for (ClusterGeneration generation :
         abandoned.isEmpty()
             ? List.<ClusterGeneration>of()
             : new ClusterGenerations(catalog).current()) {
-      Optional<Plan> maker = line.folders().getFirst().findClusterId().map(abandoned::get);
+      Optional<Plan> maker = generation.folders().getFirst().findClusterId().map(abandoned::get);
       if (maker.isPresent()) {
         return Optional.of(
             new ReplacedBackups(
                 Code.SEVERAL_HISTORIES,
                 "the newest backups, in history %s, belong to the cluster that was given up with plan %s"
-                    .formatted(Bytes.ofUtf8(line.id()), maker.get().id()),
+                    .formatted(Bytes.ofUtf8(generation.id()), maker.get().id()),
                 "keep its members stopped. Once the right cluster runs, accept it: fireweed accept -c FILE"));
       }
     }

@@ -64,18 +64,20 @@ public record Rewind(
     return new Rewind(revision, moment, digests, losses, Optional.of(locks));
   }
 
-  /// {@return those of its objects that a line still has, the base first}
-  public List<ObjectName> objectsIn(ClusterGeneration line) {
+  /// {@return those of its objects that a generation still has, the base first}
+  public List<ObjectName> objectsIn(ClusterGeneration generation) {
     return digests.stream()
-        .flatMap(digest -> line.data().filter(name -> name.digest().equals(digest)).limit(1))
+        .flatMap(digest -> generation.data().filter(name -> name.digest().equals(digest)).limit(1))
         .toList();
   }
 
   /// {@return whether its revision alone may give later users} Each change of them brings a base.
-  private boolean hasLaterBase(ClusterGeneration line) {
-    Instant own = objectsIn(line).stream().map(ObjectName::time).findFirst().orElse(Instant.EPOCH);
+  private boolean hasLaterBase(ClusterGeneration generation) {
+    Instant own =
+        objectsIn(generation).stream().map(ObjectName::time).findFirst().orElse(Instant.EPOCH);
     return !digests.isEmpty()
-        && line.data()
+        && generation
+            .data()
             .anyMatch(
                 name ->
                     name.kind() == ObjectKind.BASE
@@ -83,14 +85,15 @@ public record Rewind(
                         && name.time().isAfter(own));
   }
 
-  /// {@return whether the newest point of a line, at some revision, may have what this undoes}
-  public boolean undoes(ClusterGeneration line, long newest) {
+  /// {@return whether the newest point of a generation, at some revision, may have what this
+  /// undoes}
+  public boolean undoes(ClusterGeneration generation, long newest) {
     return revision < newest
-        || (revision == newest && !moment.startsWith("rev:") && hasLaterBase(line));
+        || (revision == newest && !moment.startsWith("rev:") && hasLaterBase(generation));
   }
 
   /// {@return what names it after `@` or `--at`} A revision outlives a pin, and needs no clock.
-  public String word(ClusterGeneration line) {
-    return hasLaterBase(line) ? ShellWord.of(moment) : "rev:" + revision;
+  public String word(ClusterGeneration generation) {
+    return hasLaterBase(generation) ? ShellWord.of(moment) : "rev:" + revision;
   }
 }

@@ -42,8 +42,9 @@ public record UnusedReport(Plan plan, String seat, Report report) {
   }
 
   /// {@return whether its plan was for those backups, in the same repository}
-  public boolean isFor(ClusterGeneration line) {
-    return line.folders().stream().anyMatch(folder -> folder.id().equals(plan.opening().history()));
+  public boolean isFor(ClusterGeneration generation) {
+    return generation.folders().stream()
+        .anyMatch(folder -> folder.id().equals(plan.opening().history()));
   }
 
   /// {@return whether its disk was of the cluster of some backups} Histories have other ids in the
@@ -81,17 +82,17 @@ public record UnusedReport(Plan plan, String seat, Report report) {
   }
 
   /// {@return whether the backups have gone on with other writes in the place of its last}
-  public boolean differsFrom(Catalog catalog, ClusterGeneration line) throws IOException {
-    return findParting(catalog, line).isPresent();
+  public boolean differsFrom(Catalog catalog, ClusterGeneration generation) throws IOException {
+    return findParting(catalog, generation).isPresent();
   }
 
   /// {@return whether they have within their last day} Nothing mends that, so it is no alarm for
   /// ever.
-  public boolean wasLatelyPassed(Catalog catalog, ClusterGeneration line) throws IOException {
+  public boolean wasLatelyPassed(Catalog catalog, ClusterGeneration generation) throws IOException {
     return !isForced()
-        && isFor(line)
-        && findParting(catalog, line)
-            .filter(name -> line.reached().isBefore(name.time().plus(GracePeriods.SETTLED)))
+        && isFor(generation)
+        && findParting(catalog, generation)
+            .filter(name -> generation.reached().isBefore(name.time().plus(GracePeriods.SETTLED)))
             .isPresent();
   }
 
@@ -99,10 +100,10 @@ public record UnusedReport(Plan plan, String seat, Report report) {
     return StoredSentences.overwritten(told());
   }
 
-  private Optional<ObjectName> findParting(Catalog catalog, ClusterGeneration line)
+  private Optional<ObjectName> findParting(Catalog catalog, ClusterGeneration generation)
       throws IOException {
     Optional<Position> end = findEnd(catalog.repository());
-    for (Folder folder : end.isPresent() ? line.folders() : List.<Folder>of()) {
+    for (Folder folder : end.isPresent() ? generation.folders() : List.<Folder>of()) {
       for (ObjectName name : catalog.listedAt(folder, revision()).holders(revision())) {
         try {
           Position saved = catalog.position(folder, name, revision());

@@ -49,9 +49,9 @@ public record LaterWrites(
               .filter(_ -> moment instanceof Moment.Latest);
     }
 
-    /// {@return whether the point of a line may lack anything}
-    boolean concerns(ClusterGeneration line) {
-      return time.map(line::endsBefore).orElse(true);
+    /// {@return whether the point of a generation may lack anything}
+    boolean concerns(ClusterGeneration generation) {
+      return time.map(generation::endsBefore).orElse(true);
     }
   }
 
@@ -83,7 +83,7 @@ public record LaterWrites(
     Catalog all = Catalog.readRecent(first.repository(), "");
     Duration left =
         findLagging(all, cluster, history)
-            .map(line -> untilNextRun(line, clock.instant()))
+            .map(generation -> untilNextRun(generation, clock.instant()))
             .orElse(Duration.ZERO);
     if (left.isPositive()) {
       beforeWaiting.run();
@@ -104,20 +104,20 @@ public record LaterWrites(
 
   private Optional<ClusterGeneration> findLagging(
       Catalog all, String cluster, Optional<String> history) throws IOException {
-    ClusterGeneration line =
+    ClusterGeneration generation =
         new ClusterGenerations(all.ofCluster(Optional.of(cluster)))
             .choose(new Moment.Latest(), history);
-    return new PointCheck(all, line, line.lastRevision(), _ -> Optional.empty())
+    return new PointCheck(all, generation, generation.lastRevision(), _ -> Optional.empty())
             .lacksOf(this)
             .isEmpty()
         ? Optional.empty()
-        : Optional.of(line);
+        : Optional.of(generation);
   }
 
   /// {@return zero unless a run is due soon}
-  private static Duration untilNextRun(ClusterGeneration line, Instant now) {
+  private static Duration untilNextRun(ClusterGeneration generation, Instant now) {
     Duration left =
-        line.folders().stream()
+        generation.folders().stream()
             .flatMap(folder -> folder.head().stream())
             .map(head -> Duration.between(now, head.reached().plus(head.run()).plus(head.every())))
             .filter(until -> until.compareTo(LONGEST_WAIT) <= 0)

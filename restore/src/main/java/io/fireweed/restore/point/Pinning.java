@@ -115,14 +115,14 @@ public record Pinning(
     return pin;
   }
 
-  /// {@return a pin, not stored yet, of the last revision that can be built of a line that has
-  /// ended}
+  /// {@return a pin, not stored yet, of the last revision that can be built of a generation that
+  /// has ended}
   ///
   /// That may lie in ticks: no segment will replace those, so they stay.
-  public static Pin ofEnd(Catalog catalog, ClusterGeneration line, String name, Instant time)
+  public static Pin ofEnd(Catalog catalog, ClusterGeneration generation, String name, Instant time)
       throws IOException {
     ReplayPlan way =
-        PointBuilder.locate(catalog, request(new Moment.Latest(), Optional.of(line.id())));
+        PointBuilder.locate(catalog, request(new Moment.Latest(), Optional.of(generation.id())));
     return new Pin(
         way.chain().folder().cluster(),
         name,
@@ -140,9 +140,9 @@ public record Pinning(
         new ArrayList<>(PointBuilder.doubts(catalog, request(wish.moment(), wish.history())));
     Folder folder = way.chain().folder();
     if (wish.history().isEmpty()) {
-      ClusterGeneration line =
+      ClusterGeneration generation =
           new ClusterGenerations(catalog).choose(new Moment.Latest(), Optional.of(folder.id()));
-      new PlanObjections(catalog, line, folder, way.revision())
+      new PlanObjections(catalog, generation, folder, way.revision())
           .findUnsavedSuccessor(wish.moment())
           .ifPresent(doubts::add);
     }
@@ -160,10 +160,10 @@ public record Pinning(
   }
 
   /// A pin names its history, so whoever reads it later would not be told.
-  private static void requireNotYounger(ClusterGenerations lines, Moment moment)
+  private static void requireNotYounger(ClusterGenerations generations, Moment moment)
       throws IOException {
     Optional<String> younger =
-        new GenerationDoubts(lines).findYounger(lines.choose(moment, Optional.empty()));
+        new GenerationDoubts(generations).findYounger(generations.choose(moment, Optional.empty()));
     if (younger.isPresent()) {
       throw new RefusedException(younger.get(), "see the histories with: fireweed points REPO");
     }

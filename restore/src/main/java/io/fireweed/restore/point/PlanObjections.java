@@ -34,24 +34,25 @@ import java.util.Optional;
 /// A recorded restore may have been a rehearsal. A plan declares its cluster to be the real one.
 public final class PlanObjections {
   private final Catalog catalog;
-  private final ClusterGeneration line;
+  private final ClusterGeneration generation;
   private final long revision;
   private final Folder folder;
   private Optional<Plans> read = Optional.empty();
 
-  /// @param folder the folder of the line from which the point is built
-  PlanObjections(Catalog catalog, ClusterGeneration line, Folder folder, long revision) {
+  /// @param folder the folder of the generation from which the point is built
+  PlanObjections(Catalog catalog, ClusterGeneration generation, Folder folder, long revision) {
     this.catalog = catalog;
-    this.line = line;
+    this.generation = generation;
     this.folder = folder;
     this.revision = revision;
   }
 
-  /// {@return why a restore of the newest point of a line would exit with 3}
+  /// {@return why a restore of the newest point of a generation would exit with 3}
   public static Optional<String> findForMonitoring(
-      Catalog catalog, ClusterGeneration line, Instant now) throws IOException {
+      Catalog catalog, ClusterGeneration generation, Instant now) throws IOException {
     PlanObjections objections =
-        new PlanObjections(catalog, line, line.folders().getFirst(), line.lastRevision());
+        new PlanObjections(
+            catalog, generation, generation.folders().getFirst(), generation.lastRevision());
     Optional<String> heir = objections.findUnsavedSuccessor(new Moment.AtTime(Instant.MAX));
     return heir.isPresent()
         ? heir
@@ -72,7 +73,7 @@ public final class PlanObjections {
     // A plan records its restore before any member is built.
     if (moment instanceof Moment.AtRevision
         || moment instanceof Moment.Pinned
-        || line.folders().stream().allMatch(one -> one.all(ObjectKind.RESTORE).isEmpty())) {
+        || generation.folders().stream().allMatch(one -> one.all(ObjectKind.RESTORE).isEmpty())) {
       return Optional.empty();
     }
     boolean isUnsaved =
@@ -112,7 +113,7 @@ public final class PlanObjections {
     List<String> doubts = new ArrayList<>();
     Optional<Folder> heir =
         history.isPresent()
-            ? new ClusterGenerations(catalog).findSuccessor(line)
+            ? new ClusterGenerations(catalog).findSuccessor(generation)
             : Optional.empty();
     try {
       Map<Long, String> abandoned =
@@ -144,7 +145,7 @@ public final class PlanObjections {
     heir.map(
             one ->
                 "%s; for those writes, leave --history out; to go back on purpose, name @rev:%d"
-                    .formatted(Replacements.describeSuccessor(line, one), revision))
+                    .formatted(Replacements.describeSuccessor(generation, one), revision))
         .ifPresent(losses::add);
     return new Findings(losses, doubts);
   }
@@ -162,7 +163,7 @@ public final class PlanObjections {
 
   private Optional<String> findReported() throws IOException {
     return UnusedReport.all(plans().all()).stream()
-        .filter(one -> one.isFor(line) && one.revision() > line.lastRevision())
+        .filter(one -> one.isFor(generation) && one.revision() > generation.lastRevision())
         .findFirst()
         .map(
             one ->
@@ -172,7 +173,7 @@ public final class PlanObjections {
 
   private Optional<String> findOverwrittenReport() throws IOException {
     for (UnusedReport one : UnusedReport.all(plans().all())) {
-      if (one.wasLatelyPassed(catalog, line)) {
+      if (one.wasLatelyPassed(catalog, generation)) {
         return Optional.of(
             "%s; this ends after a day of backups. To take this point as it is, name @rev:%d"
                 .formatted(one.toldPassed(), revision));
@@ -183,7 +184,7 @@ public final class PlanObjections {
 
   private Optional<String> findOutdatedRestore() throws IOException {
     return plans()
-        .findOutdated(catalog, line)
+        .findOutdated(catalog, generation)
         .map(
             old ->
                 "%s; for those, name %s; to take this point as it is, name @rev:%d"
@@ -195,11 +196,11 @@ public final class PlanObjections {
       return Optional.empty();
     }
     return plan.rewind()
-        .filter(at -> at.undoes(line, revision))
+        .filter(at -> at.undoes(generation, revision))
         .map(
             at ->
                 "plan %s went back to revision %d, and this point has the writes that it undid; back its cluster up, or name @%s, or @rev:%d for those writes"
-                    .formatted(plan.id(), at.revision(), at.word(line), revision))
+                    .formatted(plan.id(), at.revision(), at.word(generation), revision))
         .or(
             () ->
                 Optional.of(

@@ -31,11 +31,11 @@ public final class PointCheck {
   private final SavedRows rows;
 
   /// @param all the whole repository, with the clusters of other names
-  PointCheck(Catalog all, ClusterGeneration line, long revision, SavedRows.InBase inBase) {
-    Catalog own = all.ofCluster(Optional.of(line.folders().getFirst().cluster()));
+  PointCheck(Catalog all, ClusterGeneration generation, long revision, SavedRows.InBase inBase) {
+    Catalog own = all.ofCluster(Optional.of(generation.folders().getFirst().cluster()));
     this.all = all;
-    this.point = new Comparison(own, line, revision);
-    this.rows = new SavedRows(own, line, inBase);
+    this.point = new Comparison(own, generation, revision);
+    this.rows = new SavedRows(own, generation, inBase);
   }
 
   Map<Source, Lack> lacksOf(LaterWrites later) throws IOException {
@@ -58,7 +58,7 @@ public final class PointCheck {
   public static Optional<Lack> findInStandby(StandbyPoint standby, Comparison point)
       throws IOException {
     return standby.revision() > point.revision()
-            && (standby.isOf(point.line()) || standby.isAheadOf(point.catalog()))
+            && (standby.isOf(point.generation()) || standby.isAheadOf(point.catalog()))
         ? Optional.of(
             new Lack(
                 standby.revision(),
@@ -68,7 +68,7 @@ public final class PointCheck {
   }
 
   private Optional<Lack> findUnderOtherName() throws IOException {
-    return RenamedCluster.find(all, point.line())
+    return RenamedCluster.find(all, point.generation())
         .map(
             renamed ->
                 new Lack(
@@ -118,7 +118,7 @@ public final class PointCheck {
       }
     }
     return other.reported().stream()
-        .filter(one -> one.isOf(point.line().folders()) && one.revision() > point.revision())
+        .filter(one -> one.isOf(point.generation().folders()) && one.revision() > point.revision())
         .findFirst()
         .map(
             one ->
@@ -155,7 +155,7 @@ public final class PointCheck {
   /// removed its history.
   private boolean isOfRemovedRival(KeptHead kept, List<Folder> elsewhere) {
     return !point.isOfHistory(kept.head().history())
-        && Stream.concat(point.line().folders().stream(), elsewhere.stream())
+        && Stream.concat(point.generation().folders().stream(), elsewhere.stream())
             .filter(folder -> folder.findClusterId().filter(point::isOfCluster).isPresent())
             .anyMatch(folder -> kept.head().rivals().contains(folder.history()));
   }

@@ -306,23 +306,23 @@ public record PointOpener(
   }
 
   /// The heads of an idle cluster all name one revision, which is built once.
-  private SavedRows.InBase inBase(Catalog catalog, ClusterGeneration line) {
+  private SavedRows.InBase inBase(Catalog catalog, ClusterGeneration generation) {
     Map<Long, Optional<Position>> known = new HashMap<>();
     return revision -> {
       if (!known.containsKey(revision)) {
-        known.put(revision, findInBase(catalog, line, revision));
+        known.put(revision, findInBase(catalog, generation, revision));
       }
       return known.getOrDefault(revision, Optional.empty());
     };
   }
 
   /// A failure, such as a full disk, must not cost the point that is already built.
-  private Optional<Position> findInBase(Catalog catalog, ClusterGeneration line, long revision)
-      throws IOException {
+  private Optional<Position> findInBase(
+      Catalog catalog, ClusterGeneration generation, long revision) throws IOException {
     PointRequest request =
         new PointRequest(
             new Moment.AtRevision(revision),
-            Optional.of(line.id()),
+            Optional.of(generation.id()),
             PointRequest.Shape.WITH_HISTORY,
             PointRequest.Dissent.ACCEPTED);
     try (Scratch scratch = folders.newScratch()) {

@@ -19,7 +19,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// Backups under another `cluster.name` that continue a line.
+/// Backups under another `cluster.name` that continue a generation.
 ///
 /// A clone has the same cluster id, and is rightly given another name. It is recognised because the
 /// backups of the original continue beside it.
@@ -27,31 +27,32 @@ import java.util.stream.Stream;
 /// @param revision at which the backups under that name end
 public record RenamedCluster(String name, long revision, String message) {
   /// @param all the whole repository, with the clusters of other names
-  public static Optional<RenamedCluster> find(Catalog all, ClusterGeneration line)
+  public static Optional<RenamedCluster> find(Catalog all, ClusterGeneration generation)
       throws IOException {
-    String name = line.folders().getFirst().cluster();
+    String name = generation.folders().getFirst().cluster();
 
     List<Folder> further =
         all.folders().stream()
             .filter(folder -> !folder.cluster().equals(name) && folder.record().isPresent())
-            .filter(folder -> folder.reached().isAfter(line.reached()))
+            .filter(folder -> folder.reached().isAfter(generation.reached()))
             .sorted(Comparator.comparingLong(Folder::lastRevision).reversed())
             .toList();
     if (further.isEmpty()) {
       return Optional.empty();
     }
-    Catalog own = new Catalog(all.repository(), line.folders(), List.of());
-    Comparison end = new Comparison(own, line, line.lastRevision());
+    Catalog own = new Catalog(all.repository(), generation.folders(), List.of());
+    Comparison end = new Comparison(own, generation, generation.lastRevision());
     Set<Long> restored = RestoreGraph.of(own).restoredClusters();
     for (Folder folder : further) {
       HistoryRecord record = folder.record().orElseThrow();
-      boolean beganAfter = beganAfter(record, line);
+      boolean beganAfter = beganAfter(record, generation);
       boolean goesOn =
           end.isOfCluster(record.clusterId())
               ? isBeyond(folder, end)
                   && (beganAfter
-                      ? record.revision() >= line.knownRevision() && !ranBeside(all, folder, line)
-                      : hasOutlived(all, folder, line))
+                      ? record.revision() >= generation.knownRevision()
+                          && !ranBeside(all, folder, generation)
+                      : hasOutlived(all, folder, generation))
               : beganAfter && restored.contains(record.clusterId());
       if (goesOn) {
         return Optional.of(
@@ -61,7 +62,7 @@ public record RenamedCluster(String name, long revision, String message) {
                 "the backups of %s end at %s, and its cluster seems to go on as %s, up to revision %d"
                     .formatted(
                         name,
-                        line.reached().truncatedTo(ChronoUnit.SECONDS),
+                        generation.reached().truncatedTo(ChronoUnit.SECONDS),
                         Bytes.ofUtf8(folder.cluster()),
                         folder.lastRevision())));
       }
@@ -69,17 +70,17 @@ public record RenamedCluster(String name, long revision, String message) {
     return Optional.empty();
   }
 
-  /// {@return whether a folder's cluster had its own name before a line ended} Then only its rows
-  /// could tell that they are one: clusters with default flags all have the same id.
-  private static boolean ranBeside(Catalog all, Folder folder, ClusterGeneration line) {
+  /// {@return whether a folder's cluster had its own name before a generation ended} Then only its
+  /// rows could tell that they are one: clusters with default flags all have the same id.
+  private static boolean ranBeside(Catalog all, Folder folder, ClusterGeneration generation) {
     return all.kin(folder).stream()
         .filter(one -> one.cluster().equals(folder.cluster()))
         .flatMap(one -> one.record().stream())
-        .anyMatch(record -> !beganAfter(record, line));
+        .anyMatch(record -> !beganAfter(record, generation));
   }
 
-  private static boolean beganAfter(HistoryRecord record, ClusterGeneration line) {
-    return !record.time().plus(GracePeriods.LATE_BACKUP).isBefore(line.reached());
+  private static boolean beganAfter(HistoryRecord record, ClusterGeneration generation) {
+    return !record.time().plus(GracePeriods.LATE_BACKUP).isBefore(generation.reached());
   }
 
   private static boolean isBeyond(Folder folder, Comparison end) {
@@ -90,17 +91,17 @@ public record RenamedCluster(String name, long revision, String message) {
 
   /// Machines get a new name one after the other. Then only equal rows show that both names stand
   /// for one cluster.
-  private static boolean hasOutlived(Catalog all, Folder folder, ClusterGeneration line)
+  private static boolean hasOutlived(Catalog all, Folder folder, ClusterGeneration generation)
       throws IOException {
-    if (line.folders().stream()
+    if (generation.folders().stream()
         .flatMap(own -> own.head().stream())
         .anyMatch(
             head -> head.reached().plus(Alarms.silence(head.every())).isAfter(folder.reached()))) {
       return false;
     }
-    List<Folder> both = Stream.concat(line.folders().stream(), Stream.of(folder)).toList();
+    List<Folder> both = Stream.concat(generation.folders().stream(), Stream.of(folder)).toList();
     return new ClusterGenerations(new Catalog(all.repository(), both, List.of()))
-        .choose(new Moment.Latest(), Optional.of(line.id())).folders().stream()
+        .choose(new Moment.Latest(), Optional.of(generation.id())).folders().stream()
             .anyMatch(one -> one.path().equals(folder.path()));
   }
 }

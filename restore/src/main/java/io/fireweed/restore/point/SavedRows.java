@@ -14,9 +14,9 @@ import io.fireweed.restore.compare.Comparison.Rows;
 import java.io.IOException;
 import java.util.Optional;
 
-/// Reads the digests that show whether a line has the last rows of a state that was saved
+/// Reads the digests that show whether a generation has the last rows of a state that was saved
 /// elsewhere.
-record SavedRows(Catalog catalog, ClusterGeneration line, InBase inBase) {
+record SavedRows(Catalog catalog, ClusterGeneration generation, InBase inBase) {
   /// Reads a revision that only a base has, which takes as long as building a point.
   interface InBase {
     Optional<Position> find(long revision) throws IOException;
@@ -41,7 +41,7 @@ record SavedRows(Catalog catalog, ClusterGeneration line, InBase inBase) {
   /// @param last the object with which the state ends, which may be a tick beyond the head
   private Rows compare(Head head, Optional<ObjectName> last) throws IOException {
     ObjectName end = last.orElse(head.newest());
-    if (line.folders().stream().anyMatch(folder -> folder.objects().containsKey(end))) {
+    if (generation.folders().stream().anyMatch(folder -> folder.objects().containsKey(end))) {
       return Rows.SAME;
     }
     if (end.kind() == ObjectKind.TICK && end.to() > head.revision()) {
@@ -57,14 +57,15 @@ record SavedRows(Catalog catalog, ClusterGeneration line, InBase inBase) {
   }
 
   private Optional<Position> findPosition(long at) throws IOException {
-    for (Folder folder : line.folders()) {
+    for (Folder folder : generation.folders()) {
       Optional<Position> here = catalog.findPosition(folder, at);
       if (here.isPresent()) {
         return here;
       }
     }
     return (catalog.repository().keys().hasLinkKey() || !isEncrypted())
-            && line.data()
+            && generation
+                .data()
                 .anyMatch(
                     name -> name.kind() == ObjectKind.BASE && name.from() < at && at < name.to())
         ? inBase.find(at)
@@ -72,6 +73,6 @@ record SavedRows(Catalog catalog, ClusterGeneration line, InBase inBase) {
   }
 
   private boolean isEncrypted() {
-    return line.data().anyMatch(ObjectName::isEncrypted);
+    return generation.data().anyMatch(ObjectName::isEncrypted);
   }
 }

@@ -34,7 +34,7 @@ import java.util.stream.Stream;
 /// @param faults unless a history was named: the [Overview#faults], and [ReplacedBackups]
 /// @param lostHeads where a head should be. Not each is a finding: a copy of one folder, and a
 ///     machine whose last history was removed, have none
-/// @param conflicts for each cluster with several lines of history, their ids
+/// @param conflicts for each cluster with several cluster generations, their ids
 public record RepositoryAudit(
     List<Audit.Result> results,
     List<String> damage,
@@ -129,13 +129,13 @@ public record RepositoryAudit(
     List<List<String>> conflicts = new ArrayList<>();
     for (String cluster : catalog.clusters()) {
       Catalog own = catalog.ofCluster(Optional.of(cluster));
-      List<ClusterGeneration> lines = new ClusterGenerations(own).current();
-      if (lines.size() > 1) {
-        conflicts.add(lines.stream().map(ClusterGeneration::id).toList());
+      List<ClusterGeneration> generations = new ClusterGenerations(own).current();
+      if (generations.size() > 1) {
+        conflicts.add(generations.stream().map(ClusterGeneration::id).toList());
       }
-      for (ClusterGeneration line : lines) {
-        new TickDisputes(own, line)
-            .conflictsAt(line.lastRevision()).stream()
+      for (ClusterGeneration generation : generations) {
+        new TickDisputes(own, generation)
+            .conflictsAt(generation.lastRevision()).stream()
                 .map(pair -> Stream.of(pair.one().id(), pair.other().id()).sorted().toList())
                 .distinct()
                 .forEach(conflicts::add);

@@ -98,9 +98,9 @@ public final class ModelRepository {
 
   /// {@return the newest point of the last folder}
   public Comparison pointOf(List<Folder> folders) {
-    ClusterGeneration line =
+    ClusterGeneration generation =
         new ClusterGeneration(List.of(folders.getLast()), folders.getLast().knownRevision());
-    return new Comparison(catalogOf(folders), line, line.lastRevision());
+    return new Comparison(catalogOf(folders), generation, generation.lastRevision());
   }
 
   public static Folder withoutHead(Folder folder) {

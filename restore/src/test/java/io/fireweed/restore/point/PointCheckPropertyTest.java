@@ -133,7 +133,7 @@ class PointCheckPropertyTest {
 
     Relation relationTo(Folder saved) throws IOException {
       Comparison point = repository.pointOf(folders);
-      SavedRows rows = new SavedRows(point.catalog(), point.line(), _ -> Optional.empty());
+      SavedRows rows = new SavedRows(point.catalog(), point.generation(), _ -> Optional.empty());
       return point.relationTo(SavedState.find(saved).orElseThrow(), rows.compare(saved));
     }
 
@@ -141,7 +141,8 @@ class PointCheckPropertyTest {
     List<Source> lacksOf(Folder saved) throws IOException {
       Comparison point = repository.pointOf(folders);
       PointCheck check =
-          new PointCheck(point.catalog(), point.line(), point.revision(), _ -> Optional.empty());
+          new PointCheck(
+              point.catalog(), point.generation(), point.revision(), _ -> Optional.empty());
       OtherBackups other =
           OtherBackups.of("second", repository.catalogOf(List.of(saved)), List.of());
       List<KeptHead> kept =

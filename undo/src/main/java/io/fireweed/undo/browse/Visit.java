@@ -7,12 +7,12 @@ import java.util.Optional;
 
 /// One moment of a repository. Its tree serves until [Visits] has opened two others.
 ///
-/// @param line the one that holds it
+/// @param generation the one that holds it
 /// @param listedRevision what the names promised; higher if an object could not be read
 /// @param time when its revision was written, or first saved
 /// @param remarks what is missing or in doubt
 public record Visit(
-    ClusterGeneration line,
+    ClusterGeneration generation,
     long revision,
     long listedRevision,
     Optional<Instant> time,

@@ -55,9 +55,9 @@ public final class Visits implements Closeable {
   private record Db(String location, Moment asked, BuiltPoint point, History history) {
     /// What a point lacks depends on how it was asked for. So only a db that lacks nothing speaks
     /// for other moments, and never for the newest.
-    boolean holds(String place, ClusterGeneration line, Moment moment, long revision) {
+    boolean holds(String place, ClusterGeneration generation, Moment moment, long revision) {
       return location.equals(place)
-          && line.folders().stream()
+          && generation.folders().stream()
               .anyMatch(
                   folder ->
                       folder.path().equals(point.chain().folder().path())
@@ -66,14 +66,14 @@ public final class Visits implements Closeable {
               ? history.compactRevision().orElse(1) <= revision && revision <= point.revision()
               : moment.equals(asked)
                   && revision == point.revision()
-                  && stateOf(line).equals(stateOf(point.generation())));
+                  && stateOf(generation).equals(stateOf(point.generation())));
     }
 
     /// {@return what changes when a cluster does, with or without a new revision}
-    private static List<Object> stateOf(ClusterGeneration line) {
+    private static List<Object> stateOf(ClusterGeneration generation) {
       return Stream.<Object>concat(
-              Stream.of(line.lastRevision(), line.data().count()),
-              line.folders().stream()
+              Stream.of(generation.lastRevision(), generation.data().count()),
+              generation.folders().stream()
                   .flatMap(folder -> folder.head().stream())
                   .map(head -> List.of(head.accountsSeen(), head.alarms())))
           .toList();
@@ -148,7 +148,7 @@ public final class Visits implements Closeable {
 
   private Db require(
       Catalog catalog,
-      ClusterGeneration line,
+      ClusterGeneration generation,
       ReplayPlan way,
       PointRequest request,
       Progress progress)
@@ -157,7 +157,7 @@ public final class Visits implements Closeable {
     long revision = way.revision();
     Optional<Db> found =
         dbs.reversed().stream()
-            .filter(db -> db.holds(location, line, request.moment(), revision))
+            .filter(db -> db.holds(location, generation, request.moment(), revision))
             .findFirst();
     if (found.isPresent()) {
       dbs.remove(found.get());
@@ -171,7 +171,7 @@ public final class Visits implements Closeable {
     if (end > revision && request.moment() instanceof Moment.AtRevision) {
       try {
         Db whole = build(catalog, request(new Moment.AtRevision(end), request.history()), progress);
-        if (whole.holds(location, line, request.moment(), revision)) {
+        if (whole.holds(location, generation, request.moment(), revision)) {
           return whole;
         }
         drop(whole);

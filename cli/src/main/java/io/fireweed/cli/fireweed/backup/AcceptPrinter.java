@@ -55,12 +55,12 @@ record AcceptPrinter(Invocation call, WriteOut format, boolean isConfirmed) {
       row("gives up", "nothing: no history contradicts it");
     }
     for (Succession.Loss loss : succession.losses()) {
-      ClusterGeneration line = loss.line();
+      ClusterGeneration generation = loss.generation();
       row(
           "gives up",
           "history %s, saved up to revision %d at %s"
-              .formatted(line.id(), line.lastRevision(), lastSaved(line)));
-      loss.writes().ifPresent(writes -> rows(writes, line));
+              .formatted(generation.id(), generation.lastRevision(), lastSaved(generation)));
+      loss.writes().ifPresent(writes -> rows(writes, generation));
       loss.pin()
           .ifPresent(
               pin -> {
@@ -71,19 +71,20 @@ record AcceptPrinter(Invocation call, WriteOut format, boolean isConfirmed) {
                             call,
                             "hint: fireweed ls %s --history %s"
                                 .formatted(
-                                    ShellWord.of(location + "@rev:" + pin.revision()), line.id()))
+                                    ShellWord.of(location + "@rev:" + pin.revision()),
+                                    generation.id()))
                         .substring("hint: ".length()));
               });
     }
   }
 
-  private void rows(LostWrites writes, ClusterGeneration line) {
+  private void rows(LostWrites writes, ClusterGeneration generation) {
     row(
         "  writes",
         writes.writeCount() == 0
             ? "none that the running cluster lacks"
             : "%d, in revisions %d to %d"
-                .formatted(writes.writeCount(), writes.firstRevision(), line.lastRevision()));
+                .formatted(writes.writeCount(), writes.firstRevision(), generation.lastRevision()));
     for (int i = 0; i < writes.lastKeys().size(); i++) {
       row(i == 0 ? "  last keys" : "", Printable.text(writes.lastKeys().get(i)));
     }
@@ -92,10 +93,11 @@ record AcceptPrinter(Invocation call, WriteOut format, boolean isConfirmed) {
     }
   }
 
-  private static Instant lastSaved(ClusterGeneration line) {
-    return line.ticks()
+  private static Instant lastSaved(ClusterGeneration generation) {
+    return generation
+        .ticks()
         .map(ObjectName::time)
-        .reduce(line.reached(), BinaryOperator.maxBy(Comparator.naturalOrder()))
+        .reduce(generation.reached(), BinaryOperator.maxBy(Comparator.naturalOrder()))
         .truncatedTo(ChronoUnit.SECONDS);
   }
 
@@ -107,9 +109,9 @@ record AcceptPrinter(Invocation call, WriteOut format, boolean isConfirmed) {
     for (Succession.Loss loss : succession.losses()) {
       json.beginObject()
           .name("histories")
-          .values(loss.line().folders().stream().map(Folder::id).toList());
-      json.name("revision").value(loss.line().lastRevision());
-      json.name("time").value(lastSaved(loss.line()).toString());
+          .values(loss.generation().folders().stream().map(Folder::id).toList());
+      json.name("revision").value(loss.generation().lastRevision());
+      json.name("time").value(lastSaved(loss.generation()).toString());
       loss.pin().ifPresent(pin -> json.name("pin").value(pin.name()));
       loss.writes()
           .ifPresent(

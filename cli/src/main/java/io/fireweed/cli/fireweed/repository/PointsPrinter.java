@@ -140,7 +140,7 @@ record PointsPrinter(PrintStream out, WriteOut format, InstantSource clock) {
       out.println(
           "conflict  these contradict each other; a restore needs one as --history: "
               + overview.generations().stream()
-                  .map(line -> StoredText.shown(line.id()))
+                  .map(generation -> StoredText.shown(generation.id()))
                   .collect(Collectors.joining(", ")));
     }
     overview

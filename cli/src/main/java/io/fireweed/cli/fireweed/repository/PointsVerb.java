@@ -116,12 +116,12 @@ public final class PointsVerb {
             .findOtherRecipients()
             .ifPresent(text -> call.terminal().err().println("warning: " + text));
         if (maxAge.isPresent() && overview.generations().size() > 1) {
-          for (ClusterGeneration line : overview.generations()) {
+          for (ClusterGeneration generation : overview.generations()) {
             hints.add(
                 "\nhint: see the keys of the history that ends at revision %d: fireweed ls REPO@latest --history %s%s"
                     .formatted(
-                        line.lastRevision(),
-                        ShellWord.of(line.id()),
+                        generation.lastRevision(),
+                        ShellWord.of(generation.id()),
                         cluster.isEmpty()
                             ? ""
                             : " --cluster " + ShellWord.of(StoredText.shown(cluster))));
