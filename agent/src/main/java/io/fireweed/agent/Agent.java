@@ -7,7 +7,7 @@ import io.fireweed.agent.status.AgentAlarm;
 import io.fireweed.agent.status.Coverage;
 import io.fireweed.agent.status.RepositoryFacts;
 import io.fireweed.agent.status.ServiceHints;
-import io.fireweed.backup.continuous.SnapshotSlots;
+import io.fireweed.backup.state.agent.SnapshotSlots;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.FailureText;
 import io.fireweed.format.fault.Fault;

@@ -4,7 +4,7 @@ import io.fireweed.agent.monitor.Event;
 import io.fireweed.archive.catalog.Moment;
 import io.fireweed.archive.pin.Pin;
 import io.fireweed.archive.pin.Pins;
-import io.fireweed.backup.continuous.DeletionBurst;
+import io.fireweed.backup.state.agent.DeletionBurst;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.FailureText;
 import io.fireweed.format.fault.NotFoundException;

@@ -1,6 +1,6 @@
 package io.fireweed.agent;
 
-import io.fireweed.backup.watch.SharedWatch;
+import io.fireweed.backup.fetch.watch.SharedWatch;
 import io.fireweed.net.tls.TlsFiles;
 import io.fireweed.recovery.backup.MachineBackup;
 import io.fireweed.settings.Settings;

@@ -1,6 +1,6 @@
 package io.fireweed.agent;
 
-import io.fireweed.backup.continuous.SnapshotSlots;
+import io.fireweed.backup.state.agent.SnapshotSlots;
 
 /// A repository of the agent, which all its clusters share.
 ///

@@ -5,7 +5,7 @@ import io.fireweed.agent.status.AgentAlarm;
 import io.fireweed.agent.status.Coverage;
 import io.fireweed.agent.status.RepositoryFacts;
 import io.fireweed.agent.status.WatchFacts;
-import io.fireweed.backup.continuous.DeletionBurst;
+import io.fireweed.backup.state.agent.DeletionBurst;
 import io.fireweed.restore.repository.OpenRepository;
 import io.fireweed.settings.Settings;
 import io.fireweed.settings.WatchSettings;

@@ -8,7 +8,7 @@ import io.fireweed.agent.status.Coverage;
 import io.fireweed.agent.status.RepositoryFacts;
 import io.fireweed.backup.ContinuousCapture.Standing;
 import io.fireweed.backup.ContinuousCapture.Store;
-import io.fireweed.backup.continuous.DivergedMember;
+import io.fireweed.backup.state.agent.DivergedMember;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Finding;
 import io.fireweed.format.fault.UnavailableException;

@@ -2,12 +2,12 @@ package io.fireweed.backup;
 
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.tick.OwnTicks;
-import io.fireweed.backup.continuous.AgentState;
+import io.fireweed.backup.connect.MemberConnections;
 import io.fireweed.backup.job.BackupJob;
 import io.fireweed.backup.job.BackupReport;
-import io.fireweed.backup.member.MemberConnections;
-import io.fireweed.backup.run.BackupRun;
-import io.fireweed.backup.run.HistoryWriter;
+import io.fireweed.backup.save.write.HistoryWriter;
+import io.fireweed.backup.state.agent.AgentState;
+import io.fireweed.backup.state.run.RunState;
 import io.fireweed.backup.workdir.Spool;
 import io.fireweed.backup.workdir.Workspace;
 import io.fireweed.format.fault.Fault;
@@ -56,8 +56,8 @@ public final class CaptureSession implements AutoCloseable {
     return step(run(job.scope(), HistoryWriter.Place.STORE, Optional.empty()));
   }
 
-  BackupRun run(BackupJob.Scope scope, HistoryWriter.Place place, Optional<AgentState> agentState) {
-    return new BackupRun(
+  RunState run(BackupJob.Scope scope, HistoryWriter.Place place, Optional<AgentState> agentState) {
+    return new RunState(
         job.with(scope),
         workspace,
         place == HistoryWriter.Place.STORE ? stored : spooled,
@@ -66,18 +66,18 @@ public final class CaptureSession implements AutoCloseable {
         progress);
   }
 
-  BackupReport step(BackupRun run) throws IOException {
+  BackupReport step(RunState run) throws IOException {
     try (Closeable _ = this::tidy) {
-      return new BackupStep(run, connections).carryOut(spool, spooled);
+      return new BackupRunner(run, connections).carryOut(spool, spooled);
     } catch (IOException failure) {
       throw WorkDiskErrors.explained(job.workspace(), failure);
     }
   }
 
-  /// {@return what [BackupStep#carryOutWatchOnly] does}
-  boolean stepWatchOnly(BackupRun run, Head from, OwnTicks.Haste haste) throws IOException {
+  /// {@return what [BackupRunner#carryOutWatchOnly] does}
+  boolean stepWatchOnly(RunState run, Head from, OwnTicks.Haste haste) throws IOException {
     try (Closeable _ = this::tidy) {
-      return new BackupStep(run, connections).carryOutWatchOnly(from, haste);
+      return new BackupRunner(run, connections).carryOutWatchOnly(from, haste);
     }
   }
 

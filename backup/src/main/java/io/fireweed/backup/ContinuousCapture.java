@@ -7,18 +7,18 @@ import io.fireweed.archive.tick.OwnTicks;
 import io.fireweed.archive.tick.TickClaim;
 import io.fireweed.archive.tick.TickWriter;
 import io.fireweed.archive.tick.WaitingWrites;
-import io.fireweed.backup.continuity.Continuity;
-import io.fireweed.backup.continuous.AgentState;
-import io.fireweed.backup.continuous.DeletionBurst;
-import io.fireweed.backup.continuous.DivergedMember;
-import io.fireweed.backup.continuous.SnapshotSlots;
-import io.fireweed.backup.continuous.SpareTicks;
+import io.fireweed.backup.check.continuity.Continuity;
+import io.fireweed.backup.fetch.watch.ChangeFeed;
+import io.fireweed.backup.fetch.watch.SharedWatch;
 import io.fireweed.backup.job.BackupJob;
 import io.fireweed.backup.job.BackupReport;
-import io.fireweed.backup.run.BackupRun;
-import io.fireweed.backup.run.HistoryWriter;
-import io.fireweed.backup.watch.ChangeFeed;
-import io.fireweed.backup.watch.SharedWatch;
+import io.fireweed.backup.save.write.HistoryWriter;
+import io.fireweed.backup.state.agent.AgentState;
+import io.fireweed.backup.state.agent.DeletionBurst;
+import io.fireweed.backup.state.agent.DivergedMember;
+import io.fireweed.backup.state.agent.SnapshotSlots;
+import io.fireweed.backup.state.agent.SpooledTickCopies;
+import io.fireweed.backup.state.run.RunState;
 import io.fireweed.backup.workdir.Workspace;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.Finding;
@@ -135,7 +135,7 @@ public final class ContinuousCapture implements AutoCloseable {
               watch,
               own,
               settings,
-              new SpareTicks(session.spool(), job.machinePath(), spare),
+              new SpooledTickCopies(session.spool(), job.machinePath(), spare),
               slots);
       this.writer = new TickWriter(own);
       this.owner = workspace.owner();
@@ -153,7 +153,7 @@ public final class ContinuousCapture implements AutoCloseable {
   /// Does what [CaptureSession#step] does. If the store fails, the spool gets the revisions.
   public BackupReport step(BackupJob.Scope scope) throws IOException {
     settleCopies();
-    BackupRun run = session.run(scope, HistoryWriter.Place.STORE, Optional.of(agentState));
+    RunState run = session.run(scope, HistoryWriter.Place.STORE, Optional.of(agentState));
     try {
       BackupReport report = session.step(run);
       store = Store.THERE;
@@ -359,7 +359,7 @@ public final class ContinuousCapture implements AutoCloseable {
       if (place == HistoryWriter.Place.STORE) {
         job.requireMounted();
       }
-      BackupRun run = session.run(BackupJob.Scope.WHAT_IS_DUE, place, Optional.of(agentState));
+      RunState run = session.run(BackupJob.Scope.WHAT_IS_DUE, place, Optional.of(agentState));
       if (session.stepWatchOnly(run, last.get(), OwnTicks.Haste.AT_ONCE)
           && place == HistoryWriter.Place.STORE) {
         head = run.writer().findHead();

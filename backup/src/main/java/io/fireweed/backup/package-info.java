@@ -1,25 +1,27 @@
-/// Backs up a running cluster.
+/// Backs up a running cluster into a repository. Start reading at [BackupRunner].
 ///
 /// A [CaptureSession] holds this machine's work directory and its connections to the members. Each
-/// [BackupStep] saves what has happened since the last one. [Backup] is a session of one step, and
-/// [ContinuousCapture] is the session of an agent. [SnapshotDownload] saves to a plain file
-/// instead.
+/// backup run of a session saves what has changed since the previous run. [Backup] is a session
+/// with a single run, and [ContinuousCapture] is the session of an agent. [SnapshotToFile] saves a
+/// snapshot without a repository.
 ///
-/// Each package uses only those above it in this table:
+/// | step | package | job |
+/// |---|---|---|
+/// | 1. Connect | `connect` | reaches the members and queries them |
+/// | 2. Check | `check.continuity` | compares the cluster with what was saved last |
+/// | | `check.histories` | compares the cluster with the other histories under its name |
+/// | | `check.split` | compares the members with each other |
+/// | 3. Save | `save` | decides which segments, bases and files to store |
+/// | | `fetch.watch`, `fetch.snapshot` | get the data from a member |
+/// | | `save.write` | writes the objects and the head to the repository |
+/// | 4. Prove | `prove` | has other members confirm the saved rows by their hashes |
 ///
-/// | package | job |
+/// | shared by the steps | holds |
 /// |---|---|
-/// | `member` | reaches the members and queries them |
-/// | `job` | what a caller asks for, and what it gets back |
-/// | `workdir` | the files that a machine keeps between runs, and its spool |
-/// | `snapshot` | downloads a snapshot and opens it |
-/// | `watch` | reads revisions from a watch |
-/// | `continuity` | checks that a cluster continues what was saved |
-/// | `continuous` | what an agent remembers between steps |
-/// | `run` | the state of one run, and its writes to the repository |
-/// | `split` | finds members that serve another cluster |
-/// | `lineage` | relates the cluster to the other histories under its name |
-/// | `save` | stores segments, bases, witnesses and files |
+/// | `job` | what the caller asks for, and the report that it gets back |
+/// | `state.run` | what is kept in memory during one run |
+/// | `state.agent` | what an agent keeps in memory between runs |
+/// | `workdir` | what a machine keeps on its disk between runs |
 @NullMarked
 package io.fireweed.backup;
 

@@ -5,7 +5,7 @@ import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.object.Alarm;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.Repository;
-import io.fireweed.backup.snapshot.SnapshotTurn;
+import io.fireweed.backup.fetch.snapshot.SnapshotTurn;
 import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.fault.RefusedException;

@@ -4,7 +4,7 @@ import io.fireweed.agent.status.Coverage;
 import io.fireweed.archive.object.Label;
 import io.fireweed.archive.object.Repository;
 import io.fireweed.backup.Backup;
-import io.fireweed.backup.continuity.HeadCheck;
+import io.fireweed.backup.check.continuity.HeadCheck;
 import io.fireweed.backup.job.BackupJob;
 import io.fireweed.backup.job.BackupReport;
 import io.fireweed.format.fault.Code;

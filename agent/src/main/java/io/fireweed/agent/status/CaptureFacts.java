@@ -5,7 +5,7 @@ import io.fireweed.archive.object.EtcdWarning;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.Witness;
 import io.fireweed.backup.ContinuousCapture;
-import io.fireweed.backup.continuous.DivergedMember;
+import io.fireweed.backup.state.agent.DivergedMember;
 import io.fireweed.format.wire.Bytes;
 import java.time.Duration;
 import java.time.Instant;

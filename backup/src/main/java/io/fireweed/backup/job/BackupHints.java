@@ -1,7 +1,7 @@
 package io.fireweed.backup.job;
 
-import io.fireweed.backup.member.AnsweringMember;
-import io.fireweed.backup.member.LiveCluster;
+import io.fireweed.backup.connect.AnsweringMember;
+import io.fireweed.backup.connect.LiveCluster;
 import io.fireweed.client.EtcdctlFlags;
 
 /// The hints that several findings share.

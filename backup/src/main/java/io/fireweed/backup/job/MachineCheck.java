@@ -1,8 +1,8 @@
 package io.fireweed.backup.job;
 
 import io.fireweed.archive.object.Head;
-import io.fireweed.backup.member.MemberListing;
-import io.fireweed.backup.member.StoppedMember;
+import io.fireweed.backup.connect.MemberListing;
+import io.fireweed.backup.connect.StoppedMember;
 import java.io.IOException;
 import java.util.Optional;
 

@@ -12,7 +12,7 @@ import io.fireweed.archive.object.Label;
 import io.fireweed.archive.object.ObjectKind;
 import io.fireweed.archive.object.Repository;
 import io.fireweed.backup.job.BackupJob;
-import io.fireweed.backup.run.BackupRun;
+import io.fireweed.backup.state.run.RunState;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.FailureText;
 import io.fireweed.format.fault.Fault;
@@ -23,7 +23,7 @@ import java.util.List;
 
 /// Saves the files beside the data at the end of a step: with each base, and when they have
 /// changed. What goes wrong becomes an alarm, and never fails the step.
-public record FileSaver(BackupRun run) {
+public record FileSaver(RunState run) {
   /// In the workspace: what was last stored and with which base, then the revision of the last
   /// look.
   private static final String SAVED = "files";

@@ -6,11 +6,11 @@ import io.fireweed.archive.object.DbGrowth;
 import io.fireweed.archive.object.DbUsage;
 import io.fireweed.archive.object.EtcdAlarm;
 import io.fireweed.archive.object.Learner;
+import io.fireweed.backup.connect.AnsweringMember;
+import io.fireweed.backup.connect.LiveCluster;
+import io.fireweed.backup.connect.ReportedSizes;
 import io.fireweed.backup.job.BackupJob;
-import io.fireweed.backup.member.AnsweringMember;
-import io.fireweed.backup.member.LiveCluster;
-import io.fireweed.backup.member.ReportedSizes;
-import io.fireweed.backup.run.BackupRun;
+import io.fireweed.backup.state.run.RunState;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -37,7 +37,7 @@ public final class QuotaRecorder {
   private final List<DbUsage> before;
   private final Instant now;
 
-  private QuotaRecorder(BackupRun run, LiveCluster cluster) {
+  private QuotaRecorder(RunState run, LiveCluster cluster) {
     this.job = run.job();
     this.reported = new ReportedSizes(cluster);
     this.before = DbUsage.allIn(run.writer().head());
@@ -45,7 +45,7 @@ public final class QuotaRecorder {
   }
 
   /// @param listed the members, as a voter has listed them
-  public static void note(BackupRun run, LiveCluster cluster, List<Member> listed) {
+  public static void note(RunState run, LiveCluster cluster, List<Member> listed) {
     QuotaRecorder recorder = new QuotaRecorder(run, cluster);
     List<EtcdAlarm> alarms =
         EtcdAlarm.reportedIn(cluster.members().stream().map(AnsweringMember::first).toList());

@@ -1,17 +1,18 @@
 package io.fireweed.backup.save;
 
-import io.fireweed.backup.continuous.AgentState;
-import io.fireweed.backup.continuous.SnapshotSlots;
-import io.fireweed.backup.run.BackupRun;
-import io.fireweed.backup.run.HistoryWriter;
-import io.fireweed.backup.run.ObservedCluster;
-import io.fireweed.backup.run.SlowWork;
+import io.fireweed.backup.prove.HashVerifier;
+import io.fireweed.backup.save.write.HistoryWriter;
+import io.fireweed.backup.save.write.SlowStoreWork;
+import io.fireweed.backup.state.agent.AgentState;
+import io.fireweed.backup.state.agent.SnapshotSlots;
+import io.fireweed.backup.state.run.ObservedCluster;
+import io.fireweed.backup.state.run.RunState;
 import java.io.IOException;
 import java.util.Optional;
 
 /// One try to save all that a cluster has now, from one of its members.
 public final class SaveAttempt {
-  private final BackupRun run;
+  private final RunState run;
   private final SnapshotSlots.User slots;
   private final HistoryWriter writer;
   private final ObservedCluster observed;
@@ -19,7 +20,7 @@ public final class SaveAttempt {
   private final HashVerifier verifier;
   private final SnapshotSaver snapshotSaver;
 
-  public SaveAttempt(BackupRun run, ObservedCluster observed, SlowWork slow) {
+  public SaveAttempt(RunState run, ObservedCluster observed, SlowStoreWork slow) {
     this.run = run;
     this.slots = run.findAgentState().map(AgentState::slots).orElseGet(SnapshotSlots.User::alone);
     this.writer = run.writer();

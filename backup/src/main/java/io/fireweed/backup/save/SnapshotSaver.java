@@ -11,31 +11,32 @@ import io.fireweed.archive.object.Witness;
 import io.fireweed.archive.rows.LastWrites;
 import io.fireweed.archive.rows.RowLedger;
 import io.fireweed.archive.rows.Users;
-import io.fireweed.backup.continuity.Continuity;
-import io.fireweed.backup.continuity.HistoryEnds;
-import io.fireweed.backup.continuous.SnapshotSlots;
+import io.fireweed.backup.check.continuity.Continuity;
+import io.fireweed.backup.check.continuity.HistoryEnds;
+import io.fireweed.backup.check.histories.ClusterBesideRestoreCheck;
+import io.fireweed.backup.check.histories.ConflictingHistories;
+import io.fireweed.backup.check.histories.GapCheck;
+import io.fireweed.backup.check.histories.HistoryRelations;
+import io.fireweed.backup.check.histories.LostUsers;
+import io.fireweed.backup.check.histories.RestoreRecordImport;
+import io.fireweed.backup.connect.AnsweringMember;
+import io.fireweed.backup.connect.AuthState;
+import io.fireweed.backup.connect.LinearizableRead;
+import io.fireweed.backup.connect.MemberFailure;
+import io.fireweed.backup.connect.MemberHashCheck;
+import io.fireweed.backup.fetch.snapshot.DownloadedSnapshot;
+import io.fireweed.backup.fetch.snapshot.GuardedDownload;
+import io.fireweed.backup.fetch.snapshot.OpenedSnapshot;
+import io.fireweed.backup.fetch.snapshot.SnapshotTurn;
+import io.fireweed.backup.fetch.watch.SnapshotNeeded;
 import io.fireweed.backup.job.BackupHints;
-import io.fireweed.backup.lineage.ConflictingHistories;
-import io.fireweed.backup.lineage.GapCheck;
-import io.fireweed.backup.lineage.HistoryRelations;
-import io.fireweed.backup.lineage.LostUsers;
-import io.fireweed.backup.lineage.RestoreRecordImport;
-import io.fireweed.backup.lineage.SecondClusterCheck;
-import io.fireweed.backup.member.AnsweringMember;
-import io.fireweed.backup.member.AuthState;
-import io.fireweed.backup.member.LinearizableRead;
-import io.fireweed.backup.member.MemberFailure;
-import io.fireweed.backup.member.MemberHashCheck;
-import io.fireweed.backup.run.BackupRun;
-import io.fireweed.backup.run.BaseFreshness;
-import io.fireweed.backup.run.HistoryWriter;
-import io.fireweed.backup.run.ObservedCluster;
-import io.fireweed.backup.run.SlowWork;
-import io.fireweed.backup.snapshot.GuardedSnapshot;
-import io.fireweed.backup.snapshot.LiveSnapshot;
-import io.fireweed.backup.snapshot.SnapshotTurn;
-import io.fireweed.backup.snapshot.TakenSnapshot;
-import io.fireweed.backup.watch.SnapshotNeeded;
+import io.fireweed.backup.prove.HashVerifier;
+import io.fireweed.backup.save.write.BaseFreshness;
+import io.fireweed.backup.save.write.HistoryWriter;
+import io.fireweed.backup.save.write.SlowStoreWork;
+import io.fireweed.backup.state.agent.SnapshotSlots;
+import io.fireweed.backup.state.run.ObservedCluster;
+import io.fireweed.backup.state.run.RunState;
 import io.fireweed.backup.workdir.FailedBases;
 import io.fireweed.backup.workdir.KeptUsers;
 import io.fireweed.format.fault.Code;
@@ -74,14 +75,14 @@ final class SnapshotSaver {
   /// A base that is only due, and failed, is not asked of the cluster again in every run.
   private static final Duration BASE_RETRY = Duration.ofMinutes(10);
 
-  private final BackupRun run;
+  private final RunState run;
   private final HistoryWriter writer;
   private final ObservedCluster observed;
   private final LinearizableRead now;
   private final HashVerifier verifier;
-  private final SlowWork slow;
+  private final SlowStoreWork slow;
 
-  SnapshotSaver(BackupRun run, ObservedCluster observed, HashVerifier verifier, SlowWork slow) {
+  SnapshotSaver(RunState run, ObservedCluster observed, HashVerifier verifier, SlowStoreWork slow) {
     this.run = run;
     this.writer = run.writer();
     this.observed = observed;
@@ -135,17 +136,17 @@ final class SnapshotSaver {
       return;
     }
     try (EarlyCompression early = new EarlyCompression(run.workspace().disk(), file)) {
-      LiveSnapshot live = receive(file);
+      DownloadedSnapshot live = receive(file);
       early.endAt(live.transfer().sizeBytes());
       save(live, Optional.of(early), reason, gap);
     }
   }
 
-  private LiveSnapshot receive(Path file) throws IOException {
+  private DownloadedSnapshot receive(Path file) throws IOException {
     try (SnapshotTurn turn = run.turn(now.status().getDbSize())) {
       turn.await();
       run.tookSnapshot();
-      return GuardedSnapshot.take(now.member(), run.workspace().disk(), file, run.progress());
+      return GuardedDownload.take(now.member(), run.workspace().disk(), file, run.progress());
     } catch (MemberFailure failure) {
       if (failure.fault() instanceof CorruptException) {
         run.problem(
@@ -160,14 +161,14 @@ final class SnapshotSaver {
 
   /// @param firstReason why a base was wanted before the snapshot was seen
   private void save(
-      LiveSnapshot live,
+      DownloadedSnapshot live,
       Optional<EarlyCompression> early,
       Optional<String> firstReason,
       Optional<String> gap)
       throws IOException {
     Optional<String> reason;
-    try (TakenSnapshot taken =
-        new TakenSnapshot(live, run.workspace().disk(), run.clock().instant().plusMillis(1))) {
+    try (OpenedSnapshot taken =
+        new OpenedSnapshot(live, run.workspace().disk(), run.clock().instant().plusMillis(1))) {
       if (taken.revision() < now.revision()) {
         throw new MemberFailure(
             "the snapshot of %s ends at revision %d, although the member had reported %d"
@@ -233,7 +234,7 @@ final class SnapshotSaver {
   }
 
   /// {@return a member's HashKV} While the member scans its db, this thread fills the ledger.
-  private static Optional<Witness> askWhileReading(AnsweringMember member, TakenSnapshot taken) {
+  private static Optional<Witness> askWhileReading(AnsweringMember member, OpenedSnapshot taken) {
     try (ExecutorService other = Executors.newSingleThreadExecutor()) {
       Future<Optional<Witness>> hash =
           other.submit(() -> MemberHashCheck.ask(member, taken.revision()));
@@ -255,7 +256,7 @@ final class SnapshotSaver {
   }
 
   /// Saves the revisions up to a snapshot's from that snapshot. {@return the cause of a hole}
-  private Optional<String> saveSegmentsFrom(TakenSnapshot taken) throws IOException {
+  private Optional<String> saveSegmentsFrom(OpenedSnapshot taken) throws IOException {
     long saved = writer.head().revision();
     try {
       if (!hasSavedRows(taken)) {
@@ -306,7 +307,7 @@ final class SnapshotSaver {
   }
 
   /// Compares the last saved revision, or if that was compacted, the older rows that are left.
-  private boolean hasSavedRows(TakenSnapshot taken) throws IOException {
+  private boolean hasSavedRows(OpenedSnapshot taken) throws IOException {
     Head head = writer.head();
     Optional<Boolean> hasTip = taken.tip(run.keys(), head.revision()).hasRowsOf(head.position());
     return (hasTip.isPresent() ? hasTip.get() : taken.goesOnFrom(run.workspace(), head))
@@ -316,7 +317,7 @@ final class SnapshotSaver {
 
   /// @param isLinked whether segments lead up to it
   private void base(
-      TakenSnapshot taken,
+      OpenedSnapshot taken,
       Optional<EarlyCompression> early,
       Optional<MemberHashCheck> hashCheck,
       boolean isLinked)
@@ -352,7 +353,7 @@ final class SnapshotSaver {
                   observed.findNewHistoryCause().orElseThrow(),
                   now.answered()));
       run.began(begun.get());
-      new SecondClusterCheck(run).begin(begun.get());
+      new ClusterBesideRestoreCheck(run).begin(begun.get());
       relations.problems().forEach(run::problem);
       relations.findDoubt().ifPresent(run::noteSkipped);
       if (writer.findHead().isPresent()) {

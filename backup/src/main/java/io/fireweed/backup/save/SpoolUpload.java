@@ -5,11 +5,11 @@ import io.fireweed.archive.catalog.ClusterGenerations;
 import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.ObjectName;
-import io.fireweed.backup.continuous.AgentState;
-import io.fireweed.backup.continuous.SpareTicks;
 import io.fireweed.backup.job.BackupJob;
 import io.fireweed.backup.job.RecoveryRecords;
-import io.fireweed.backup.run.BackupRun;
+import io.fireweed.backup.state.agent.AgentState;
+import io.fireweed.backup.state.agent.SpooledTickCopies;
+import io.fireweed.backup.state.run.RunState;
 import io.fireweed.backup.workdir.Spool;
 import java.io.IOException;
 import java.util.Map;
@@ -18,10 +18,10 @@ import java.util.SequencedMap;
 import java.util.Set;
 
 /// Moves the objects of a [Spool] into the store, at the start of a backup run.
-public record SpoolUpload(BackupRun run, Spool spool) {
+public record SpoolUpload(RunState run, Spool spool) {
   /// Uploads the spools of the store's earlier addresses, unless their history has ended. {@return
   /// the number of objects}
-  public static int adopt(BackupRun run) throws IOException {
+  public static int adopt(RunState run) throws IOException {
     BackupJob job = run.job();
     Spool.requireReadable(job.workDir(), job.cluster().name(), job.machine());
     int count = 0;
@@ -45,7 +45,7 @@ public record SpoolUpload(BackupRun run, Spool spool) {
 
   /// Moves its objects into the store, unless their history has ended. {@return whether any moved}
   public boolean drain() throws IOException {
-    Optional<SpareTicks> spares = run.findAgentState().map(AgentState::spares);
+    Optional<SpooledTickCopies> spares = run.findAgentState().map(AgentState::spares);
     SequencedMap<String, ObjectName> objects =
         spares.isPresent() ? spares.get().objectsToUpload() : spool.objects();
     Optional<Head> head = spool.findHead();

@@ -2,7 +2,7 @@ package io.fireweed.backup.save;
 
 import io.fireweed.archive.object.Alarm;
 import io.fireweed.archive.object.Head;
-import io.fireweed.backup.run.BackupRun;
+import io.fireweed.backup.state.run.RunState;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Finding;
 import io.fireweed.format.fault.NewerEtcdException;
@@ -23,7 +23,7 @@ public final class UpgradeAlarm {
   }
 
   /// Ends the alarm after a run that stored a base, and makes it a problem of any other run.
-  public static void review(BackupRun run) {
+  public static void review(RunState run) {
     if (run.report().base().isPresent()) {
       run.writer().change(head -> head.withAlarms(Alarm.Kind.UPGRADE, List.of()));
     } else if (run.writer().head().has(Alarm.Kind.UPGRADE)) {

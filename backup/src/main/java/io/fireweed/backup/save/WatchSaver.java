@@ -5,15 +5,15 @@ import io.fireweed.archive.rows.RowSource;
 import io.fireweed.archive.rows.Surroundings;
 import io.fireweed.archive.tick.Anchor;
 import io.fireweed.archive.tick.Journal;
-import io.fireweed.backup.member.AnsweringMember;
-import io.fireweed.backup.member.LinearizableRead;
-import io.fireweed.backup.member.MemberFailure;
-import io.fireweed.backup.run.BackupRun;
-import io.fireweed.backup.run.HistoryWriter;
-import io.fireweed.backup.run.ObservedCluster;
-import io.fireweed.backup.split.SplitCheck;
-import io.fireweed.backup.watch.SnapshotNeeded;
-import io.fireweed.backup.watch.WatchRows;
+import io.fireweed.backup.check.split.SplitCheck;
+import io.fireweed.backup.connect.AnsweringMember;
+import io.fireweed.backup.connect.LinearizableRead;
+import io.fireweed.backup.connect.MemberFailure;
+import io.fireweed.backup.fetch.watch.SnapshotNeeded;
+import io.fireweed.backup.fetch.watch.WatchRows;
+import io.fireweed.backup.save.write.HistoryWriter;
+import io.fireweed.backup.state.run.ObservedCluster;
+import io.fireweed.backup.state.run.RunState;
 import io.fireweed.backup.workdir.FailedBases;
 import io.fireweed.client.AdvertisedUrls;
 import io.fireweed.format.fault.FailureText;
@@ -27,7 +27,7 @@ import java.util.function.LongSupplier;
 /// Saves new revisions from a watch, as segments.
 public final class WatchSaver {
 
-  private final BackupRun run;
+  private final RunState run;
   private final HistoryWriter writer;
   private final ObservedCluster observed;
   private final LinearizableRead now;
@@ -35,7 +35,7 @@ public final class WatchSaver {
   /// Whether a snapshot may be taken only to spare the member.
   private boolean hasChoice;
 
-  public WatchSaver(BackupRun run, ObservedCluster observed) {
+  public WatchSaver(RunState run, ObservedCluster observed) {
     this.run = run;
     this.writer = run.writer();
     this.observed = observed;

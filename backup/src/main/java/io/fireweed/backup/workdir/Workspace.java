@@ -40,7 +40,7 @@ import java.util.Optional;
 /// | `ledger/` | a [RowLedger]: `start`, then a piece a segment, named by the link before it |
 /// | `look-again` | empty, unless a run is at work or the next must look for `SameNameCheck` |
 /// | `conflict` | the code and histories of the last `NameConflict` |
-/// | `look-beside` | empty, unless the look `SecondClusterCheck` is due |
+/// | `look-beside` | empty, unless the look `ClusterBesideRestoreCheck` is due |
 /// | `vanished` | how often a snapshot was tried for the last `VanishedMembers` |
 /// | `compared` | the `InactiveMachines` that need no further look |
 /// | `ticked` | empty, unless ticks of this machine may be in the store |

@@ -1,6 +1,6 @@
 package io.fireweed.cli.etcdctl;
 
-import io.fireweed.backup.snapshot.LiveSnapshot;
+import io.fireweed.backup.fetch.snapshot.DownloadedSnapshot;
 import io.fireweed.cli.command.ArgumentCount;
 import io.fireweed.cli.command.Command;
 import io.fireweed.cli.command.CommandFailure;
@@ -207,8 +207,8 @@ final class SnapshotSave {
     disk.delete(part);
     boolean saved = false;
     try {
-      LiveSnapshot snapshot =
-          LiveSnapshot.save(client, place.endpoint(), limit, disk, part, Progress.NONE);
+      DownloadedSnapshot snapshot =
+          DownloadedSnapshot.save(client, place.endpoint(), limit, disk, part, Progress.NONE);
       StatusHash contents = SnapshotStatus.judge(snapshot.examination());
       disk.replace(part, absolute);
       disk.forceDirectory(directory);

@@ -7,7 +7,7 @@ import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.object.Repository;
 import io.fireweed.archive.object.RestoreRecord;
-import io.fireweed.backup.snapshot.ExtractClaim;
+import io.fireweed.backup.fetch.snapshot.ExtractClaim;
 import io.fireweed.fixtures.Fixtures;
 import io.fireweed.format.bbolt.ReadTx;
 import io.fireweed.format.disk.LocalDisk;

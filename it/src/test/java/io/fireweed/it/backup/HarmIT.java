@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.fireweed.api.rpc.TxnRequest;
 import io.fireweed.archive.object.Alarm;
 import io.fireweed.archive.object.ObjectKind;
-import io.fireweed.backup.SnapshotDownload;
+import io.fireweed.backup.SnapshotToFile;
 import io.fireweed.backup.job.BackupReport;
 import io.fireweed.client.ClientOptions;
 import io.fireweed.fixtures.Eventually;
@@ -68,7 +68,7 @@ class HarmIT {
 
     assertThatThrownBy(
             () ->
-                SnapshotDownload.save(
+                SnapshotToFile.save(
                     ClientOptions.of(site.urls().getFirst()),
                     new LocalDisk(),
                     file,

@@ -2,8 +2,8 @@ package io.fireweed.it.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fireweed.backup.member.LiveCluster;
-import io.fireweed.backup.member.MemberConnections;
+import io.fireweed.backup.connect.LiveCluster;
+import io.fireweed.backup.connect.MemberConnections;
 import io.fireweed.client.ClientOptions;
 import io.fireweed.fixtures.ClusterPlan;
 import io.fireweed.fixtures.FreePorts;

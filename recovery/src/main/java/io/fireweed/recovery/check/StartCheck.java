@@ -5,7 +5,7 @@ import io.fireweed.archive.catalog.ClusterGenerations;
 import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.RestoreRecord;
-import io.fireweed.backup.snapshot.ExtractClaim;
+import io.fireweed.backup.fetch.snapshot.ExtractClaim;
 import io.fireweed.backup.workdir.KeptHead;
 import io.fireweed.client.Endpoint;
 import io.fireweed.format.bbolt.DbFile;

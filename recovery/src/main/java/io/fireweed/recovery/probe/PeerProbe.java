@@ -2,7 +2,7 @@ package io.fireweed.recovery.probe;
 
 import io.fireweed.api.rpc.Member;
 import io.fireweed.api.rpc.StatusResponse;
-import io.fireweed.backup.member.PeerOnlyMember;
+import io.fireweed.backup.connect.PeerOnlyMember;
 import io.fireweed.client.ClientOptions;
 import io.fireweed.client.Endpoint;
 import io.fireweed.format.schema.ListedCluster;

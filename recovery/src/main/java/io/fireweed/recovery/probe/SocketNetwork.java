@@ -5,14 +5,14 @@ import io.fireweed.archive.catalog.SurvivingRowCheck;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.object.Position;
-import io.fireweed.backup.continuity.CompactedEnd;
-import io.fireweed.backup.continuity.HeadCheck;
-import io.fireweed.backup.continuity.LastTick;
-import io.fireweed.backup.continuity.SavedUsers;
-import io.fireweed.backup.continuity.SnapshotCheck;
-import io.fireweed.backup.member.LeaderlessMember;
-import io.fireweed.backup.member.PeerOnlyMember;
-import io.fireweed.backup.snapshot.LiveSnapshot;
+import io.fireweed.backup.check.continuity.CompactedEnd;
+import io.fireweed.backup.check.continuity.HeadCheck;
+import io.fireweed.backup.check.continuity.LastTick;
+import io.fireweed.backup.check.continuity.SavedUsers;
+import io.fireweed.backup.check.continuity.SnapshotCheck;
+import io.fireweed.backup.connect.LeaderlessMember;
+import io.fireweed.backup.connect.PeerOnlyMember;
+import io.fireweed.backup.fetch.snapshot.DownloadedSnapshot;
 import io.fireweed.client.CallWords;
 import io.fireweed.client.ClientOptions;
 import io.fireweed.client.Endpoint;
@@ -129,7 +129,8 @@ public final class SocketNetwork implements Network {
     @Override
     public void save(Disk disk, Path file, Progress progress) throws IOException {
       Examination found =
-          LiveSnapshot.save(client, endpoint, SNAPSHOT_LIMIT, disk, file, progress).examination();
+          DownloadedSnapshot.save(client, endpoint, SNAPSHOT_LIMIT, disk, file, progress)
+              .examination();
       if (found.contents().isEmpty()) {
         throw new CorruptException(
             Code.DATA_DIR_DAMAGED,

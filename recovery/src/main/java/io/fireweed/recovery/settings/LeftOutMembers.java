@@ -1,7 +1,7 @@
 package io.fireweed.recovery.settings;
 
 import io.fireweed.archive.object.Head;
-import io.fireweed.backup.member.MemberListing;
+import io.fireweed.backup.connect.MemberListing;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Finding;
 import io.fireweed.recovery.probe.ClientProbe;

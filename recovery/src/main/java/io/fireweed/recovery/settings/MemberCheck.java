@@ -1,6 +1,6 @@
 package io.fireweed.recovery.settings;
 
-import io.fireweed.backup.member.MemberListing;
+import io.fireweed.backup.connect.MemberListing;
 import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.fault.Code;

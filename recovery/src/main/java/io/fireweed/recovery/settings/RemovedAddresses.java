@@ -2,7 +2,7 @@ package io.fireweed.recovery.settings;
 
 import io.fireweed.archive.compare.GracePeriods;
 import io.fireweed.archive.object.Head;
-import io.fireweed.backup.member.MemberListing;
+import io.fireweed.backup.connect.MemberListing;
 import io.fireweed.recovery.probe.ClientProbe;
 import io.fireweed.recovery.probe.KnownEndpoint;
 import io.fireweed.restore.plan.Address;

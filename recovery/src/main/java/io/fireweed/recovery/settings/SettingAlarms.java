@@ -3,7 +3,7 @@ package io.fireweed.recovery.settings;
 import io.fireweed.api.rpc.Member;
 import io.fireweed.archive.object.Alarm;
 import io.fireweed.archive.object.Head;
-import io.fireweed.backup.member.MemberListing;
+import io.fireweed.backup.connect.MemberListing;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Finding;
 import java.time.Duration;

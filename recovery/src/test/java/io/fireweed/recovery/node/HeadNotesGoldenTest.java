@@ -7,7 +7,7 @@ import io.fireweed.archive.object.Alarm;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.object.Label;
-import io.fireweed.backup.member.MemberListing;
+import io.fireweed.backup.connect.MemberListing;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Finding;
 import io.fireweed.format.wire.Bytes;

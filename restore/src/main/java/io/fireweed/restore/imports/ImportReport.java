@@ -1,7 +1,7 @@
 package io.fireweed.restore.imports;
 
 import io.fireweed.archive.point.write.BuiltPoint;
-import io.fireweed.backup.run.ImportedHistory;
+import io.fireweed.backup.save.write.ImportedHistory;
 import io.fireweed.restore.snapshot.WrittenSnapshot;
 import java.util.Optional;
 

@@ -3,7 +3,7 @@ package io.fireweed.restore.imports;
 import io.fireweed.archive.object.Repository;
 import io.fireweed.archive.point.choose.PointRequest;
 import io.fireweed.archive.point.replay.Scratch;
-import io.fireweed.backup.run.ImportedHistory;
+import io.fireweed.backup.save.write.ImportedHistory;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.host.Room;

@@ -6,7 +6,7 @@ import io.fireweed.archive.point.AutoBump;
 import io.fireweed.archive.point.choose.PointRequest;
 import io.fireweed.archive.point.write.BuiltPoint;
 import io.fireweed.archive.point.write.QuotaCheck;
-import io.fireweed.backup.snapshot.ExtractClaim;
+import io.fireweed.backup.fetch.snapshot.ExtractClaim;
 import io.fireweed.format.bbolt.DbFile;
 import io.fireweed.format.bbolt.ReadTx;
 import io.fireweed.format.datadir.MemberDir;

@@ -8,7 +8,7 @@ import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.object.ObjectKind;
 import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.object.Position;
-import io.fireweed.backup.continuity.LastTick;
+import io.fireweed.backup.check.continuity.LastTick;
 import io.fireweed.backup.workdir.KeptHead;
 import io.fireweed.restore.compare.Comparison.Rows;
 import java.io.IOException;

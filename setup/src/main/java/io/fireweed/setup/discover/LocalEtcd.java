@@ -1,6 +1,6 @@
 package io.fireweed.setup.discover;
 
-import io.fireweed.backup.member.LiveCluster;
+import io.fireweed.backup.connect.LiveCluster;
 import io.fireweed.client.Endpoint;
 import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.fault.Fault;

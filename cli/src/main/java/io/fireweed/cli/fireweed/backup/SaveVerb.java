@@ -2,7 +2,7 @@ package io.fireweed.cli.fireweed.backup;
 
 import io.fireweed.archive.files.FileSelection;
 import io.fireweed.archive.object.Keys;
-import io.fireweed.backup.SnapshotDownload;
+import io.fireweed.backup.SnapshotToFile;
 import io.fireweed.backup.job.BackupJob;
 import io.fireweed.backup.job.BackupReport;
 import io.fireweed.cli.command.ArgumentCount;
@@ -142,9 +142,9 @@ public final class SaveVerb {
           file + " already exists",
           "nothing is ever replaced; for a repository in a directory write file:DIR");
     }
-    SnapshotDownload.Saved saved;
+    SnapshotToFile.Saved saved;
     try (ProgressLine progress = new ProgressLine(call.terminal(), System::nanoTime)) {
-      saved = SnapshotDownload.save(client, disk, file, progress);
+      saved = SnapshotToFile.save(client, disk, file, progress);
     }
     BackupVerb.tell(saved.problems(), call.terminal().err());
     return new Outcome(

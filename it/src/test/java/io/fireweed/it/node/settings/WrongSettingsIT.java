@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fireweed.api.rpc.StatusResponse;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.Keys;
-import io.fireweed.backup.member.MemberListing;
+import io.fireweed.backup.connect.MemberListing;
 import io.fireweed.client.EtcdClient;
 import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.FreePorts;

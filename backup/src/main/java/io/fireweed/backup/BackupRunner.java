@@ -1,0 +1,526 @@
+package io.fireweed.backup;
+
+import io.fireweed.archive.catalog.Catalog;
+import io.fireweed.archive.catalog.Folder;
+import io.fireweed.archive.compare.Lookup;
+import io.fireweed.archive.object.Alarm;
+import io.fireweed.archive.object.Head;
+import io.fireweed.archive.object.Repository;
+import io.fireweed.archive.pin.Pins;
+import io.fireweed.archive.retention.Expiry;
+import io.fireweed.archive.retention.Keep;
+import io.fireweed.archive.retention.Renewal;
+import io.fireweed.archive.retention.Retirement;
+import io.fireweed.archive.tick.OwnTicks;
+import io.fireweed.backup.check.histories.ClusterBesideRestoreCheck;
+import io.fireweed.backup.check.histories.ConflictingHistories;
+import io.fireweed.backup.check.histories.OtherRepositoryAlarm;
+import io.fireweed.backup.check.histories.SameNameCheck;
+import io.fireweed.backup.check.split.SplitCheck;
+import io.fireweed.backup.connect.AnsweringMember;
+import io.fireweed.backup.connect.LiveCluster;
+import io.fireweed.backup.connect.LoginRequired;
+import io.fireweed.backup.connect.MemberConnections;
+import io.fireweed.backup.connect.MemberFailure;
+import io.fireweed.backup.connect.MemberListing;
+import io.fireweed.backup.connect.StoppedMember;
+import io.fireweed.backup.job.BackupReport;
+import io.fireweed.backup.job.MachineCheck;
+import io.fireweed.backup.prove.HashVerifier;
+import io.fireweed.backup.save.FileSaver;
+import io.fireweed.backup.save.QuotaRecorder;
+import io.fireweed.backup.save.SaveAttempt;
+import io.fireweed.backup.save.SpoolUpload;
+import io.fireweed.backup.save.UpgradeAlarm;
+import io.fireweed.backup.save.WatchSaver;
+import io.fireweed.backup.save.write.SlowStoreWork;
+import io.fireweed.backup.state.run.ObservedCluster;
+import io.fireweed.backup.state.run.RunState;
+import io.fireweed.backup.workdir.KeptUsers;
+import io.fireweed.backup.workdir.Spool;
+import io.fireweed.format.fault.Code;
+import io.fireweed.format.fault.ConflictException;
+import io.fireweed.format.fault.CorruptException;
+import io.fireweed.format.fault.FailureText;
+import io.fireweed.format.fault.Fault;
+import io.fireweed.format.fault.Finding;
+import io.fireweed.format.fault.NewerEtcdException;
+import io.fireweed.format.fault.NotFoundException;
+import io.fireweed.format.fault.RefusedException;
+import io.fireweed.format.fault.UnavailableException;
+import io.fireweed.format.fault.UnsupportedException;
+import io.fireweed.format.wire.Bytes;
+import io.fireweed.host.Errand;
+import io.fireweed.host.Waiting;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+
+/// One step of a [CaptureSession]: saves what happened since the last, and ends by writing the
+/// head.
+final class BackupRunner implements SlowStoreWork {
+  /// Enough for every member of five, and for an election.
+  private static final int MAX_ATTEMPTS = 6;
+
+  /// After so long only members that were not tried yet get an attempt.
+  private static final Duration PATIENCE = Duration.ofSeconds(20);
+
+  private static final Duration PAUSE = Duration.ofMillis(500);
+  private static final Duration MACHINE_CHECK_LIMIT = Duration.ofSeconds(15);
+  private static final int MAX_FAILURE_LENGTH = 300;
+
+  /// How often revisions are saved during slow work, at most.
+  private static final Duration SHORTEST_INTERVAL = Duration.ofSeconds(5);
+
+  private final RunState run;
+  private final MemberConnections connections;
+
+  BackupRunner(RunState run, MemberConnections connections) {
+    this.run = run;
+    this.connections = connections;
+  }
+
+  /// @param spooled the ticks in the spool
+  BackupReport carryOut(Spool spool, OwnTicks spooled) throws IOException {
+    requireRepository();
+    run.workspace().takeNote().ifPresent(run::note);
+    boolean hasFoundSpool = adoptSpools();
+    // The head of a spool hides how far behind the store its work directory was.
+    boolean isBehind = spool.findHead().isPresent() && run.writer().resume(_ -> {});
+    if (new SpoolUpload(run, spool).drain()) {
+      run.ticks().forget();
+      spooled.forget();
+    }
+    if (!isBehind) {
+      boolean _ = run.writer().resume(run::note);
+    }
+    run.findAgentState().ifPresent(_ -> run.writer().watchForClones(run::note));
+    findTicks();
+    if (hasFoundSpool) {
+      SameNameCheck.requestCheck(run);
+    }
+    SameNameCheck sameNameCheck = new SameNameCheck(run);
+    try {
+      attempts(sameNameCheck);
+    } catch (Fault failure) {
+      throw reworded(failure, recordFailure(failure));
+    } catch (IOException failure) {
+      throw new IOException(recordFailure(failure), failure);
+    }
+    UpgradeAlarm.review(run);
+    new FileSaver(run).carryOut();
+    ConflictingHistories.check(run);
+    new OtherRepositoryAlarm(run).check();
+    sameNameCheck.check();
+    run.writer()
+        .publish(
+            run.report().problems().stream()
+                .map(Finding::message)
+                .collect(Collectors.joining("; ")));
+    sweep(
+        run.findAgentState().isPresent()
+            ? OwnTicks.Haste.AT_THE_NEXT_SWEEP
+            : OwnTicks.Haste.AT_ONCE);
+    renew(run.writer().head());
+    if (run.report().base().isPresent() && run.job().keep().isPresent()) {
+      expire(run.job().keep().get());
+    }
+    return run.report();
+  }
+
+  /// Saves what a watch delivers after a head, and a witness that is due. It does not read the
+  /// store's head.
+  ///
+  /// @return false if it takes a snapshot, or a new history
+  boolean carryOutWatchOnly(Head from, OwnTicks.Haste haste) throws IOException {
+    run.writer().continueFrom(from);
+    findTicks();
+    for (int attempt = 0; ; attempt++) {
+      try {
+        LiveCluster cluster = reach();
+        List<AnsweringMember> voters = run.voters(cluster);
+        ObservedCluster observed =
+            new ObservedCluster(run, cluster, voters.get(attempt % voters.size()));
+        if (!new WatchSaver(run, observed).keepUp()) {
+          return false;
+        }
+        HashVerifier verifier = new HashVerifier(run, observed);
+        if (haste == OwnTicks.Haste.AT_THE_NEXT_SWEEP
+            && verifier.isDue()
+            && !verifier.isBudgeted()) {
+          verifier.verify();
+          run.writer().publish("");
+        }
+        observed.keepSurroundings();
+        sweep(haste);
+        return true;
+      } catch (MemberFailure failure) {
+        connections.retireAll();
+        if (attempt == 1) {
+          throw failure.fault();
+        }
+      }
+    }
+  }
+
+  /// A store that is back under another address has a new folder in the work directory. {@return
+  /// whether writes were waiting in the old one}
+  private boolean adoptSpools() throws IOException {
+    if (run.workspace().find(Head.NAME).isPresent()) {
+      return false;
+    }
+    try {
+      int count = SpoolUpload.adopt(run);
+      if (count > 0) {
+        run.note("stored " + count + " objects that waited in the spool of an earlier address");
+      }
+      return count > 0;
+    } catch (CorruptException | RefusedException unread) {
+      run.problem(
+          new Finding(
+              Code.WORK_DIR_UNUSABLE,
+              "the spool of an earlier address was not stored: " + FailureText.of(unread),
+              "this is reported only once. It may have writes that the repository lacks; to read them, copy its content over a copy of the repository"));
+      return false;
+    }
+  }
+
+  /// A timer looks for ticks only where an agent has been at work.
+  private void findTicks() throws IOException {
+    if (run.writer().findHead().isPresent()
+        && run.workspace()
+            .find(ContinuousCapture.TICKED)
+            .filter(mark -> !mark.isEmpty())
+            .isPresent()) {
+      run.ticks().turnTo(run.writer().head().history());
+    }
+  }
+
+  private void sweep(OwnTicks.Haste haste) {
+    try {
+      if (run.ticks().sweep(haste)
+          && run.findAgentState().isEmpty()
+          && run.workspace().find(ContinuousCapture.TICKED).isPresent()) {
+        run.workspace().keep(ContinuousCapture.TICKED, Bytes.EMPTY);
+      }
+    } catch (Fault | IOException kept) {
+      run.note("ticks that a segment has replaced were not deleted: " + FailureText.of(kept));
+    }
+  }
+
+  private void requireRepository() throws IOException {
+    Repository repository = run.job().repository();
+    if (repository.isInitialized()) {
+      return;
+    }
+    String place = repository.store().location();
+    if (run.workspace().find(Head.NAME).isPresent()
+        && !repository.store().exists(run.job().machinePath() + Head.NAME)) {
+      throw run.job()
+          .missingRepository("mount its disk, or start a new repository there: fireweed init REPO");
+    }
+    if (repository.initialize(run.clock().instant())) {
+      run.note("a new repository was made at " + place);
+    }
+  }
+
+  private void attempts(SameNameCheck sameNameCheck) throws IOException {
+    long began = System.nanoTime();
+    Optional<Head> earlier = run.writer().findHead();
+    Map<Long, Integer> tries = new HashMap<>();
+    for (int attempt = 1; ; attempt++) {
+      boolean hasUntried = false;
+      try {
+        LiveCluster cluster = reach();
+        run.job().requireMounted();
+        AnsweringMember member =
+            Collections.min(
+                run.voters(cluster), Comparator.comparing(one -> tries.getOrDefault(one.id(), 0)));
+        tries.merge(member.id(), 1, Integer::sum);
+        hasUntried = cluster.voters().stream().anyMatch(one -> !tries.containsKey(one.id()));
+        ObservedCluster observed = new ObservedCluster(run, cluster, member);
+        save(observed, earlier);
+        recordOtherCluster(sameNameCheck.findUnrecorded(observed));
+        return;
+      } catch (MemberFailure failure) {
+        connections.retireAll();
+        connections.tidy();
+        boolean isHopeless =
+            failure.fault() instanceof CorruptException
+                || failure.fault() instanceof NewerEtcdException
+                || System.nanoTime() - began > PATIENCE.toNanos();
+        if (attempt == MAX_ATTEMPTS || (isHopeless && !hasUntried)) {
+          throw failure.fault();
+        }
+        if (!hasUntried) {
+          Waiting.pause(PAUSE);
+        }
+      }
+    }
+  }
+
+  private LiveCluster reach() throws IOException {
+    Optional<Head> head = run.writer().findHead();
+    List<String> known =
+        head.stream()
+            .flatMap(last -> last.notes(Head.ENDPOINT).stream())
+            .map(line -> line.split(" ", 2)[0])
+            .toList();
+    return LiveCluster.reach(connections, run.job().cluster().clientKnowing(known), head);
+  }
+
+  /// @param earlier the head before it
+  private void save(ObservedCluster observed, Optional<Head> earlier) throws IOException {
+    try {
+      new SaveAttempt(run, observed, this).carryOut();
+    } catch (InterruptedIOException interrupted) {
+      throw interrupted;
+    } catch (Fault | IOException failure) {
+      // A base may fail for weeks, while segments go on and keep the monitoring content.
+      try {
+        if (observed.continuesHead()) {
+          check(observed, earlier);
+        }
+      } catch (MemberFailure | Fault | IOException also) {
+        failure.addSuppressed(also);
+      }
+      throw failure;
+    }
+    check(observed, earlier);
+  }
+
+  private void check(ObservedCluster observed, Optional<Head> earlier) throws IOException {
+    QuotaRecorder.note(run, observed.cluster(), observed.cluster().listOf(observed.now().member()));
+    Optional<StoppedMember> stopped = inspect(observed.cluster(), observed.now().member());
+    SplitCheck.check(run, observed, earlier, stopped);
+    new ClusterBesideRestoreCheck(run).check(observed.cluster().listOf(observed.now().member()));
+  }
+
+  /// Begins a new history whose record names the other cluster. An alarm would end with the split,
+  /// while the other cluster's backups stay.
+  private void recordOtherCluster(Optional<String> cause) throws IOException {
+    if (cause.isPresent()) {
+      Optional<Head> before = run.writer().findHead();
+      run.writer().publish("");
+      LiveCluster cluster = reach();
+      ObservedCluster observed = new ObservedCluster(run, cluster, run.voters(cluster).getFirst());
+      observed.beginNewHistory(cause.get());
+      save(observed, before);
+    }
+  }
+
+  @Override
+  public <T> T await(Callable<T> slow) throws IOException {
+    Duration interval = Collections.max(List.of(run.job().schedule().every(), SHORTEST_INTERVAL));
+    try (ExecutorService other = Executors.newSingleThreadExecutor()) {
+      Future<T> work = other.submit(slow);
+      other.shutdown();
+      while (!other.awaitTermination(interval.toMillis(), TimeUnit.MILLISECONDS)) {
+        keepUp();
+      }
+      return Waiting.on(work);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new InterruptedIOException("interrupted while waiting for the store");
+    }
+  }
+
+  private void keepUp() {
+    try {
+      LiveCluster cluster = reach();
+      if (new WatchSaver(run, new ObservedCluster(run, cluster, run.voters(cluster).getFirst()))
+              .keepUp()
+          && !run.writer().isAwaitingBase()) {
+        sweep(OwnTicks.Haste.AT_THE_NEXT_SWEEP);
+      }
+    } catch (MemberFailure | Fault | IOException failure) {
+      // The slow work is worth finishing, and the next step meets what is wrong.
+      connections.retireAll();
+      run.note(
+          "while the store was busy, new revisions were not saved: " + FailureText.of(failure));
+    }
+  }
+
+  /// Runs the machine check with a time limit: a member's disk may hang, and the head must still be
+  /// written.
+  private Optional<StoppedMember> inspect(LiveCluster cluster, AnsweringMember member)
+      throws IOException {
+    record Found(Head head, Optional<StoppedMember> stopped) {}
+    Head before = run.writer().head();
+    MachineCheck machineCheck = run.job().machineCheck();
+    Errand<Found> check =
+        new Errand<>(
+            "machine check",
+            MACHINE_CHECK_LIMIT,
+            () -> {
+              MemberListing seen = cluster.listing(member);
+              return new Found(machineCheck.inspect(before, seen), machineCheck.findStopped(seen));
+            });
+
+    try {
+      Found found = check.await();
+      run.writer().change(_ -> found.head());
+      return found.stopped();
+    } catch (MemberFailure gone) {
+      // A member that has just gone says nothing about this machine.
+    } catch (IOException | RuntimeException failure) {
+      if (Lookup.isInterruption(failure)) {
+        throw failure;
+      }
+      unchecked(FailureText.of(failure));
+    } catch (VirtualMachineError failure) {
+      // A bad sector in the mapped db of the member arrives as an InternalError.
+      unchecked(FailureText.of(failure));
+    }
+    return Optional.empty();
+  }
+
+  private void unchecked(String cause) {
+    String text = "the settings of this machine could not be checked: " + cause;
+    run.noteSkipped(text);
+    run.writer().change(head -> head.withAlarms(Alarm.Kind.SETTING, List.of(text)));
+  }
+
+  /// Writes the failure into the head, if the store allows. {@return its message, with the last
+  /// saved revision}
+  private String recordFailure(Exception failure) {
+    String message = FailureText.of(failure);
+    // What is wrong with a damaged db may name its keys, and a head is not encrypted.
+    String stored =
+        switch (failure) {
+          case CorruptException _ -> "something was damaged; see that machine's log";
+          case NewerEtcdException _ -> UpgradeAlarm.TEXT;
+          default -> message;
+        };
+    if (failure instanceof NewerEtcdException) {
+      run.writer().change(UpgradeAlarm::raise);
+    }
+    if (failure.getCause() instanceof LoginRequired) {
+      run.writer().change(this::lockedOut);
+    }
+    try {
+      run.job().requireMounted();
+      run.writer().publish(stored.substring(0, Math.min(stored.length(), MAX_FAILURE_LENGTH)));
+      // The bucket's lifecycle rules keep expiring objects while runs fail.
+      run.writer().findHead().ifPresent(this::renew);
+    } catch (Fault | IOException also) {
+      failure.addSuppressed(also);
+    }
+    return message
+        + "; "
+        + run.writer()
+            .findHead()
+            .map(
+                head ->
+                    "saved up to revision "
+                        + head.revision()
+                        + (head.seenRevision() > head.revision()
+                            ? " of " + head.seenRevision()
+                            : "")
+                        + (head.findTick().isPresent()
+                            ? " by the last backup run, not counting what agents have stored since"
+                            : ""))
+            .orElse("nothing is saved yet");
+  }
+
+  /// With etcd 3.4, only the work directory tells whether authentication was on in the base.
+  private Head lockedOut(Head head) {
+    try {
+      boolean wasOpen =
+          new KeptUsers(run.workspace())
+              .find(head.base())
+              .filter(users -> !users.isEnabled())
+              .isPresent();
+      return (wasOpen ? head.withOpenBase() : head).lockedOut();
+    } catch (Fault | IOException unread) {
+      return head.lockedOut();
+    }
+  }
+
+  private static Fault reworded(Fault fault, String message) {
+    String hint =
+        fault
+            .hint()
+            .orElse(
+                "the next run goes on from there; see what is saved with: fireweed points REPO");
+    Code code = fault.code().orElse(Code.BACKUP_FAILING);
+    return switch (fault) {
+      case CorruptException _, UnsupportedException _ -> new CorruptException(code, message, hint);
+      case RefusedException _ -> new RefusedException(code, message, hint);
+      case ConflictException _, NotFoundException _, UnavailableException _ ->
+          new UnavailableException(code, message, hint);
+    };
+  }
+
+  private void renew(Head head) {
+    new Renewal(
+            run.job().repository(), run.job().workspace().resolve("records"), run.clock().instant())
+        .run(run.job().machinePath() + head.history() + "/")
+        .forEach(run::note);
+  }
+
+  private void expire(Keep keep) throws IOException {
+    try {
+      new Pins(run.job().repository())
+          .removeExpired(run.clock().instant())
+          .forEach(pin -> run.note("the pin " + pin.name() + " has ended"));
+      Catalog all = Catalog.read(run.job().repository(), run.job().cluster().name() + "/");
+      Expiry expiry = new Expiry(all, run.clock().instant());
+      for (Folder folder :
+          all.folders().stream()
+              .filter(one -> one.machine().equals(run.job().machine()))
+              .toList()) {
+        apply(expiry, expiry.plan(folder, keep), "keep");
+        if (folder.history().equals(run.writer().head().history())) {
+          expireRetired(expiry, new Retirement(all, folder), keep);
+        }
+      }
+    } catch (Fault | IOException failure) {
+      throw new IOException(
+          "saved up to revision "
+              + run.writer().head().revision()
+              + ", but keep failed: "
+              + FailureText.of(failure),
+          failure);
+    }
+  }
+
+  /// These credentials may not reach into another machine's folder, so a failure there is only a
+  /// note.
+  private void expireRetired(Expiry expiry, Retirement retirement, Keep keep) throws IOException {
+    for (Folder folder : retirement.folders()) {
+      String subject = "keep, for the retired " + folder.told();
+      try {
+        apply(expiry, await(() -> expiry.planRetired(folder, retirement, keep)), subject);
+      } catch (Fault | IOException failure) {
+        run.note(subject + ": " + FailureText.of(failure));
+      }
+    }
+  }
+
+  private void apply(Expiry expiry, Expiry.Change change, String subject) throws IOException {
+    boolean _ =
+        await(
+            () -> {
+              expiry.apply(change);
+              return true;
+            });
+    if (!change.marked().isEmpty() || !change.deleted().isEmpty()) {
+      run.note(
+          "%s: %d objects marked to go in a day, %d deleted"
+              .formatted(subject, change.marked().size(), change.deleted().size()));
+    }
+  }
+}

@@ -1,0 +1,176 @@
+package io.fireweed.backup.check.histories;
+
+import io.fireweed.archive.catalog.Catalog;
+import io.fireweed.archive.catalog.ClusterGenerations;
+import io.fireweed.archive.catalog.Folder;
+import io.fireweed.archive.object.HistoryRecord;
+import io.fireweed.backup.job.BackupHints;
+import io.fireweed.backup.state.run.RunState;
+import io.fireweed.format.fault.Code;
+import io.fireweed.format.fault.CorruptException;
+import io.fireweed.format.fault.Fault;
+import io.fireweed.format.fault.Finding;
+import io.fireweed.format.fault.NotFoundException;
+import io.fireweed.format.fault.RefusedException;
+import io.fireweed.format.fault.UnsupportedException;
+import java.io.IOException;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/// The histories that the saved cluster contradicts, and that no restore has left behind.
+///
+/// While such a history is in the repository, the cluster may have been wiped, so every run reports
+/// it.
+public final class ConflictingHistories {
+  private ConflictingHistories() {}
+
+  /// {@return the histories that a new record contradicts without replacing them}
+  public static List<String> of(HistoryRecord record) {
+    return record.contradicts().keySet().stream()
+        .filter(history -> !record.replaces().containsKey(history))
+        .sorted()
+        .toList();
+  }
+
+  /// Removes resolved conflicts from the head, and reports the others.
+  public static void check(RunState run) {
+    List<String> noted = run.writer().head().rivals();
+    if (noted.isEmpty()) {
+      return;
+    }
+    try {
+      Catalog catalog = run.readCatalog();
+      List<Folder> standing = standing(catalog, noted);
+      List<String> left = standing.stream().map(Folder::history).distinct().sorted().toList();
+      Optional<HistoryRecord> restored =
+          findRecord(run, catalog).filter(own -> own.restore().isPresent());
+      Optional<Long> cluster = Optional.of(run.writer().head().clusterId());
+      List<String> certain =
+          standing.stream()
+              .filter(folder -> restored.isPresent() || folder.findClusterId().equals(cluster))
+              .map(Folder::history)
+              .toList();
+      run.writer().change(head -> head.withRivals(left).withCertainRivals(certain));
+      Set<Long> abandoned = left.isEmpty() ? Set.of() : abandoned(run);
+      Optional<Folder> successor = findSuccessor(run, catalog, standing);
+      if (!left.isEmpty()
+          && standing.stream()
+              .allMatch(folder -> folder.findClusterId().filter(abandoned::contains).isPresent())) {
+        run.problem(
+            new Finding(
+                Code.SEVERAL_HISTORIES,
+                "the repository also holds history %s, whose cluster was given up; until this one is accepted, a restore needs --history %s"
+                    .formatted(String.join(", ", left), run.writer().head().history()),
+                BackupHints.ACCEPT));
+      } else if (!left.isEmpty()
+          && restored.isPresent()
+          && standing.stream()
+              .flatMap(folder -> folder.record().stream())
+              .noneMatch(restored.get()::hasRestoreOf)) {
+        run.problem(ofRestored(standing, restored.get()));
+      } else if (successor.isPresent()) {
+        run.problem(ofReplaced(successor.get()));
+      } else if (!left.isEmpty()) {
+
+        long reach = standing.stream().mapToLong(Folder::lastRevision).max().orElseThrow();
+        run.problem(ofUnexplained(run, left, reach));
+      }
+    } catch (Fault | IOException unread) {
+      run.noteSkipped("the other histories could not be read", unread);
+      run.problem(
+          new Finding(
+              Code.CLUSTER_CONTRADICTS_BACKUPS,
+              "the running cluster does not continue history %s, and is at revision %d; the backups of both are kept"
+                  .formatted(String.join(", ", noted), run.writer().head().revision()),
+              "see what there is with: fireweed points REPO"));
+    }
+  }
+
+  /// {@return the clusters that were given up; none if the plans are damaged}
+  static Set<Long> abandoned(RunState run) throws IOException {
+    try {
+      return run.job().recoveryRecords().abandoned(SameNameCheck.PATIENCE);
+    } catch (CorruptException
+        | NotFoundException
+        | RefusedException
+        | UnsupportedException unread) {
+      run.noteSkipped("the recovery plans could not be read", unread);
+      return Set.of();
+    }
+  }
+
+  static Optional<HistoryRecord> findRecord(RunState run, Catalog catalog) {
+    return catalog.folders().stream()
+        .flatMap(folder -> folder.record().stream())
+        .filter(record -> record.id().equals(run.writer().head().history()))
+        .findFirst();
+  }
+
+  private static List<Folder> standing(Catalog catalog, List<String> noted) throws IOException {
+    ClusterGenerations generations = new ClusterGenerations(catalog);
+    return catalog.folders().stream()
+        .filter(folder -> noted.contains(folder.history()) && !generations.isReplaced(folder))
+        .toList();
+  }
+
+  /// {@return the furthest history of a cluster that was restored from one with this cluster's id}
+  private static Optional<Folder> findSuccessor(
+      RunState run, Catalog catalog, List<Folder> standing) {
+    Optional<Long> own = Optional.of(run.writer().head().clusterId());
+    List<String> former =
+        catalog.folders().stream()
+            .filter(folder -> folder.findClusterId().equals(own))
+            .map(Folder::history)
+            .toList();
+    return standing.stream()
+        .filter(folder -> !folder.findClusterId().equals(own))
+        .filter(
+            folder ->
+                folder.record().stream()
+                    .anyMatch(record -> former.stream().anyMatch(record.replaces()::containsKey)))
+        .max(Comparator.comparingLong(Folder::lastRevision));
+  }
+
+  private static Finding ofReplaced(Folder successor) {
+    return new Finding(
+        Code.CLUSTER_CONTRADICTS_BACKUPS,
+        "the running cluster has the id of a cluster that a restore has replaced with history %s, saved up to revision %d; the backups of both are kept"
+            .formatted(successor.history(), successor.lastRevision()),
+        "it runs on old directories, or has started empty. Stop its members, and bring their machines into the restored cluster: fireweed node join\n"
+            + "hint: if the restored one is lost, stop them too, then on each machine: fireweed node recover\n"
+            + "hint: "
+            + BackupHints.ACCEPT);
+  }
+
+  /// {@return the problem of a cluster that was restored, without what those histories added}
+  private static Finding ofRestored(List<Folder> standing, HistoryRecord own) {
+    Folder furthest = Collections.max(standing, Comparator.comparingLong(Folder::lastRevision));
+    List<String> histories = standing.stream().map(Folder::history).distinct().sorted().toList();
+    return new Finding(
+        Code.CLUSTER_CONTRADICTS_BACKUPS,
+        "the running cluster lacks writes of history %s, saved up to revision %d, because it was restored from revision %d of history %s; the backups of both are kept"
+            .formatted(
+                String.join(", ", histories),
+                furthest.lastRevision(),
+                own.restore().orElseThrow().from(),
+                own.continues().orElse("")),
+        "see the keys of those backups with: fireweed ls REPO@latest --history %1$s\nhint: read them with any etcd client from: fireweed serve REPO@latest --history %1$s\n"
+                .formatted(furthest.id())
+            + "hint: if this is a rehearsal, stop its backups under this name, and accept the real cluster on one of its machines\n"
+            + "hint: "
+            + BackupHints.ACCEPT);
+  }
+
+  private static Finding ofUnexplained(RunState run, List<String> histories, long reach) {
+    return new Finding(
+        Code.CLUSTER_CONTRADICTS_BACKUPS,
+        "the running cluster does not continue history %s, saved up to revision %d: it is at revision %d, and no recorded restore explains that; the backups of both are kept"
+            .formatted(String.join(", ", histories), reach, run.writer().head().revision()),
+        "if it was wiped, stop its members and restore, which leaves out what it has written since; see what there is with: fireweed points REPO\n"
+            + "hint: "
+            + BackupHints.ACCEPT);
+  }
+}

@@ -1,0 +1,139 @@
+package io.fireweed.backup.check.histories;
+
+import io.fireweed.archive.catalog.Catalog;
+import io.fireweed.archive.catalog.ClusterGenerations;
+import io.fireweed.archive.catalog.Folder;
+import io.fireweed.archive.catalog.SurvivingRowCheck;
+import io.fireweed.archive.catalog.TickRun;
+import io.fireweed.archive.object.Head;
+import io.fireweed.archive.rows.RowLedger;
+import io.fireweed.backup.check.continuity.HistoryEnds;
+import io.fireweed.backup.fetch.snapshot.OpenedSnapshot;
+import io.fireweed.backup.state.run.ObservedCluster;
+import io.fireweed.backup.state.run.RunState;
+import io.fireweed.format.fault.Code;
+import io.fireweed.format.fault.Fault;
+import io.fireweed.format.fault.Finding;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/// Compares a cluster that has compacted beyond the head with what any machine saved in that gap.
+/// No digest links the two sides of a gap, so without this check a member started with
+/// `--force-new-cluster` could pass for the cluster that it left.
+///
+/// Each folder that ends inside the gap is compared by the tip of its last revision, ticks
+/// included. If the compaction removed that revision, the folder is read from the newest row that
+/// is left. The two differ if a remaining row is another in the folder, if the folder has changed
+/// or deleted a key whose older row is left, or if a key was created before the folder's end and
+/// did not live there. A folder that cannot be decrypted is compared by the `written` of its head,
+/// which leaves out its ticks. So a command that builds a point after the hole compares again; a
+/// standby skips the comparison of created keys.
+///
+/// With the work directory or the identity, a new history also begins if a key's version or create
+/// revision does not fit the saved rows, or if no saved row is left and most keys without a lease
+/// are gone. One run exits with 3 if most keys are gone although a row is left. It also does so if
+/// nothing confirms a folder's last revision, and at most one of the last run's members is left.
+public record GapCheck(RunState run, ObservedCluster observed, OpenedSnapshot taken) {
+  /// {@return why a new history must begin in place of the hole}
+  public Optional<String> findBreak() {
+    try {
+      return compare(new HistoryEnds(run.readCatalog(), run.workspace()));
+    } catch (Fault | IOException unread) {
+      run.noteSkipped("the other histories could not be read", unread);
+      return Optional.empty();
+    }
+  }
+
+  private Optional<String> compare(HistoryEnds ends) throws IOException {
+    Head head = run.writer().head();
+    List<Folder> uncompared = new ArrayList<>();
+    long agreed = head.revision();
+    for (Folder folder : endingInside(ends.catalog(), head)) {
+      SurvivingRowCheck.Finding found = ends.compare(folder, taken);
+      if (found == SurvivingRowCheck.Finding.DIFFERS) {
+        return Optional.of("the rows that history " + folder.id() + " had saved read differently");
+      }
+      if (found == SurvivingRowCheck.Finding.HAS_END) {
+        agreed = Math.max(agreed, endOf(folder));
+        continue;
+      }
+      uncompared.add(folder);
+      // A reader with the identity compares two folders, but not the two sides of a hole.
+      if (folder.history().equals(head.history())) {
+        if (found == SurvivingRowCheck.Finding.UNSHOWN && run.writer().isSetBack()) {
+          return Optional.of(
+              "its work directory was set back, and the last saved revision compacted");
+        }
+        if (HistoryEnds.hasCompactedTicks(folder, taken)
+            && run.keys().hasRecipient()
+            && !run.keys().hasIdentity()) {
+          return Optional.of(
+              "the revisions of its last ticks were compacted before a segment had them");
+        }
+      }
+    }
+    for (Folder folder : uncompared) {
+      if (endOf(folder) > agreed && observed.hasLostMembers()) {
+        run.problem(
+            new Finding(
+                Code.FORCED_MEMBER,
+                "%s saved up to revision %d, but the cluster has compacted that revision and lost its other members, as after --force-new-cluster; it may lack the writes after revision %d"
+                    .formatted(folder.told(), endOf(folder), head.revision()),
+                "this is reported only once. See the keys of those backups with: fireweed ls REPO@rev:%d --history %s"
+                    .formatted(endOf(folder), folder.id())));
+      }
+    }
+    if (agreed == head.revision()) {
+      noteMissingKeys(head);
+    }
+    return Optional.empty();
+  }
+
+  /// Old copies never had the last keys, but a client may have deleted them too. So it is only a
+  /// note, and only after an election or if most keys are gone.
+  private void noteMissingKeys(Head head) throws IOException {
+    Optional<RowLedger.Gone> gone =
+        taken
+            .findGone(run.workspace(), head)
+            .filter(keys -> keys.areMost() || (keys.count() > 0 && observed.isNewTerm()));
+    if (gone.isPresent()) {
+      run.note(
+          "%d of the keys that were saved last are gone, and a compaction has removed the record of their deletion. That is normal if clients deleted them; members that have started on old directories would look the same. To see them, compare revision %d with the newest point by fireweed diff"
+              .formatted(gone.get().count(), head.revision()));
+    }
+  }
+
+  /// {@return the folder's last revision, counting its ticks only if they were compacted}
+  private long endOf(Folder folder) {
+    return TickRun.findAfter(List.of(folder), folder.savedRevision())
+        .filter(_ -> HistoryEnds.hasCompactedTicks(folder, taken))
+        .map(ticks -> Math.min(ticks.last().to(), taken.revision()))
+        .orElse(folder.savedRevision());
+  }
+
+  /// A new work directory has no ledger until its first base.
+  private boolean hasLedger(Head head) throws IOException {
+    try (RowLedger ledger = new RowLedger()) {
+      return run.workspace().loadLedger(ledger, head.position().link());
+    }
+  }
+
+  /// {@return the folders of this cluster that end inside the gap} This machine's folder counts
+  /// only if it has ticks there, or if its ledger was not compared.
+  private List<Folder> endingInside(Catalog catalog, Head head) throws IOException {
+    ClusterGenerations generations = new ClusterGenerations(catalog);
+    boolean isOwnUncompared = run.writer().isHeadAdopted() || !hasLedger(head);
+    return catalog.folders().stream()
+        .filter(folder -> folder.history().equals(head.history()))
+        .flatMap(own -> catalog.kin(own).stream())
+        .filter(
+            folder ->
+                endOf(folder) > head.revision()
+                    || (folder.history().equals(head.history()) && isOwnUncompared))
+        .filter(
+            folder -> folder.savedRevision() <= taken.revision() && !generations.isReplaced(folder))
+        .toList();
+  }
+}

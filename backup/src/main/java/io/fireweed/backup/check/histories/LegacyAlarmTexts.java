@@ -1,0 +1,41 @@
+package io.fireweed.backup.check.histories;
+
+import io.fireweed.archive.object.Alarm;
+import io.fireweed.archive.object.Head;
+import io.fireweed.format.fault.Code;
+import io.fireweed.format.fault.Finding;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+
+/// Reads the facts that earlier releases stored only inside messages, so that an alarm survives an
+/// upgrade. These sentences are a stored format, and never change.
+final class LegacyAlarmTexts {
+  private LegacyAlarmTexts() {}
+
+  /// {@return whether a head has the alarm that its cluster contradicts another repository's head}
+  static boolean isContradictedBy(Head other, Head own) {
+    String start =
+        "expected the cluster of history "
+            + other.history()
+            + " up to revision "
+            + other.revision()
+            + " of the other repository,";
+    return own.alarms().stream()
+        .anyMatch(alarm -> alarm.kind() == Alarm.Kind.RIVAL && alarm.text().startsWith(start));
+  }
+
+  /// {@return the conflict that was stored without its code and histories}
+  static NameConflict conflictOf(String message, String hint) {
+    Code code =
+        message.startsWith("expected one cluster under this name")
+            ? Code.SEVERAL_HISTORIES
+            : Code.REPLACED_CLUSTER_RUNNING;
+    return new NameConflict(
+        new Finding(code, message, hint),
+        Pattern.compile("[0-9a-f]{8,}")
+            .matcher(message)
+            .results()
+            .map(MatchResult::group)
+            .toList());
+  }
+}

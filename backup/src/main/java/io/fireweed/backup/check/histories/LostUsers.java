@@ -1,0 +1,70 @@
+package io.fireweed.backup.check.histories;
+
+import io.fireweed.archive.catalog.Folder;
+import io.fireweed.archive.object.Head;
+import io.fireweed.archive.object.Keys;
+import io.fireweed.backup.connect.AnsweringMember;
+import io.fireweed.backup.connect.AuthState;
+import io.fireweed.backup.state.run.ObservedCluster;
+import io.fireweed.format.wire.Bytes;
+import java.util.Optional;
+
+/// Whether a cluster lacks changes of users or roles that some machine's head has seen.
+///
+/// The heads are read first, then comes a linearizable read, and then this asks the member.
+public final class LostUsers {
+  private final ObservedCluster observed;
+  private final AnsweringMember member;
+  private final Keys keys;
+  private Optional<Long> revision = Optional.empty();
+  private boolean hasAsked;
+
+  public LostUsers(ObservedCluster observed, Keys keys) {
+    this.observed = observed;
+    this.member = observed.now().member();
+    this.keys = keys;
+  }
+
+  boolean areIn(Folder folder) {
+    long saved = folder.head().flatMap(Head::findKnownAuthRevision).orElse(0L);
+    if (saved <= 1) {
+      return false;
+    }
+    if (!hasAsked) {
+      revision = findRevision();
+      hasAsked = true;
+    }
+    return revision
+        .filter(
+            now -> now < saved || (now == saved && hasOthers(folder.head().orElseThrow(), saved)))
+        .isPresent();
+  }
+
+  private Optional<Long> findRevision() {
+    String accounts = observed.freshness().accounts();
+    return AuthState.findRevision(accounts, member)
+        .or(() -> AuthState.findRevisionInMetrics(accounts, observed.cluster(), member));
+  }
+
+  /// A forced member may have made as many changes as it has missed. Only then is that worth a
+  /// call for each user and role.
+  private boolean hasOthers(Head head, long saved) {
+    if (observed.surroundings().members().size() > 1
+        || head.addresses().size() < 2
+        || !head.accountsSeen().equals(head.accounts())) {
+      return false;
+    }
+    if (!AuthState.isFromLists(head.accounts())) {
+      return !AuthState.isFromLists(observed.freshness().accounts())
+          && AuthState.areLost(head, saved, member, keys);
+    }
+    Optional<Bytes> lists = AuthState.findListsFor(head, member);
+    return lists.isPresent()
+        && !AuthState.canLeadTo(
+            head.accounts(),
+            lists.get(),
+            AuthState.isEnabled(observed.cluster().options(), member),
+            keys)
+        && findRevision().equals(Optional.of(saved));
+  }
+}

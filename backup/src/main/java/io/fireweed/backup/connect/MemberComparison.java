@@ -1,0 +1,137 @@
+package io.fireweed.backup.connect;
+
+import io.fireweed.api.rpc.Member;
+import io.fireweed.api.rpc.StatusResponse;
+import io.fireweed.archive.object.Witness;
+import io.fireweed.client.Endpoint;
+import io.fireweed.format.fault.RefusedException;
+import io.fireweed.format.schema.MemberId;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/// Finds out whether other members are in the same cluster as one member.
+///
+/// The other member is asked between two queries of the first, each after a linearizable read. In
+/// one cluster its revision then lies between the two, and it has the same leader and members,
+/// however far it lagged. If the two queries differ or a read fails, nothing is concluded. So
+/// elections, membership changes, restarts and learners raise no alarm.
+public final class MemberComparison {
+  /// A status is not read at one instant, so a disagreement must repeat.
+  private static final int ROUNDS = 3;
+
+  /// A member that is cut off holds a read until its time is over.
+  private static final Duration READ_LIMIT = Duration.ofSeconds(3);
+
+  private final AnsweringMember own;
+  private final Set<Endpoint> denying = new HashSet<>();
+
+  private record View(long revision, long leader, long term, Set<Long> members) {}
+
+  public sealed interface Result {}
+
+  public record Agrees() implements Result {}
+
+  /// @param subjects what the members disagree about, such as "the revision (7 and 9)"
+  public record Disagrees(String subjects) implements Result {}
+
+  public record Undecided() implements Result {}
+
+  public MemberComparison(AnsweringMember own) {
+    this.own = own;
+  }
+
+  public Result compare(AnsweringMember other) {
+    for (int round = 1; ; round++) {
+      Optional<View> before = findView(own);
+      Optional<View> theirs = before.flatMap(_ -> findView(other));
+      Optional<View> after = theirs.flatMap(_ -> findView(own));
+      if (after.isEmpty()) {
+        return new Undecided();
+      }
+      List<String> differences =
+          differences(before.orElseThrow(), theirs.orElseThrow(), after.get());
+      if (differences.isEmpty() && isCopy(other, before.orElseThrow())) {
+        differences.add("the keys at revision " + before.orElseThrow().revision());
+      }
+      if (differences.isEmpty()) {
+        return theirs.orElseThrow().leader() == after.get().leader()
+            ? new Agrees()
+            : new Undecided();
+      }
+      if (round == ROUNDS) {
+        return new Disagrees(String.join(", ", differences));
+      }
+    }
+  }
+
+  /// {@return the endpoints that have denied a read so far}
+  public Set<Endpoint> denying() {
+    return Set.copyOf(denying);
+  }
+
+  /// The copy of a lone member is its own leader, and may stand at the same revision.
+  private boolean isCopy(AnsweringMember other, View view) {
+    if (other.id() != own.id() || view.members().size() > 1 || !own.isSmall()) {
+      return false;
+    }
+    Optional<Witness> here = MemberHashCheck.ask(own, view.revision());
+    Optional<Witness> there = MemberHashCheck.ask(other, view.revision());
+    return here.isPresent()
+        && there.isPresent()
+        && !here.equals(there)
+        && here.equals(MemberHashCheck.ask(own, view.revision()));
+  }
+
+  private Optional<View> findView(AnsweringMember member) {
+    try {
+      long revision = member.revision(READ_LIMIT);
+      StatusResponse status = member.status();
+      return Optional.of(
+          new View(
+              revision,
+              status.getLeader(),
+              status.getRaftTerm(),
+              LiveCluster.listedBy(member).stream()
+                  .map(Member::getID)
+                  .collect(Collectors.toSet())));
+    } catch (RefusedException denied) {
+      denying.add(member.endpoint());
+      return Optional.empty();
+    } catch (MemberFailure silent) {
+      return Optional.empty();
+    }
+  }
+
+  private static List<String> differences(View before, View theirs, View after) {
+    List<String> differences = new ArrayList<>();
+    if (before.members().equals(after.members()) && !theirs.members().equals(after.members())) {
+      differences.add(
+          "the members (" + ids(after.members()) + " and " + ids(theirs.members()) + ")");
+    }
+    if (before.leader() == after.leader()
+        && before.term() == after.term()
+        && after.leader() != 0
+        && theirs.leader() != 0
+        && theirs.leader() != after.leader()) {
+      differences.add(
+          "the leader ("
+              + new MemberId(after.leader())
+              + " and "
+              + new MemberId(theirs.leader())
+              + ")");
+    }
+    if (theirs.revision() < before.revision() || theirs.revision() > after.revision()) {
+      differences.add("the revision (" + after.revision() + " and " + theirs.revision() + ")");
+    }
+    return differences;
+  }
+
+  private static List<String> ids(Set<Long> members) {
+    return members.stream().map(id -> new MemberId(id).toString()).sorted().toList();
+  }
+}

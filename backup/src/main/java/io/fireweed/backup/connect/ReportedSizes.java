@@ -1,0 +1,44 @@
+package io.fireweed.backup.connect;
+
+import io.fireweed.api.rpc.Member;
+import io.fireweed.api.rpc.StatusResponse;
+import io.fireweed.client.AdvertisedUrls;
+import io.fireweed.client.CallWords;
+import io.fireweed.client.MemberMetrics;
+import io.fireweed.client.defrag.DbSizes;
+import java.util.Optional;
+import java.util.function.LongSupplier;
+import java.util.regex.Pattern;
+
+/// Asks the members for the quotas and sizes that their status does not give.
+public record ReportedSizes(LiveCluster cluster) {
+  /// These releases report the flag as it is, and so 0 for the usual quota.
+  private static final Pattern REPORTS_FLAG = Pattern.compile("3\\.6\\.[0-5]");
+
+  /// {@return a member's quota; 0 if it does not report it, and less if it has none}
+  public long askQuotaBytes(AnsweringMember member) {
+    return quotaBytes(
+        member.first(), new MemberMetrics(member.endpoint(), cluster.options().tls())::quotaBytes);
+  }
+
+  static long quotaBytes(StatusResponse status, LongSupplier metric) {
+    if (status.getDbSizeQuota() != 0) {
+      return status.getDbSizeQuota();
+    }
+    return REPORTS_FLAG.matcher(status.getVersion()).matches()
+        ? DbSizes.USUAL_QUOTA_BYTES
+        : metric.getAsLong();
+  }
+
+  /// {@return the sizes and the quota of a learner that has refused to give its status}
+  ///
+  /// A learner accepts no login, but its metrics need none.
+  public Optional<StatusResponse> findOfRefusing(Member learner) {
+    return LiveCluster.endpoints(AdvertisedUrls.of(learner))
+        .filter(at -> cluster.findFailure(at).filter(CallWords::isFromEtcd).isPresent())
+        .flatMap(
+            at ->
+                new MemberMetrics(at, cluster.options().tls()).findSizes(learner.getID()).stream())
+        .findFirst();
+  }
+}

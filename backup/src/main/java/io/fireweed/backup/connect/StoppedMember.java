@@ -1,0 +1,135 @@
+package io.fireweed.backup.connect;
+
+import static io.fireweed.format.schema.KeyValue.decode;
+
+import com.google.protobuf.ByteString;
+import io.fireweed.api.rpc.RangeRequest;
+import io.fireweed.api.rpc.mvcc.KeyValue;
+import io.fireweed.archive.compare.Budget;
+import io.fireweed.archive.rows.KeyLives;
+import io.fireweed.archive.rows.Row;
+import io.fireweed.client.Rpc;
+import io.fireweed.format.bbolt.Bucket;
+import io.fireweed.format.bbolt.Cursor;
+import io.fireweed.format.bbolt.ReadTx;
+import io.fireweed.format.schema.EtcdBucket;
+import io.fireweed.format.schema.RevisionKey;
+import io.fireweed.format.wire.Bytes;
+import io.fireweed.format.wire.Origin;
+import java.lang.foreign.ValueLayout;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/// The newest rows in the db of this machine's member, while that is down. All that a member has
+/// applied was committed, so a cluster with its id that lacks one was forced, or runs on old or
+/// empty directories.
+///
+/// @param rows the newest first, and of each key in a revision only the last
+public record StoppedMember(long id, List<Row> rows) {
+
+  private static final long MAX_BYTES = 1 << 20;
+
+  public StoppedMember {
+    rows = List.copyOf(rows);
+  }
+
+  public static StoppedMember of(long id, ReadTx db) {
+    List<Row> rows = new ArrayList<>();
+    Set<Map.Entry<Long, Bytes>> seen = new HashSet<>();
+    Optional<Cursor> keys = db.findBucket(EtcdBucket.KEY.bytes()).map(Bucket::cursor);
+    Origin where = new Origin(db.file().toString(), 0);
+    long bytes = 0;
+    for (boolean isAtRow = keys.isPresent() && keys.get().last();
+        isAtRow && rows.size() < Budget.SAMPLED_KEYS_OF_DB && bytes < MAX_BYTES;
+        isAtRow = keys.get().previous()) {
+      Row row =
+          Row.of(
+              RevisionKey.decode(keys.get().key(), where),
+              keys.get().value().toArray(ValueLayout.JAVA_BYTE));
+      // The row of a bump has no key, and all before it is compacted.
+      if (row.userKey().isEmpty()) {
+        break;
+      }
+      bytes += row.sizeBytes();
+      if (seen.add(Map.entry(row.main(), row.userKey()))) {
+        rows.add(row);
+      }
+    }
+    return new StoppedMember(id, rows);
+  }
+
+  public long revision() {
+    return rows.isEmpty() ? 0 : rows.getFirst().main();
+  }
+
+  /// {@return whether a member is shown to lack one of the rows}
+  public boolean isAheadOf(AnsweringMember serving) {
+    long now = serving.revision();
+    if (now < revision()) {
+      return true;
+    }
+    Set<Bytes> seen = new HashSet<>();
+    boolean isCompacted = false;
+    for (Row row : rows) {
+      boolean isLastOfKey = seen.add(row.userKey());
+      Optional<List<KeyValue>> then = serving.findKey(row.userKey(), row.main());
+      if (then.isPresent()
+          ? !has(then.get(), row)
+          : isLastOfKey && hasOtherGeneration(serving, row, now)) {
+        return true;
+      }
+      isCompacted |= then.isEmpty();
+    }
+    return isCompacted && serving.isSmall() && hasOtherKeys(serving);
+  }
+
+  /// {@return whether a key was last put at the revisions of the rows, and is none of theirs}
+  ///
+  /// That costs the member a look at all keys.
+  private boolean hasOtherKeys(AnsweringMember serving) {
+    ByteString all = ByteString.copyFrom(new byte[1]);
+    RangeRequest putThen =
+        RangeRequest.newBuilder()
+            .setKey(all)
+            .setRangeEnd(all)
+            .setKeysOnly(true)
+            // Only some rows of the oldest revision may be here.
+            .setMinModRevision(rows.getLast().main() + 1)
+            .setMaxModRevision(revision())
+            .setLimit(Budget.SAMPLED_KEYS_OF_DB)
+            .build();
+    return serving.ask(Rpc.RANGE, putThen).getKvsList().stream()
+        .anyMatch(
+            found ->
+                rows.stream()
+                    .noneMatch(
+                        row ->
+                            row.main() == found.getModRevision()
+                                && row.userKey().equals(Bytes.of(found.getKey().toByteArray()))));
+  }
+
+  /// {@return whether a key cannot have become what it is from a row that is compacted there}
+  private boolean hasOtherGeneration(AnsweringMember serving, Row row, long now) {
+    Origin where = new Origin("revision " + row.main(), 0);
+    return serving.findKey(row.userKey(), now).stream()
+        .flatMap(List::stream)
+        .anyMatch(
+            found ->
+                found.getModRevision() <= revision()
+                    ? !has(List.of(found), row)
+                    : !KeyLives.mayLeadTo(
+                        decode(row.value(), where),
+                        revision(),
+                        decode(Bytes.of(found.toByteArray()).segment(), where)));
+  }
+
+  private static boolean has(List<KeyValue> found, Row row) {
+    return row.isTombstone()
+        ? found.isEmpty()
+        : found.stream().anyMatch(one -> Bytes.of(one.toByteArray()).equals(Bytes.of(row.value())));
+  }
+}

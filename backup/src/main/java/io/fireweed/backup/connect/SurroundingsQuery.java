@@ -1,0 +1,52 @@
+package io.fireweed.backup.connect;
+
+import io.fireweed.api.rpc.AlarmRequest;
+import io.fireweed.api.rpc.Member;
+import io.fireweed.archive.rows.Surroundings;
+import io.fireweed.client.Rpc;
+import io.fireweed.format.schema.AlarmRow;
+import io.fireweed.format.schema.MemberAttributes;
+import io.fireweed.format.schema.MemberId;
+import io.fireweed.format.schema.MemberRow;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/// Asks a cluster for its [Surroundings], except the `LeaseTtls`.
+public final class SurroundingsQuery {
+  private SurroundingsQuery() {}
+
+  /// @param before those of the last run: a member that does not answer keeps its version
+  public static Surroundings take(
+      LiveCluster cluster, LinearizableRead now, Optional<Surroundings> before) {
+    AnsweringMember member = now.member();
+    List<Member> listed = LiveCluster.listedBy(member);
+    SortedMap<Long, String> versions = new TreeMap<>();
+    before.ifPresent(known -> versions.putAll(known.versions()));
+    cluster.members().forEach(one -> versions.put(one.id(), one.first().getVersion()));
+    versions.keySet().retainAll(listed.stream().map(Member::getID).toList());
+    // The list of alarms goes through the log; the status tells whether there is any.
+    List<AlarmRow> alarms =
+        now.status().getErrorsCount() == 0
+            ? List.of()
+            : member.ask(Rpc.ALARM, AlarmRequest.getDefaultInstance()).getAlarmsList().stream()
+                .map(
+                    alarm -> new AlarmRow(new MemberId(alarm.getMemberID()), alarm.getAlarmValue()))
+                .toList();
+    return new Surroundings(
+        new TreeMap<>(),
+        alarms,
+        listed.stream().map(SurroundingsQuery::row).toList(),
+        versions,
+        now.compactRevision());
+  }
+
+  private static MemberRow row(Member member) {
+    return new MemberRow(
+        new MemberId(member.getID()),
+        member.getPeerURLsList(),
+        member.getIsLearner() ? MemberRow.Role.LEARNER : MemberRow.Role.VOTER,
+        new MemberAttributes(member.getName(), member.getClientURLsList()));
+  }
+}

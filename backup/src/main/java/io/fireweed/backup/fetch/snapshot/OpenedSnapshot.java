@@ -1,0 +1,242 @@
+package io.fireweed.backup.fetch.snapshot;
+
+import io.fireweed.archive.catalog.Catalog;
+import io.fireweed.archive.catalog.Folder;
+import io.fireweed.archive.catalog.SurvivingRowCheck;
+import io.fireweed.archive.object.Head;
+import io.fireweed.archive.object.Keys;
+import io.fireweed.archive.object.Label;
+import io.fireweed.archive.object.ObjectKind;
+import io.fireweed.archive.object.ObjectName;
+import io.fireweed.archive.object.Position;
+import io.fireweed.archive.object.RestoreRecord;
+import io.fireweed.archive.rows.Ancestry;
+import io.fireweed.archive.rows.BaseRest;
+import io.fireweed.archive.rows.Chain;
+import io.fireweed.archive.rows.DbRows;
+import io.fireweed.archive.rows.LastWrites;
+import io.fireweed.archive.rows.LivingRows;
+import io.fireweed.archive.rows.RowLedger;
+import io.fireweed.archive.rows.RowSource;
+import io.fireweed.archive.rows.Surroundings;
+import io.fireweed.archive.rows.Users;
+import io.fireweed.backup.workdir.Workspace;
+import io.fireweed.format.bbolt.ReadTx;
+import io.fireweed.format.disk.Disk;
+import io.fireweed.format.schema.BumpRecord;
+import io.fireweed.format.schema.EtcdBucket;
+import io.fireweed.format.schema.EtcdRelease;
+import io.fireweed.format.schema.MemberId;
+import io.fireweed.format.schema.MetaRows;
+import io.fireweed.format.schema.Revision;
+import io.fireweed.format.schema.SnapshotImage;
+import io.fireweed.host.verify.Examination;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// A sound snapshot on the local disk, opened to become a base and to give segments.
+public final class OpenedSnapshot implements AutoCloseable {
+  private final DownloadedSnapshot live;
+  private final Instant time;
+  private final Examination.Contents contents;
+  private final SnapshotImage image;
+  private final ReadTx tx;
+  private final long compactRevision;
+  private final RowLedger ledger = new RowLedger();
+  private boolean isLedgerFilled;
+
+  /// Why the ledger has only some of the rows, and must not be used.
+  private Optional<RuntimeException> ledgerFailure = Optional.empty();
+
+  /// @param time when it had arrived
+  public OpenedSnapshot(DownloadedSnapshot live, Disk disk, Instant time) throws IOException {
+    this.live = live;
+    this.time = time;
+    this.contents = live.examination().requireSound();
+    this.image = SnapshotImage.open(disk, live.examination().file());
+    this.tx = image.db().read();
+    this.compactRevision = Math.max(0, MetaRows.compactMainIfReadable(tx));
+  }
+
+  public Path file() {
+    return live.examination().file();
+  }
+
+  /// {@return its revision, read from its own bytes: the cluster went on after it was asked}
+  public long revision() {
+    return Math.max(1, contents.status().revision());
+  }
+
+  public long compactRevision() {
+    return compactRevision;
+  }
+
+  /// {@return the ledger of its rows} The first call reads them all.
+  public RowLedger ledger() {
+    if (ledgerFailure.isPresent()) {
+      throw ledgerFailure.get();
+    }
+    if (!isLedgerFilled) {
+      try {
+        ledger.addAll(tx);
+      } catch (RuntimeException failure) {
+        ledgerFailure = Optional.of(failure);
+        throw failure;
+      }
+      isLedgerFilled = true;
+    }
+    return ledger;
+  }
+
+  /// {@return whether what a compaction has left fits the ledger of a head; true without one}
+  public boolean goesOnFrom(Workspace workspace, Head head) throws IOException {
+    try (RowLedger saved = new RowLedger()) {
+      return !workspace.loadLedger(saved, head.position().link())
+          || goesOnFrom(saved, head.revision());
+    }
+  }
+
+  public boolean goesOnFrom(RowLedger saved, long revision) {
+    return saved.hasSurvivorsOf(ledger(), revision)
+        && saved.hadKeysOf(tx, revision)
+        && !saved.goneIn(ledger(), revision).areAsIfWiped();
+  }
+
+  /// {@return the keys of a head of which it has no trace; nothing without their ledger}
+  public Optional<RowLedger.Gone> findGone(Workspace workspace, Head head) throws IOException {
+    try (RowLedger saved = new RowLedger()) {
+      return workspace.loadLedger(saved, head.position().link())
+          ? Optional.of(saved.goneIn(ledger(), head.revision()))
+          : Optional.empty();
+    }
+  }
+
+  public boolean hasOtherLiveKeys(Keys keys, Head head) {
+    return head.revision() <= revision() && LivingRows.differ(head, keys, ledger());
+  }
+
+  /// The row of a bump outlives every compaction, until another bump replaces it.
+  public boolean wasBumpedTo(long revision) {
+    return tx.requireBucket(EtcdBucket.KEY.bytes())
+        .find(new BumpRecord(Revision.of(revision)).rowKey().segment())
+        .filter(value -> value.byteSize() == 0)
+        .isPresent();
+  }
+
+  public boolean hasBumpOf(RestoreRecord restore) {
+    return ExtractClaim.hasBumpOf(restore, tx);
+  }
+
+  /// {@return the record of an unclaimed extract as its cluster would claim it, if this has the
+  /// extract's keys below a further bump}
+  public Optional<RestoreRecord> findBumpedAgain(RestoreRecord extract, long clusterId, Keys keys) {
+    return extract.isExtract() && ExtractClaim.hasFurtherBump(extract, keys, tx)
+        ? Optional.of(ExtractClaim.claimedBy(extract, clusterId, tx))
+        : Optional.empty();
+  }
+
+  public boolean claimExtract(Catalog catalog, long clusterId) throws IOException {
+    return ExtractClaim.claim(catalog, clusterId, tx);
+  }
+
+  /// {@return whether a member is in it, or was removed from it}
+  public boolean knows(MemberId member) {
+    return Stream.of(EtcdBucket.MEMBERS, EtcdBucket.MEMBERS_REMOVED)
+        .flatMap(name -> tx.findBucket(name.bytes()).stream())
+        .anyMatch(rows -> rows.find(member.key().segment()).isPresent());
+  }
+
+  /// {@return the release of its cluster, as far as the db tells it}
+  public EtcdRelease release() {
+    MetaRows rows = MetaRows.of(tx);
+    return rows.clusterVersion()
+        .flatMap(EtcdRelease::of)
+        .or(() -> rows.schemaVersion().flatMap(EtcdRelease::of))
+        .orElse(EtcdRelease.V3_4);
+  }
+
+  public Users users() {
+    return Users.of(tx);
+  }
+
+  public long authRevision() {
+    return Ancestry.authRevisionOf(tx);
+  }
+
+  public boolean contradicts(Keys keys, LastWrites written) {
+    return written.revision() <= revision() && written.contradict(keys, ledger(), tx);
+  }
+
+  public SurvivingRowCheck.Finding survivorsOf(SurvivingRowCheck survivors, Folder folder)
+      throws IOException {
+    return survivors.compare(folder, ledger(), Optional.of(tx));
+  }
+
+  /// {@return whether its rows differ even up to the last witness that agreed}
+  public boolean hasOtherPast(Workspace workspace, Head head) throws IOException {
+    Optional<Long> agreed = head.findAgreedBeforeDissent();
+    try (RowLedger saved = new RowLedger()) {
+      return agreed.isPresent()
+          && workspace.loadLedger(saved, head.position().link())
+          && !saved.hasSurvivorsOf(ledger(), agreed.get());
+    }
+  }
+
+  /// {@return whether its rows after a head give another link than the segment that passed that}
+  public boolean contradictsWhatPassed(Keys keys, Head head) throws IOException {
+    Optional<ObjectName> segment =
+        head.findPassedBy()
+            .filter(name -> name.kind() == ObjectKind.SEGMENT && name.to() > head.revision());
+    if (segment.isEmpty() || compactRevision() > head.revision()) {
+      return false;
+    }
+    Chain chain = new Chain(keys, head.revision(), head.position().link());
+    RowSource rows = rows();
+    while (chain.revision() < segment.get().to()) {
+      if (!chain.extend(rows, _ -> {})) {
+        return false;
+      }
+    }
+    return !chain.link().toHex().startsWith(segment.get().end().link());
+  }
+
+  public RowSource rows() {
+    return new DbRows(tx);
+  }
+
+  public Surroundings surroundings() {
+    return Surroundings.of(tx);
+  }
+
+  public Position tip(Keys keys, long revision) throws IOException {
+    return Chain.tip(keys, rows(), revision, this::compactRevision);
+  }
+
+  /// {@return where a chain stands that begins with this}
+  public Position start(Keys keys) throws IOException {
+    return tip(keys, revision()).withLink(keys.digest("base", live.transfer().sha256()));
+  }
+
+  public Label label(Position position) {
+    return BaseRest.into(
+        position
+            .into(Label.of(ObjectKind.BASE, Math.max(1, compactRevision()), revision(), 0, time))
+            .with("keys", contents.status().userKeyCount())
+            .with("bytes", live.transfer().sizeBytes())
+            .with("content", live.transfer().sha256())
+            .withAll(
+                "crc32c",
+                live.transfer().crc32c().stream().mapToObj(Integer::toUnsignedString).toList()),
+        tx);
+  }
+
+  @Override
+  public void close() {
+    ledger.close();
+    tx.close();
+    image.close();
+  }
+}

@@ -1,0 +1,360 @@
+package io.fireweed.backup.fetch.watch;
+
+import io.fireweed.api.rpc.WatchCreateRequest;
+import io.fireweed.api.rpc.WatchResponse;
+import io.fireweed.api.rpc.mvcc.Event;
+import io.fireweed.archive.object.Keys;
+import io.fireweed.archive.object.Position;
+import io.fireweed.archive.rows.Chain;
+import io.fireweed.archive.rows.Row;
+import io.fireweed.archive.tick.Journal;
+import io.fireweed.backup.connect.AnsweringMember;
+import io.fireweed.backup.connect.MemberFailure;
+import io.fireweed.client.EtcdClient;
+import io.fireweed.client.GatheringWatch;
+import io.fireweed.format.fault.FailureText;
+import io.fireweed.format.fault.Fault;
+import io.fireweed.format.fault.UnavailableException;
+import io.fireweed.format.schema.Revision;
+import io.fireweed.format.wire.Bytes;
+import io.fireweed.host.Waiting;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+
+/// A watch that stays open at one member and fills a [Journal]. It also makes one linearizable read
+/// a second, because a watch alone cannot distinguish an idle member from one that is cut off.
+///
+/// The feed never reconnects, so all its rows come from one etcd process. Once a step has found
+/// that the member continues the saved history, that holds until the feed ends.
+public final class ChangeFeed implements AutoCloseable {
+  private static final Duration READ_EVERY = Duration.ofSeconds(1);
+  private static final Duration READ_LIMIT = Duration.ofSeconds(3);
+
+  /// Responses are left to gather for so long.
+  private static final Duration GATHER = Duration.ofMillis(40);
+
+  /// After so many reads that were ahead of a watch that did not move, it counts as stuck.
+  private static final int MAX_STUCK_READS = 10;
+
+  /// Reads are remembered for an hour.
+  private static final int MAX_READS = 3600;
+
+  /// Those of saved revisions are remembered for five minutes. Only a capture that has turned to
+  /// its spool asks for them, and an hour of them takes 0.4 MB for each cluster.
+  private static final int MAX_SAVED_READS = 300;
+
+  private final AnsweringMember member;
+  private final GatheringWatch watch;
+  private final Journal journal;
+  private final InstantSource clock;
+  private final TickLeases leases;
+  private final Consumer<String> whenEnded;
+  private final CountDownLatch ended = new CountDownLatch(1);
+  private final AtomicBoolean isEnding = new AtomicBoolean();
+
+  /// Whether the last response left nothing to be told. Only the thread that watches uses it.
+  private boolean isCaughtUp;
+
+  /// By revision, the last time at which the cluster was found not to be beyond it.
+  private final NavigableMap<Long, Read> reads = new ConcurrentSkipListMap<>();
+
+  /// When a read began, by the machine's clock and by [System#nanoTime].
+  private record Read(Instant time, long nanos) {}
+
+  private ChangeFeed(
+      AnsweringMember member, Path directory, InstantSource clock, Consumer<String> whenEnded) {
+    this.member = member;
+    this.clock = clock;
+    this.whenEnded = whenEnded;
+    this.leases = new TickLeases(member, () -> !isEnding.get());
+    Read asked = new Read(clock.instant(), System.nanoTime());
+    long revision = member.revision();
+    reads.put(revision, asked);
+    this.journal = new Journal(directory, revision);
+    WatchCreateRequest request =
+        WatchCreateRequest.newBuilder()
+            .setKey(AnsweringMember.LOWEST_KEY)
+            .setRangeEnd(AnsweringMember.LOWEST_KEY)
+            .setStartRevision(revision + 1)
+            .build();
+    this.watch = member.guarded(() -> member.client().gatherAt(member.endpoint(), request));
+  }
+
+  /// {@return a feed from the member's current revision on, with its own connection}
+  ///
+  /// @param whenEnded receives the cause, unless the feed was closed on purpose
+  static ChangeFeed open(
+      AnsweringMember at, Path directory, InstantSource clock, Consumer<String> whenEnded)
+      throws IOException {
+    EtcdClient own = at.client().to(List.of(at.endpoint()));
+    try {
+      ChangeFeed feed = new ChangeFeed(at.through(own), directory, clock, whenEnded);
+      List<WatchResponse> first = feed.next(AnsweringMember.CALL_LIMIT);
+      if (first.isEmpty()) {
+        throw new MemberFailure(at + " did not answer the request for a watch");
+      }
+      feed.take(first);
+      Thread.ofPlatform().daemon().name("watch").start(() -> feed.untilEnd(feed::follow));
+      Thread.ofPlatform().daemon().name("reads").start(() -> feed.untilEnd(feed::keepReading));
+      return feed;
+    } catch (SnapshotNeeded compacted) {
+      own.close();
+      throw new MemberFailure(compacted.told());
+    } catch (IOException | RuntimeException failure) {
+      own.close();
+      throw failure;
+    }
+  }
+
+  private interface Loop {
+    void run() throws IOException, InterruptedException;
+  }
+
+  private void untilEnd(Loop loop) {
+    String why = "it failed";
+    try {
+      loop.run();
+    } catch (IOException | InterruptedException | RuntimeException failure) {
+      why = FailureText.of(failure);
+    } finally {
+      if (end()) {
+        whenEnded.accept("the watch of " + member + " has ended: " + why);
+      }
+    }
+  }
+
+  private void follow() throws IOException, InterruptedException {
+    try {
+      while (true) {
+        take(next(READ_EVERY));
+        Waiting.sleep(GATHER);
+      }
+    } finally {
+      journal.end();
+    }
+  }
+
+  private List<WatchResponse> next(Duration limit) throws InterruptedIOException {
+    try {
+      return watch.take(limit);
+    } catch (Fault failure) {
+      throw AnsweringMember.translated(failure);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new InterruptedIOException("interrupted while watching");
+    }
+  }
+
+  /// What came before a response that ends the watch is kept.
+  private void take(List<WatchResponse> responses) throws IOException {
+    List<Row> rows = new ArrayList<>();
+    long revision = journal.newest();
+    long firstLate = 0;
+    try {
+      for (WatchResponse response : responses) {
+        if (response.getCompactRevision() > 0) {
+          throw SnapshotNeeded.by(response.getCompactRevision(), revision);
+        }
+        if (response.getCanceled()) {
+          throw AnsweringMember.translated(
+              new UnavailableException("watch of " + member + ": " + response.getCancelReason()));
+        }
+        member.requireSame(response.getHeader());
+        if (firstLate == 0
+            && response.getEventsCount() > 0
+            && (response.getHeader().getRevision() > revision + 1 || !isCaughtUp)) {
+          firstLate = revision + 1;
+        }
+        List<Row> told = rows(response, revision);
+        rows.addAll(told);
+        revision = told.isEmpty() ? revision : told.getLast().main();
+        isCaughtUp = response.getHeader().getRevision() <= revision;
+      }
+    } finally {
+      if (!rows.isEmpty()) {
+        Instant seen = clock.instant().plusNanos(999_999).truncatedTo(ChronoUnit.MILLIS);
+        requireWhole(firstLate);
+        journal.append(rows, seen);
+      }
+    }
+  }
+
+  private List<Row> rows(WatchResponse response, long after) {
+    List<Row> rows = new ArrayList<>(response.getEventsCount());
+    long revision = after;
+    long sub = 0;
+    for (Event event : response.getEventsList()) {
+      long told = event.getKv().getModRevision();
+      if (told == revision + 1) {
+        revision = told;
+        sub = 0;
+      } else if (told != revision || rows.isEmpty()) {
+        throw new MemberFailure(
+            member + " sent revision " + told + " instead of " + (revision + 1));
+      }
+      rows.add(WatchRows.row(event, new Revision(revision, sub++)));
+    }
+    return rows;
+  }
+
+  /// A watch that is behind is served from the db, where a compaction silently removes the
+  /// deletions of its own revision.
+  ///
+  /// @param firstLate the first revision that may have come from there; 0 for none
+  private void requireWhole(long firstLate) {
+    if (firstLate > 0 && member.findKey(Bytes.of(new byte[1]), firstLate - 1).isEmpty()) {
+      throw new SnapshotNeeded(
+          "a compaction reached revision " + firstLate + " while the watch was behind");
+    }
+  }
+
+  private void keepReading() throws InterruptedException {
+    long before = journal.newest();
+    int stuckCount = 0;
+    while (!ended.await(READ_EVERY.toMillis(), TimeUnit.MILLISECONDS)) {
+      long revision = read();
+      long newest = journal.newest();
+      stuckCount = newest < revision && newest == before ? stuckCount + 1 : 0;
+      before = newest;
+      if (stuckCount > MAX_STUCK_READS) {
+        throw new MemberFailure(
+            "revision " + (newest + 1) + " did not arrive within " + MAX_STUCK_READS + " s");
+      }
+    }
+  }
+
+  private long read() {
+    long known = journal.newest();
+    Read asked = new Read(clock.instant(), System.nanoTime());
+    long revision = member.revision(READ_LIMIT);
+    if (revision < known) {
+      throw new MemberFailure("the revision went back from " + known + " to " + revision);
+    }
+    reads.put(revision, asked);
+    if (reads.size() > MAX_READS) {
+      reads.pollFirstEntry();
+    }
+    return revision;
+  }
+
+  /// {@return whether the cluster is known not to have a revision, or to have other rows there}
+  public boolean lacks(Position claimed, Keys keys) throws IOException {
+    if (claimed.revision() > journal.newest()) {
+      return findRevisionNow().filter(now -> now < claimed.revision()).isPresent();
+    }
+    try {
+      return !Chain.tip(keys, journal.reader(Duration.ZERO), claimed.revision(), () -> 0)
+          .hasRowsOf(claimed)
+          .orElse(true);
+    } catch (Journal.Gone saved) {
+      return false;
+    }
+  }
+
+  private Optional<Long> findRevisionNow() {
+    try {
+      return isAlive() ? Optional.of(read()) : Optional.empty();
+    } catch (MemberFailure | Fault | RejectedExecutionException silent) {
+      return Optional.empty();
+    }
+  }
+
+  /// {@return the last [System#nanoTime] at which no write beyond a revision had been acknowledged}
+  public Optional<Long> findLastNanosAt(long revision) {
+    Optional<Read> next = Optional.ofNullable(reads.higherEntry(revision)).map(Map.Entry::getValue);
+    // The watch gives the times between two reads, unless the later read found it behind.
+    Optional<Instant> seen =
+        Optional.ofNullable(journal.times().times().floorEntry(revision))
+            .map(Map.Entry::getValue)
+            .filter(time -> next.map(Read::time).filter(time::isAfter).isEmpty());
+    return Optional.ofNullable(reads.floorEntry(revision))
+        .map(Map.Entry::getValue)
+        .map(
+            read ->
+                read.nanos()
+                    + seen.map(time -> Duration.between(read.time(), time))
+                        // A larger distance from the read means that the clock was changed.
+                        .filter(
+                            later ->
+                                later.isPositive()
+                                    && later.compareTo(READ_EVERY.plus(READ_LIMIT)) <= 0)
+                        .map(later -> Math.min(later.toNanos(), System.nanoTime() - read.nanos()))
+                        .orElse(0L));
+  }
+
+  /// Forgets what is needed only for the revisions before a saved one.
+  void release(long saved) throws IOException {
+    journal.release(saved);
+    NavigableMap<Long, Read> old = reads.headMap(saved, false);
+    for (int count = old.size(); count > MAX_SAVED_READS; count--) {
+      old.pollFirstEntry();
+    }
+  }
+
+  /// {@return the highest revision that the cluster is known to have}
+  public long revision() {
+    return Math.max(journal.newest(), reads.lastKey());
+  }
+
+  public boolean isAt(AnsweringMember other) {
+    return other.id() == member.id()
+        && other.clusterId() == member.clusterId()
+        && other.endpoint().equals(member.endpoint());
+  }
+
+  public boolean isAlive() {
+    return !isEnding.get() && watch.isOpen();
+  }
+
+  public long member() {
+    return member.id();
+  }
+
+  public Journal journal() {
+    return journal;
+  }
+
+  public TickLeases leases() {
+    return leases;
+  }
+
+  /// {@return whether this call has ended it}
+  private boolean end() {
+    if (isEnding.getAndSet(true)) {
+      return false;
+    }
+    ended.countDown();
+    watch.close();
+    // A call that another thread is just beginning would find no network thread.
+    Thread.ofPlatform()
+        .daemon()
+        .start(
+            () -> {
+              boolean _ = Waiting.hasPaused(READ_EVERY);
+              member.client().close();
+            });
+    return true;
+  }
+
+  /// Ends the watch. The journal can still be read.
+  @Override
+  public void close() {
+    boolean _ = end();
+  }
+}

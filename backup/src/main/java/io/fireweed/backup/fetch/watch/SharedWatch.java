@@ -1,0 +1,97 @@
+package io.fireweed.backup.fetch.watch;
+
+import io.fireweed.backup.connect.AnsweringMember;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.InstantSource;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Consumer;
+
+/// The one lasting watch of a cluster, for the captures of all its repositories. A step opens it
+/// at the member that it saves from.
+public final class SharedWatch {
+  private final InstantSource clock;
+  private final Consumer<String> whenEnded;
+
+  /// For each user, the watch that it reads and the revision that it has saved.
+  private final Map<Object, Map.Entry<ChangeFeed, Long>> needs = new HashMap<>();
+
+  private final Object opening = new Object();
+  private volatile Optional<ChangeFeed> current = Optional.empty();
+
+  /// @param whenEnded receives the reason why a watch has ended; each capture should then take a
+  ///     step
+  public SharedWatch(InstantSource clock, Consumer<String> whenEnded) {
+    this.clock = clock;
+    this.whenEnded = whenEnded;
+  }
+
+  public Optional<ChangeFeed> findAlive() {
+    return current.filter(ChangeFeed::isAlive);
+  }
+
+  /// {@return the watch at a member, which takes the place of one elsewhere}
+  ///
+  /// @param directory for the journal of a new one
+  public ChangeFeed at(Object user, AnsweringMember member, Path directory) throws IOException {
+    synchronized (opening) {
+      Optional<ChangeFeed> old = current;
+      if (old.filter(feed -> feed.isAlive() && feed.isAt(member)).isEmpty()) {
+        current = Optional.of(ChangeFeed.open(member, directory, clock, whenEnded));
+        if (old.isPresent()) {
+          boolean isMissed = old.get().isAlive() && isNeededByOther(user, old.get());
+          old.get().close();
+          tidy(old.get());
+          if (isMissed) {
+            whenEnded.accept("the watch has moved to " + member);
+          }
+        }
+      }
+      return current.orElseThrow();
+    }
+  }
+
+  private synchronized boolean isNeededByOther(Object user, ChangeFeed feed) {
+    return needs.entrySet().stream()
+        .anyMatch(need -> !need.getKey().equals(user) && need.getValue().getKey().equals(feed));
+  }
+
+  /// Records that a user needs only the revisions of this feed after `after`.
+  public synchronized void keep(Object user, ChangeFeed feed, long after) throws IOException {
+    Map.Entry<ChangeFeed, Long> before = needs.put(user, Map.entry(feed, after));
+    if (before != null && !before.getKey().equals(feed)) {
+      tidy(before.getKey());
+    }
+    tidy(feed);
+  }
+
+  /// Keeps nothing for a user. The watch ends with its last one.
+  public synchronized void leave(Object user) throws IOException {
+    Map.Entry<ChangeFeed, Long> before = needs.remove(user);
+    Optional<ChangeFeed> last = current.filter(_ -> needs.isEmpty());
+    if (last.isPresent()) {
+      current = Optional.empty();
+      last.get().close();
+      tidy(last.get());
+    }
+    if (before != null) {
+      tidy(before.getKey());
+    }
+  }
+
+  private synchronized void tidy(ChangeFeed feed) throws IOException {
+    OptionalLong needed =
+        needs.values().stream()
+            .filter(need -> need.getKey().equals(feed))
+            .mapToLong(Map.Entry::getValue)
+            .min();
+    if (needed.isPresent()) {
+      feed.release(needed.getAsLong());
+    } else if (!current.equals(Optional.of(feed))) {
+      feed.journal().discard();
+    }
+  }
+}

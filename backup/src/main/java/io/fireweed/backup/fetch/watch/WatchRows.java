@@ -1,0 +1,175 @@
+package io.fireweed.backup.fetch.watch;
+
+import io.fireweed.api.rpc.WatchCreateRequest;
+import io.fireweed.api.rpc.WatchResponse;
+import io.fireweed.api.rpc.mvcc.Event;
+import io.fireweed.archive.object.Position;
+import io.fireweed.archive.rows.Row;
+import io.fireweed.archive.rows.RowSource;
+import io.fireweed.backup.connect.AnsweringMember;
+import io.fireweed.backup.connect.LinearizableRead;
+import io.fireweed.backup.connect.MemberFailure;
+import io.fireweed.client.MemberWatch;
+import io.fireweed.format.fault.Fault;
+import io.fireweed.format.fault.NewerEtcdException;
+import io.fireweed.format.fault.UnavailableException;
+import io.fireweed.format.schema.Revision;
+import io.fireweed.format.schema.RevisionKey;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Optional;
+
+/// Reads revisions from one watch over all keys, and converts the events into the member's rows.
+///
+/// A response ends with a whole revision unless it is marked as a fragment. Responses without
+/// events are passed over: 3.4 sends notices of progress ahead of the events that they speak of.
+///
+/// Fragments are asked for only when a response was too large. Go's etcd measures a fragment anew
+/// for each event that it adds, so that 50,000 deletions cost a member 12 s instead of 0.3.
+public final class WatchRows implements RowSource, AutoCloseable {
+
+  private static final Duration LOOK_AGAIN = Duration.ofSeconds(1);
+
+  /// Longer than a dead connection takes to show.
+  private static final int MAX_SILENT_SECONDS = 40;
+
+  private final LinearizableRead now;
+  private final long from;
+
+  /// A compaction may leave no event of `from`, and no later one would show that.
+  private final boolean mayStaySilent;
+
+  private final BeforeFragments beforeFragments;
+
+  /// It begins at the first revision that is read.
+  private Optional<MemberWatch> watch = Optional.empty();
+
+  private final Deque<Event> events = new ArrayDeque<>();
+  private boolean isFragment;
+
+  /// Lets the caller choose a snapshot before fragments are requested.
+  @FunctionalInterface
+  public interface BeforeFragments {
+    /// @throws SnapshotNeeded if fragments from that revision on are too expensive
+    void at(long revision) throws IOException;
+  }
+
+  /// @param saved whose revision can be told again, as far as a compaction has left it
+  public WatchRows(LinearizableRead now, Position saved) {
+    this(now, saved, _ -> {});
+  }
+
+  public WatchRows(LinearizableRead now, Position saved, BeforeFragments beforeFragments) {
+    this.from = saved.revision();
+    this.mayStaySilent = from == now.revision() && saved.tipPuts().isEmpty();
+    this.now = now;
+    this.beforeFragments = beforeFragments;
+  }
+
+  private static MemberWatch open(AnsweringMember member, long start, boolean inFragments) {
+    WatchCreateRequest request =
+        WatchCreateRequest.newBuilder()
+            .setKey(AnsweringMember.LOWEST_KEY)
+            .setRangeEnd(AnsweringMember.LOWEST_KEY)
+            .setStartRevision(start)
+            .setFragment(inFragments)
+            .build();
+    return member.guarded(() -> member.client().watchAt(member.endpoint(), request));
+  }
+
+  /// @throws Overtaken if the watch ends at a compaction, or tells nothing
+  @Override
+  public void read(long revision, Sink sink) throws IOException {
+    for (long sub = 0; sub == 0 || isFragment || !events.isEmpty(); sub++) {
+      if (!awaitEvent(revision)) {
+        return;
+      }
+      long told = events.element().getKv().getModRevision();
+      if (told > revision) {
+        return;
+      }
+      if (told < revision) {
+        throw new MemberFailure(
+            now.member() + " repeated revision " + told + " instead of sending " + revision);
+      }
+      sink.take(row(events.remove(), new Revision(revision, sub)));
+    }
+  }
+
+  /// @throws NewerEtcdException if the event would become a row that means something else
+  static Row row(Event event, Revision revision) {
+    if (event.getType() == Event.EventType.UNRECOGNIZED
+        || !event.getKv().getUnknownFields().asMap().isEmpty()) {
+      throw new NewerEtcdException(
+          "revision " + revision.main() + " has a kind of change that this Fireweed does not know",
+          "until then, save snapshots with etcd's own etcdctl");
+    }
+    return event.getType() == Event.EventType.DELETE
+        ? Row.of(
+            RevisionKey.tombstone(revision),
+            event.getKv().newBuilderForType().setKey(event.getKv().getKey()).build().toByteArray())
+        : Row.of(RevisionKey.put(revision), event.getKv().toByteArray());
+  }
+
+  /// {@return false if none is to come}
+  private boolean awaitEvent(long awaited) throws IOException {
+    long compacted = now.compactRevision();
+    for (int silent = 0; events.isEmpty(); silent++) {
+      if (mayStaySilent && !isFragment && Math.max(1, compacted) == from) {
+        return false;
+      }
+      if (compacted >= awaited && compacted > from) {
+        throw SnapshotNeeded.by(compacted, from);
+      }
+      Optional<WatchResponse> response = next(awaited);
+      if (response.isPresent()) {
+        take(response.get());
+      } else {
+        compacted = now.compactRevisionNow();
+      }
+      if (silent > MAX_SILENT_SECONDS) {
+        throw new SnapshotNeeded("the watch did not deliver revision " + awaited);
+      }
+    }
+    return true;
+  }
+
+  private Optional<WatchResponse> next(long awaited) throws IOException {
+    if (watch.isEmpty()) {
+      watch = Optional.of(open(now.member(), awaited, false));
+    }
+    try {
+      return watch.orElseThrow().next(LOOK_AGAIN);
+    } catch (Fault failure) {
+      if (!MemberWatch.needsFragments(failure)) {
+        throw AnsweringMember.translated(failure);
+      }
+      close();
+      beforeFragments.at(awaited);
+      watch = Optional.of(open(now.member(), awaited, true));
+      return Optional.empty();
+    }
+  }
+
+  private void take(WatchResponse response) {
+    if (response.getCompactRevision() > 0) {
+      throw SnapshotNeeded.by(response.getCompactRevision(), from);
+    }
+    if (response.getCanceled()) {
+      throw AnsweringMember.translated(
+          new UnavailableException("watch of " + now.member() + ": " + response.getCancelReason()));
+    }
+    if (response.getEventsCount() > 0) {
+      now.member().requireSame(response.getHeader());
+      events.addAll(response.getEventsList());
+      isFragment = response.getFragment();
+    }
+  }
+
+  @Override
+  public void close() {
+    watch.ifPresent(MemberWatch::close);
+  }
+}

@@ -1,0 +1,145 @@
+package io.fireweed.backup.state.agent;
+
+import io.fireweed.archive.object.Head;
+import io.fireweed.archive.object.Witness;
+import io.fireweed.archive.tick.Anchor;
+import io.fireweed.archive.tick.OwnTicks;
+import io.fireweed.backup.connect.AnsweringMember;
+import io.fireweed.backup.connect.LiveCluster;
+import io.fireweed.backup.fetch.watch.ChangeFeed;
+import io.fireweed.backup.fetch.watch.SharedWatch;
+import io.fireweed.settings.AgentSettings;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/// What an agent keeps between steps: its watch, and the head from which that is known to continue.
+public final class AgentState {
+  private final SharedWatch watch;
+  private final Path directory;
+  private final DeletionCounter deletions;
+  private final SpooledTickCopies spares;
+  private final SnapshotSlots.User slots;
+  private final Optional<Duration> tick;
+  private volatile Optional<Joined> joined = Optional.empty();
+  private volatile List<DivergedMember> divergedMembers = List.of();
+
+  /// A watch that goes on from a head.
+  public record Joined(ChangeFeed feed, Anchor anchor) {}
+
+  /// @param directory for the journal
+  public AgentState(
+      SharedWatch watch,
+      Path directory,
+      AgentSettings settings,
+      SpooledTickCopies spares,
+      SnapshotSlots.User slots) {
+    this.slots = slots;
+    this.spares = spares;
+    this.watch = watch;
+    this.directory = directory;
+    this.deletions = new DeletionCounter(settings.pins().thresholds());
+    this.tick = settings.tick();
+  }
+
+  public Optional<Duration> tick() {
+    return tick;
+  }
+
+  public boolean isWatching(AnsweringMember member) {
+    return watch.findAlive().filter(feed -> feed.isAt(member)).isPresent();
+  }
+
+  /// {@return the watch at a member} To be called before that is read.
+  public ChangeFeed attach(AnsweringMember member) throws IOException {
+    ChangeFeed feed = watch.at(this, member, directory);
+    if (joined.isEmpty()) {
+      watch.keep(this, feed, feed.journal().newest());
+    }
+    return feed;
+  }
+
+  /// {@return whether a watch gives what follows a head, so that nothing need be compared}
+  public boolean goesOn(ChangeFeed feed, Head head) {
+    return feed.isAlive()
+        && feed.journal().goesOnFrom(head.revision())
+        && joined.filter(last -> last.feed().equals(feed) && isAt(last.anchor(), head)).isPresent();
+  }
+
+  /// Records a stored head that the watched member was found to continue.
+  ///
+  /// The result holds while the watch is open, since the member cannot have restarted.
+  public void join(ChangeFeed feed, Head head, OwnTicks ticks) throws IOException {
+    if (feed.isAlive() && feed.journal().goesOnFrom(head.revision())) {
+      ticks.turnTo(head.history());
+      joined =
+          Optional.of(
+              new Joined(
+                  feed, new Anchor(ticks, head, feed.journal(), feed.member(), feed.leases())));
+      watch.keep(this, feed, head.revision());
+    }
+  }
+
+  /// Redirects the ticks to the store or the spool, from the same head on.
+  public void turnTo(OwnTicks ticks) throws IOException {
+    Optional<Joined> last = joined;
+    if (last.isPresent()) {
+      Anchor old = last.get().anchor();
+      ticks.turnTo(old.head().history());
+      joined =
+          Optional.of(
+              new Joined(
+                  last.get().feed(),
+                  new Anchor(ticks, old.head(), old.journal(), old.member(), old.leases())));
+    }
+  }
+
+  /// {@return the anchor of a watch that has told revisions after a head, even if it has ended}
+  public Optional<Anchor> findBeyond(Head head) {
+    return joined
+        .map(Joined::anchor)
+        .filter(
+            last ->
+                isAt(last, head)
+                    && last.journal().goesOnFrom(head.revision())
+                    && last.journal().newest() > head.revision());
+  }
+
+  private static boolean isAt(Anchor anchor, Head head) {
+    return anchor.head().history().equals(head.history())
+        && anchor.head().position().equals(head.position());
+  }
+
+  public Optional<Joined> findJoined() {
+    return joined;
+  }
+
+  /// Gives up the watch, whose revisions cannot be saved for now.
+  public void leave() throws IOException {
+    joined = Optional.empty();
+    watch.leave(this);
+  }
+
+  public SnapshotSlots.User slots() {
+    return slots;
+  }
+
+  public SpooledTickCopies spares() {
+    return spares;
+  }
+
+  public DeletionCounter deletions() {
+    return deletions;
+  }
+
+  /// {@return the members that differed at the last witness}
+  public List<DivergedMember> divergedMembers() {
+    return divergedMembers;
+  }
+
+  public void compareMembers(LiveCluster cluster, Witness heard) throws IOException {
+    divergedMembers = DivergenceSearch.find(cluster, heard, divergedMembers);
+  }
+}

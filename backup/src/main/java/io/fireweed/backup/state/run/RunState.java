@@ -1,0 +1,215 @@
+package io.fireweed.backup.state.run;
+
+import io.fireweed.archive.catalog.Catalog;
+import io.fireweed.archive.object.HistoryRecord;
+import io.fireweed.archive.object.Keys;
+import io.fireweed.archive.tick.OwnTicks;
+import io.fireweed.backup.connect.AnsweringMember;
+import io.fireweed.backup.connect.LiveCluster;
+import io.fireweed.backup.connect.MemberFailure;
+import io.fireweed.backup.fetch.snapshot.SnapshotTurn;
+import io.fireweed.backup.job.BackupHints;
+import io.fireweed.backup.job.BackupJob;
+import io.fireweed.backup.job.BackupReport;
+import io.fireweed.backup.save.write.HistoryWriter;
+import io.fireweed.backup.state.agent.AgentState;
+import io.fireweed.backup.workdir.Workspace;
+import io.fireweed.format.fault.Code;
+import io.fireweed.format.fault.CorruptException;
+import io.fireweed.format.fault.FailureText;
+import io.fireweed.format.fault.Finding;
+import io.fireweed.format.schema.hash.StatusHash;
+import io.fireweed.host.Progress;
+import java.io.IOException;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.SequencedMap;
+import java.util.SequencedSet;
+import java.util.stream.Stream;
+
+/// The state that the attempts of one step share, with their notes and problems.
+public final class RunState {
+  private final BackupJob job;
+  private final Workspace workspace;
+  private final HistoryWriter writer;
+  private final OwnTicks ticks;
+  private final Optional<AgentState> agentState;
+  private final InstantSource clock;
+  private final Progress progress;
+  private final List<String> notes = new ArrayList<>();
+  private final SequencedSet<Finding> problems = new LinkedHashSet<>();
+
+  /// By member: why what it has is not believed.
+  private final SequencedMap<Long, Finding> doubts = new LinkedHashMap<>();
+
+  private Optional<StatusHash> base = Optional.empty();
+  private boolean hasTriedBase;
+  private boolean hasTakenSnapshot;
+  private int observationCount;
+
+  /// @param ticks of the place that it saves to: the job's repository, or the spool
+  public RunState(
+      BackupJob job,
+      Workspace workspace,
+      OwnTicks ticks,
+      Optional<AgentState> agentState,
+      InstantSource clock,
+      Progress progress) {
+    this.job = job;
+    this.workspace = workspace;
+    this.ticks = ticks;
+    this.agentState = agentState;
+    this.writer =
+        new HistoryWriter(
+            ticks,
+            job.machinePath(),
+            workspace,
+            clock,
+            ticks.repository().equals(job.repository())
+                ? HistoryWriter.Place.STORE
+                : HistoryWriter.Place.SPOOL);
+    this.clock = clock;
+    this.progress = progress;
+  }
+
+  public BackupJob job() {
+    return job;
+  }
+
+  public Keys keys() {
+    return job.repository().keys();
+  }
+
+  public Workspace workspace() {
+    return workspace;
+  }
+
+  public HistoryWriter writer() {
+    return writer;
+  }
+
+  public OwnTicks ticks() {
+    return ticks;
+  }
+
+  /// {@return what an agent keeps between its steps}
+  public Optional<AgentState> findAgentState() {
+    return agentState;
+  }
+
+  /// {@return whom to ask first: the member that is watched, else as the cluster says}
+  public List<AnsweringMember> voters(LiveCluster cluster) {
+    return cluster.voters().stream()
+        .sorted(
+            Comparator.comparing(one -> agentState.filter(own -> own.isWatching(one)).isEmpty()))
+        .toList();
+  }
+
+  public InstantSource clock() {
+    return clock;
+  }
+
+  public Progress progress() {
+    return progress;
+  }
+
+  /// {@return the number of a [ObservedCluster] that was just taken}
+  int countObservation() {
+    return ++observationCount;
+  }
+
+  int observationCount() {
+    return observationCount;
+  }
+
+  /// {@return what the repository has of this cluster by now}
+  public Catalog readCatalog() throws IOException {
+    return Catalog.readRecent(job.repository(), job.cluster().name() + "/");
+  }
+
+  public SnapshotTurn turn(long dbBytes) throws IOException {
+    return new SnapshotTurn(
+        job.repository().store(), job.cluster().name(), workspace.owner(), dbBytes, clock);
+  }
+
+  public boolean wantsBase() {
+    return job.scope() == BackupJob.Scope.WITH_BASE && base.isEmpty();
+  }
+
+  /// Notes in the head that a snapshot is asked for, before it can fail or this process be killed.
+  public void tryBase(Instant time) {
+    hasTriedBase = true;
+    writer.change(head -> head.withBaseTriedAt(time));
+  }
+
+  public void tookSnapshot() {
+    hasTakenSnapshot = true;
+  }
+
+  public boolean hasTakenSnapshot() {
+    return hasTakenSnapshot;
+  }
+
+  public boolean hasTriedBase() {
+    return hasTriedBase;
+  }
+
+  /// Ends the attempt at a member whose data differs, unless most members have been found so.
+  public void distrust(LiveCluster cluster, AnsweringMember member, String why) {
+    Finding finding = new Finding(Code.MEMBERS_DIFFER, why, BackupHints.compareMembers(cluster));
+    doubts.put(member.id(), finding);
+    if (doubts.size() <= cluster.voters().size() / 2) {
+      throw new MemberFailure(new CorruptException(finding.code(), why, finding.hint()));
+    }
+    doubts.clear();
+  }
+
+  public void began(HistoryRecord record) {
+    record
+        .continues()
+        .ifPresent(
+            history ->
+                note("this cluster continues history " + history + ", from which it was restored"));
+  }
+
+  public void tookBase(StatusHash contents, String why) {
+    base = Optional.of(contents);
+    note(why);
+  }
+
+  public void note(String text) {
+    notes.add(text);
+  }
+
+  /// Names a check that could not run, once in a run. The result of the run stays as it is.
+  public void noteSkipped(String text) {
+    String note = Code.CHECK_SKIPPED.tag(text);
+    if (!notes.contains(note)) {
+      notes.add(note);
+    }
+  }
+
+  public void noteSkipped(String text, Exception cause) {
+    noteSkipped(text + ": " + FailureText.of(cause));
+  }
+
+  public void problem(Finding problem) {
+    problems.add(problem);
+  }
+
+  public BackupReport report() {
+    return new BackupReport(
+        writer.head().history(),
+        writer.head().revision(),
+        writer.stored(),
+        base,
+        notes,
+        Stream.concat(doubts.values().stream(), problems.stream()).toList());
+  }
+}
