@@ -54,7 +54,7 @@
       {{- fail "externalEndpoints cannot be added or removed; nothing was changed. Install a new release instead" }}
     {{- end }}
     {{- if not (has (get .metadata.annotations "fireweed/persistence") (list "" (toJson $.Values.persistence))) }}
-      {{- fail "a StatefulSet cannot change persistence; nothing was changed. See \"Enlarge the volumes\" in docs/helm.md" }}
+      {{- fail "a StatefulSet cannot change persistence; nothing was changed. See \"Enlarge the volumes\" in docs/helm/operate.md" }}
     {{- end }}
     {{- if $wasCluster }}
       {{- if ne (get .metadata.annotations "fireweed/member-url") (include "fireweed.ownUrl" $) }}

@@ -59,7 +59,7 @@ record WorkDirectoryWait(
               AgentAlarm.Kind.FAILING,
               Code.WORK_DIR_UNUSABLE,
               "this pod makes no backups: " + AgentAlarm.describe(failure),
-              "the volume needs free space, and the pod's fsGroup must be able to write all its files; see \"Enlarge the volumes\" and \"Change the user\" in docs/helm.md"));
+              "the volume needs free space, and the pod's fsGroup must be able to write all its files; see \"Enlarge the volumes\" and \"Change the user\" in docs/helm/operate.md"));
     }
   }
 }

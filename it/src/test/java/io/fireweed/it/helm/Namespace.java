@@ -13,7 +13,13 @@ import java.util.Map;
 /// A namespace at the `restricted` level, with its own repository, and the folder in which its
 /// operator follows the guide.
 record Namespace(SystemdMachine node, String name) {
-  private static final Page GUIDE = Page.of("docs/helm.md");
+  private static final Page GUIDE =
+      Page.ofAll(
+          "docs/helm.md",
+          "docs/helm/connections.md",
+          "docs/helm/operate.md",
+          "docs/helm/recover.md",
+          "docs/helm/move-in.md");
 
   /// All nodes share a few cores, and five members share three nodes.
   private static final String CROWDED =

@@ -38,7 +38,7 @@ public record Page(String name, String text) {
   }
 
   /// {@return several pages as one, for a test whose story leads through all of them}
-  static Page ofAll(String... names) {
+  public static Page ofAll(String... names) {
     return new Page(
         String.join(", ", names),
         String.join("", Stream.of(names).map(name -> of(name).text()).toList()));

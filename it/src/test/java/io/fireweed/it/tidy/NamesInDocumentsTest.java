@@ -71,11 +71,18 @@ class NamesInDocumentsTest {
             .collect(Collectors.joining());
     for (String page :
         List.of(
-            "troubleshooting",
+            "troubleshooting/backups",
+            "troubleshooting/cluster",
+            "troubleshooting/false-alarms",
+            "troubleshooting/machine",
+            "troubleshooting/recovery",
+            "troubleshooting/start",
+            "troubleshooting/undo",
             "backup/retention",
             "backup/monitoring",
             "backup/setup",
             "reference/points",
+            "reference/salvage",
             "restore/browse",
             "restore/by-hand",
             "restore/control",
@@ -102,12 +109,25 @@ class NamesInDocumentsTest {
 
   @Test
   void troubleshootingHasAHeadingForEachCodeAndSaysWhetherWaitingCanHelp() {
-    String page = text("docs/troubleshooting.md");
+    List<String> codes = Stream.of(Code.values()).map(Code::word).toList();
+    List<String> pages =
+        ProjectFiles.withExtension("md").stream()
+            .map(ProjectFiles::name)
+            .filter(name -> name.startsWith("docs/troubleshooting/"))
+            .map(NamesInDocumentsTest::text)
+            .toList();
+    String whole = String.join("\n", pages);
 
-    assertThat(all("(?m)^### (.*)", page))
-        .isEqualTo(Stream.of(Code.values()).map(Code::word).toList());
-    assertThat(all("(?m)^### (.*)\n\n\\*May pass", page))
-        .isEqualTo(Stream.of(Code.values()).filter(Code::canWaitingHelp).map(Code::word).toList());
+    assertThat(all("(?m)^### (.*)", whole)).containsExactlyInAnyOrderElementsOf(codes);
+    for (String page : pages) {
+      assertThat(all("(?m)^### (.*)", page)).map(codes::indexOf).isSorted();
+    }
+    assertThat(all("(?m)^### (.*)\n\n\\*May pass", whole))
+        .containsExactlyInAnyOrderElementsOf(
+            Stream.of(Code.values()).filter(Code::canWaitingHelp).map(Code::word).toList());
+    assertThat(all("\\[([a-z-]+)\\]\\([^)]+#\\1\\)", text("docs/troubleshooting.md")))
+        .as("the index of codes")
+        .containsExactlyInAnyOrderElementsOf(codes);
   }
 
   @Test

@@ -81,7 +81,7 @@ final class ClusterFlaws {
                 Code.MEMBER_NOT_READY,
                 "the cluster still has a quorum, but there is no answer from "
                     + ListText.of(silent),
-                "check whether that pod is pending, or on a dead node; see \"Replace a dead node\" in docs/helm.md"));
+                "check whether that pod is pending, or on a dead node; see \"Replace a dead node\" in docs/helm/operate.md"));
   }
 
   /// Only a new cluster gets authentication by itself, because in any other that could lock clients

@@ -23,7 +23,7 @@ final class FullVolume {
             Code.NOT_ENOUGH_SPACE,
             "the volume of %s is full: %s MB are free, and etcd needs %s MB for the next file of its log"
                 .formatted(pod, freeBytes / MEGABYTE, SEGMENT_BYTES / MEGABYTE),
-            "keep the volume, and raise spec.resources.requests.storage of its claim data-%s; the member then goes on with its data. See \"Enlarge the volumes\" in docs/helm.md"
+            "keep the volume, and raise spec.resources.requests.storage of its claim data-%s; the member then goes on with its data. See \"Enlarge the volumes\" in docs/helm/operate.md"
                 .formatted(pod)));
   }
 }

@@ -117,7 +117,7 @@ record WaitReasons(
             machine.name()
                 + " runs no etcd, but something answers at its peer port, so every pod seems to run a member"
                 + openPorts(),
-            "keep the peer port out of your service mesh, in both directions, and delete the unready pods; see \"Use a service mesh\" in docs/helm.md"));
+            "keep the peer port out of your service mesh, in both directions, and delete the unready pods; see \"Use a service mesh\" in docs/helm/connections.md"));
   }
 
   /// Peer ports ask for a certificate even where client ports do not.
@@ -134,7 +134,7 @@ record WaitReasons(
                 new Finding(
                     Code.CERTIFICATE_UNUSABLE,
                     failure,
-                    "correct the Secret with the certificate. If its authority is new, see \"Change the authority\" in docs/helm.md"));
+                    "correct the Secret with the certificate. If its authority is new, see \"Change the authority\" in docs/helm/connections.md"));
   }
 
   private String readEtcdLog() {

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class MonthlyUseTest {
   @TempDir Path root;
 
-  /// `docs/backup/many-clusters.md` has these figures.
+  /// `docs/backup/cost.md` has these figures, for one cluster.
   @ParameterizedTest
   @CsvSource({"500ms, '3,03'", "2s, '1,08'", "10s, 43", "off, 16"})
   void theBillIsThatOfAllClustersTogether(String tick, String firstDigits) throws IOException {
