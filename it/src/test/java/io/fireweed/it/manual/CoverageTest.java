@@ -17,6 +17,7 @@ class CoverageTest {
   @CsvSource({
     "README.md, ToolPagesIT ../snapshots/LayoutsIT",
     "CONTRIBUTING.md, WorkedExampleTest",
+    "docs/internals/extending.md, WorkedExampleTest",
     "docs/ansible.md, ../rollout/AnsibleIT ../rollout/Controller",
     "docs/kubernetes.md, ../kubeadm/KubeadmIT ../kubeadm/RealNodesStory ../kubeadm/DaemonSetIT",
     "docs/helm.md, ../helm/Namespace ../helm/ExistingEtcdSteps ../helm/ClusterSteps ../helm/UpkeepSteps ../helm/GuideCertificates",

@@ -14,7 +14,7 @@ import java.util.spi.ToolProvider;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The new command that CONTRIBUTING shows compiles, and does what it says.
+/// The new command that the page for contributors shows compiles, and does what it says.
 @Slow
 class WorkedExampleTest {
   private static final String HEAD =
@@ -29,7 +29,7 @@ class WorkedExampleTest {
   @Test
   void theNewVerbCountsKeys(@TempDir Path folder) throws Exception {
     Path source = folder.resolve("CountVerb.java");
-    Files.writeString(source, HEAD + Page.of("CONTRIBUTING.md").listing("java"));
+    Files.writeString(source, HEAD + Page.of("docs/internals/extending.md").listing("java"));
     ToolProvider javac = ToolProvider.findFirst("javac").orElseThrow();
     assertThat(javac.run(System.out, System.err, "-cp", OwnJvm.classPath(), source.toString()))
         .isZero();

@@ -38,7 +38,13 @@ class NamesInDocumentsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"ARCHITECTURE.md", "CONTRIBUTING.md", "docs/internals/testing.md"})
+  @ValueSource(
+      strings = {
+        "ARCHITECTURE.md",
+        "CONTRIBUTING.md",
+        "docs/internals/extending.md",
+        "docs/internals/testing.md"
+      })
   void packagesAndTypesExist(String page) {
     assertThat(
             all(
@@ -53,7 +59,11 @@ class NamesInDocumentsTest {
 
   @Test
   void commandsOfDevAndTheirTestsExist() {
-    String pages = text("README.md") + text("CONTRIBUTING.md") + text("docs/internals/testing.md");
+    String pages =
+        text("README.md")
+            + text("CONTRIBUTING.md")
+            + text("docs/internals/extending.md")
+            + text("docs/internals/testing.md");
     assertThat(all("\\./dev ([a-z-]+)", pages))
         .isNotEmpty()
         .isSubsetOf(all("(?m)^  ([a-z-]+)\\)", text("dev")));
@@ -125,7 +135,8 @@ class NamesInDocumentsTest {
     assertThat(all("(?m)^### (.*)\n\n\\*May pass", whole))
         .containsExactlyInAnyOrderElementsOf(
             Stream.of(Code.values()).filter(Code::canWaitingHelp).map(Code::word).toList());
-    assertThat(all("\\[([a-z-]+)\\]\\([^)]+#\\1\\)", text("docs/troubleshooting.md")))
+    assertThat(
+            all("\\[([a-z-]+)\\]\\(troubleshooting/[^)]+#\\1\\)", text("docs/troubleshooting.md")))
         .as("the index of codes")
         .containsExactlyInAnyOrderElementsOf(codes);
   }
