@@ -159,7 +159,8 @@ final class DrillLoop {
         && folder.findNewest().stream()
             .allMatch(
                 name ->
-                    Duration.between(name.time(), now).abs().compareTo(FIRST_HEAD_PATIENCE) < 0);
+                    Duration.between(name.timeOrEpoch(), now).abs().compareTo(FIRST_HEAD_PATIENCE)
+                        < 0);
   }
 
   private void store(Drills drills, DrillRecord record) {

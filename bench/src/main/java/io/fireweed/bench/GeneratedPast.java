@@ -132,7 +132,7 @@ final class GeneratedPast {
   }
 
   private Instant time(int run) {
-    return base.time().minus(RUN.multipliedBy(runCount - run));
+    return base.timeOrEpoch().minus(RUN.multipliedBy(runCount - run));
   }
 
   private String link(int run) {

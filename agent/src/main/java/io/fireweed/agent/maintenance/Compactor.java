@@ -57,8 +57,8 @@ record Compactor(Duration age, Duration every) {
   static NavigableMap<Instant, Long> revisionsIn(List<ObjectName> data) {
     NavigableMap<Instant, Long> revisions = new TreeMap<>();
     data.stream()
-        .filter(name -> name.timeMillis() != 0)
-        .forEach(name -> revisions.merge(name.time(), name.to(), Math::min));
+        .forEach(
+            name -> name.time().ifPresent(time -> revisions.merge(time, name.to(), Math::min)));
     return revisions;
   }
 }

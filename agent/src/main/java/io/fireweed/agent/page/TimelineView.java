@@ -138,7 +138,7 @@ record TimelineView(
           marks.add(
               mark(
                   MarkKind.BASE,
-                  base.time(),
+                  base.timeOrEpoch(),
                   base.to(),
                   lane.id(),
                   "Base of "

@@ -61,7 +61,7 @@ public record CaptureFacts(
         stored,
         isWhole ? stored : listed.complete(),
         proven,
-        Stream.concat(listed.base().stream(), head.map(one -> one.base().time()).stream())
+        Stream.concat(listed.base().stream(), head.map(one -> one.base().timeOrEpoch()).stream())
             .max(Comparator.naturalOrder()),
         listed.copied(),
         listed.holeCount(),
@@ -80,7 +80,7 @@ public record CaptureFacts(
   private static Stream<Coverage.Mark> proven(Head head) {
     return Stream.concat(head.named().stream(), head.findProof().stream())
         .filter(name -> name.has(Witness.Verdict.EQUAL))
-        .map(name -> new Coverage.Mark(name.to(), name.time()));
+        .map(name -> new Coverage.Mark(name.to(), name.timeOrEpoch()));
   }
 
   private Coverage.Capture capture() {

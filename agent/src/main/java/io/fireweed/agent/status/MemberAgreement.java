@@ -92,6 +92,6 @@ public record MemberAgreement(Verdict verdict, String evidence) {
         newest.isPresent()
             && newest.get().revision() == witness.to()
             && newest.get().time().plus(VALIDITY).isAfter(now);
-    return !isIdle && witness.time().plus(VALIDITY).isBefore(now);
+    return !isIdle && witness.timeOrEpoch().plus(VALIDITY).isBefore(now);
   }
 }

@@ -133,7 +133,7 @@ public final class RepositoryFacts {
         findProven(complete),
         folders()
             .flatMap(folder -> folder.all(ObjectKind.BASE).stream())
-            .map(ObjectName::time)
+            .map(ObjectName::timeOrEpoch)
             .max(Comparator.naturalOrder()),
         Optional.empty(),
         holes.size(),
@@ -218,7 +218,7 @@ public final class RepositoryFacts {
         overview.generations().stream()
             .flatMap(generation -> Stream.concat(generation.data(), generation.ticks()))
             .max(ObjectName.ORDER)
-            .map(name -> new Coverage.Mark(name.to(), name.time()));
+            .map(name -> new Coverage.Mark(name.to(), name.timeOrEpoch()));
     return listed
         .filter(mark -> complete.filter(whole -> whole.revision() >= mark.revision()).isEmpty())
         .or(() -> complete);
@@ -238,7 +238,7 @@ public final class RepositoryFacts {
                 folders()
                     .flatMap(folder -> folder.witnesses().stream())
                     .filter(name -> name.to() == revision && name.has(Witness.Verdict.EQUAL))
-                    .map(ObjectName::time)
+                    .map(ObjectName::timeOrEpoch)
                     .max(Comparator.naturalOrder())
                     .map(time -> new Coverage.Mark(revision, time)));
   }
@@ -280,6 +280,7 @@ public final class RepositoryFacts {
             name ->
                 name.from() < hole.span().last()
                     && hole.span().first() <= name.to()
-                    && Duration.between(name.time(), now).abs().compareTo(HOLE_ALARM_TIME) < 0);
+                    && Duration.between(name.timeOrEpoch(), now).abs().compareTo(HOLE_ALARM_TIME)
+                        < 0);
   }
 }

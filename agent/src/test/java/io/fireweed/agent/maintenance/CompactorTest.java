@@ -9,6 +9,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -21,8 +22,15 @@ class CompactorTest {
     assertThat(
             Compactor.revisionsIn(
                 List.of(
-                    new ObjectName("timed", ObjectKind.SEGMENT, 1, 5, 2, 60_000),
-                    new ObjectName("before a base", ObjectKind.SEGMENT, 5, 9, 3, 0))))
+                    new ObjectName(
+                        "timed",
+                        ObjectKind.SEGMENT,
+                        1,
+                        5,
+                        2,
+                        Optional.of(Instant.ofEpochMilli(60_000))),
+                    new ObjectName(
+                        "before a base", ObjectKind.SEGMENT, 5, 9, 3, Optional.empty()))))
         .containsExactly(Map.entry(Instant.ofEpochSecond(60), 5L));
   }
 

@@ -137,7 +137,7 @@ public record Catalog(
         moment instanceof Moment.AtTime(Instant time)
             && folders.stream()
                 .flatMap(folder -> folder.unlisted().stream())
-                .allMatch(chain -> chain.next().time().isBefore(time));
+                .allMatch(chain -> chain.next().timeOrEpoch().isBefore(time));
     return isRecentTime ? withChains(chain -> !chain.endsBefore(moment)) : inFull();
   }
 

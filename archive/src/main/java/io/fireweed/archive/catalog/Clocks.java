@@ -72,17 +72,19 @@ public final class Clocks {
       NavigableMap<Long, Instant> notBeyond = new TreeMap<>();
       NavigableMap<Long, Instant> watched = new TreeMap<>();
       for (ObjectName name : folder.data()) {
-        if (name.timeMillis() != 0) {
-          seen.add(new Stamp(name.to(), name.time()));
+        if (name.time().isPresent()) {
+          Instant time = name.time().get();
+          seen.add(new Stamp(name.to(), time));
           boolean isBase = name.kind() == ObjectKind.BASE;
-          notBeyond.merge(
-              name.to(), isBase ? name.time().minus(BASE_TRANSFER) : name.time(), Clocks::later);
+          notBeyond.merge(name.to(), isBase ? time.minus(BASE_TRANSFER) : time, Clocks::later);
           if (!isBase && name.from() < name.to()) {
-            watched.put(name.to(), name.time());
+            watched.put(name.to(), time);
           }
         }
       }
-      folder.all(ObjectKind.TICK).forEach(tick -> seen.add(new Stamp(tick.to(), tick.time())));
+      folder
+          .all(ObjectKind.TICK)
+          .forEach(tick -> seen.add(new Stamp(tick.to(), tick.timeOrEpoch())));
       folder
           .record()
           .ifPresent(record -> notBeyond.merge(record.revision(), record.time(), Clocks::later));
@@ -181,7 +183,7 @@ public final class Clocks {
     return folder
         .record()
         .flatMap(HistoryRecord::restore)
-        .map(restore -> Duration.between(sighting.time(), restore.time()))
+        .map(restore -> Duration.between(sighting.time(), restore.timeOrEpoch()))
         .filter(lag -> lag.compareTo(DRIFT) > 0)
         .map(GracePeriods.CLOCK_SKEW::plus)
         .orElse(Duration.ZERO);
@@ -257,8 +259,7 @@ public final class Clocks {
     long revision = lower.knownRevision();
     Instant before = lower.reached().minus(margin);
     return higher.data().stream()
-        .filter(
-            name -> name.to() > revision && name.timeMillis() != 0 && name.time().isBefore(before))
+        .filter(name -> name.to() > revision && name.isBefore(before))
         .findFirst();
   }
 

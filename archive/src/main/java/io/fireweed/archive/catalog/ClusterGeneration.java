@@ -36,7 +36,7 @@ public record ClusterGeneration(List<Folder> folders, long knownRevision) {
   /// {@return whether all backups of this generation were made before a time}
   public boolean endsBefore(Instant time) {
     return time.isAfter(reached())
-        && Stream.concat(data(), ticks()).noneMatch(name -> name.time().isAfter(time));
+        && Stream.concat(data(), ticks()).noneMatch(name -> name.isAfter(time));
   }
 
   public Stream<ObjectName> ticks() {

@@ -219,9 +219,8 @@ public record Folder(
         .orElseGet(
             () ->
                 data().reversed().stream()
-                    .filter(name -> name.timeMillis() != 0)
+                    .flatMap(name -> name.time().stream())
                     .findFirst()
-                    .map(ObjectName::time)
                     .orElse(Instant.EPOCH));
   }
 

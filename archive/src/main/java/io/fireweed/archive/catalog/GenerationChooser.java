@@ -94,7 +94,7 @@ final class GenerationChooser {
       case Moment.Latest _, Moment.Proven _, Moment.Pinned _ -> true;
       case Moment.AtRevision(long revision) -> revision <= generation.lastRevision();
       case Moment.AtTime(Instant time) ->
-          generation.data().anyMatch(name -> name.timeMillis() != 0 && !name.time().isAfter(time))
+          generation.data().anyMatch(name -> name.existedAt(time))
               || generation.folders().stream()
                   .anyMatch(
                       folder ->
@@ -136,7 +136,7 @@ final class GenerationChooser {
         if (record.replaces().containsKey(folder.history())
             && !record.time().isAfter(time)
             && (folder.reached().isAfter(time.plus(GracePeriods.LATE_BACKUP))
-                || record.restore().filter(made -> made.time().isAfter(time)).isPresent())) {
+                || record.restore().filter(made -> made.isAfter(time)).isPresent())) {
           throw conflict.refusal(List.of(grouping.around(folder), chosen));
         }
       }

@@ -13,7 +13,6 @@ import java.io.IOException;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -216,7 +215,7 @@ final class HistoryComparison {
                     .filter(
                         theirs ->
                             mine.seenRevision() > theirs.seenRevision()
-                                && mine.newest().timeMillis() != 0
+                                && mine.newest().time().isPresent()
                                 && mine.findAuthRevision().isPresent()
                                 && mine.findKnownAuthRevision()
                                     .flatMap(
@@ -293,7 +292,7 @@ final class HistoryComparison {
   static Optional<ObjectName> findSeenEnd(Folder later, Folder earlier) {
     return later.vouchesFor(earlier) && earlier.savedRevision() <= later.firstRevision()
         ? earlier.holders(earlier.savedRevision()).stream()
-            .filter(name -> !name.time().isAfter(later.record().orElseThrow().time()))
+            .filter(name -> !name.isAfter(later.record().orElseThrow().time()))
             .max(ObjectName.ORDER)
         : Optional.empty();
   }
@@ -424,7 +423,7 @@ final class HistoryComparison {
     List<ObjectName> loose =
         data.reversed().stream().filter(name -> continued.add(name.end())).toList();
     return loose.stream()
-        .sorted(Comparator.comparing(ObjectName::time).reversed())
+        .sorted(ObjectName.BY_TIME.reversed())
         .flatMap(
             end ->
                 folder.holders(end.to()).stream()

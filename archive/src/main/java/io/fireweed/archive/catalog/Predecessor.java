@@ -3,7 +3,6 @@ package io.fireweed.archive.catalog;
 import io.fireweed.archive.compare.GracePeriods;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.HistoryRecord;
-import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.object.RestoreRecord;
 import io.fireweed.format.wire.Bytes;
 import java.io.IOException;
@@ -68,7 +67,7 @@ public record Predecessor(
                 record ->
                     record
                             .restore()
-                            .map(ObjectName::timeMillis)
+                            .map(name -> name.timeOrEpoch().toEpochMilli())
                             .equals(Optional.of(restore.time().toEpochMilli()))
                         && record.laterUsers().contains(restore.history()));
   }

@@ -147,7 +147,7 @@ public final class ShortListing {
   private static boolean follows(ObjectName next, ObjectName base) {
     return base.serial() <= next.serial()
         && base.from() <= next.from()
-        && base.timeMillis() <= next.timeMillis()
+        && !base.isAfter(next.timeOrEpoch())
         && (base.to() < next.to() || base.end().equals(next.end()));
   }
 

@@ -21,7 +21,7 @@ public record UnlistedChain(ObjectName base, ObjectName next) {
     return switch (moment) {
       case Moment.Latest _ -> true;
       case Moment.AtRevision(long revision) -> next.to() < revision;
-      case Moment.AtTime(Instant time) -> next.time().plus(CLOCK_MARGIN).isBefore(time);
+      case Moment.AtTime(Instant time) -> next.timeOrEpoch().plus(CLOCK_MARGIN).isBefore(time);
       case Moment.Proven _, Moment.Pinned _ -> false;
     };
   }

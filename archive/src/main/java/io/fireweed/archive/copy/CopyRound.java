@@ -283,9 +283,7 @@ final class CopyRound {
     for (RepositoryFile file :
         small.stream()
             .map(RepositoryFile::of)
-            .filter(
-                one ->
-                    one.object().isPresent() && one.isOnline() && one.name().time().isAfter(after))
+            .filter(one -> one.object().isPresent() && one.isOnline() && one.name().isAfter(after))
             .limit(SAMPLE_COUNT)
             .toList()) {
       Optional<Bytes> _ = transfer.findChecked(file);
@@ -368,11 +366,13 @@ final class CopyRound {
       if (entry.name().contains("/restore-")) {
         RepositoryFile file = RepositoryFile.of(entry);
         if (file.is(ObjectKind.RESTORE)
-            && !file.name().time().isAfter(time)
-            && file.name().time().plus(RECENT_RESTORE).isAfter(time)
+            && !file.name().isAfter(time)
+            && file.name().timeOrEpoch().plus(RECENT_RESTORE).isAfter(time)
             && hasMadeCluster(file)) {
           restores.merge(
-              file.cluster(), file.name().time(), BinaryOperator.maxBy(Comparator.naturalOrder()));
+              file.cluster(),
+              file.name().timeOrEpoch(),
+              BinaryOperator.maxBy(Comparator.naturalOrder()));
         }
       }
     }

@@ -158,7 +158,9 @@ final class ExpiredChains {
         chains.add(
             new Chain(
                 folder + base,
-                new Span(base.timeMillis(), Math.max(base.timeMillis(), end.timeMillis())),
+                new Span(
+                    base.timeOrEpoch().toEpochMilli(),
+                    Math.max(base.timeOrEpoch().toEpochMilli(), end.timeOrEpoch().toEpochMilli())),
                 mark,
                 mark.filter(time -> counts.getOrDefault(time, 0L) < LEAST_SNAPSHOTS).isPresent()));
       }
@@ -175,14 +177,16 @@ final class ExpiredChains {
     for (ObjectName mark :
         inEither(source, copy, folder, ObjectKind.EXPIRY)
             .distinct()
-            .sorted(Comparator.comparing(ObjectName::time))
+            .sorted(ObjectName.BY_TIME)
             .toList()) {
       if (marked.size() == gone.size()) {
         break;
       }
       try {
         Expiry.Stretch stretch = Expiry.Stretch.of(mark, repository.label(folder, mark));
-        gone.stream().filter(stretch::holds).forEach(base -> marked.putIfAbsent(base, mark.time()));
+        gone.stream()
+            .filter(stretch::holds)
+            .forEach(base -> marked.putIfAbsent(base, mark.timeOrEpoch()));
       } catch (CorruptException | NotFoundException | UnsupportedException unread) {
         // Without a readable record a base is lost, which raises the alarm.
       }

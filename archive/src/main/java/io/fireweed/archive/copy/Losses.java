@@ -123,7 +123,7 @@ final class Losses {
     for (ObjectName mark :
         source
             .objects(folder, ObjectKind.EXPIRY)
-            .filter(name -> name.time().plus(YOUNGEST_RECORD).isBefore(now))
+            .filter(name -> name.timeOrEpoch().plus(YOUNGEST_RECORD).isBefore(now))
             .toList()) {
       try {
         expired.add(Expiry.Stretch.of(mark, repository.label(folder, mark)));
@@ -148,12 +148,12 @@ final class Losses {
     Instant last =
         Stream.of(ObjectKind.BASE, ObjectKind.SEGMENT)
             .flatMap(kind -> copy.objects(folder, kind))
-            .map(ObjectName::time)
+            .map(ObjectName::timeOrEpoch)
             .max(Comparator.naturalOrder())
             .orElse(Instant.EPOCH);
     return last.plus(RETIRED).isBefore(now)
         && source
             .bases(folder.substring(0, folder.indexOf('/') + 1))
-            .anyMatch(base -> base.name().time().isAfter(last));
+            .anyMatch(base -> base.name().isAfter(last));
   }
 }

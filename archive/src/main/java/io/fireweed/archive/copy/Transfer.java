@@ -70,7 +70,7 @@ final class Transfer {
             Comparator.comparingLong(
                 files ->
                     files.getFirst().is(ObjectKind.HISTORY)
-                        ? files.getFirst().name().timeMillis()
+                        ? files.getFirst().name().timeOrEpoch().toEpochMilli()
                         : 0))
         .toList();
   }

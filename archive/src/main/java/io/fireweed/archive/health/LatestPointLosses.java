@@ -109,7 +109,7 @@ public final class LatestPointLosses {
         // If the base has authentication on, the login may merely be missing from the
         // configuration.
         .filter(Head::hasOpenBase)
-        .filter(head -> head.isLockedOut() && !chain.base().time().isAfter(head.written()))
+        .filter(head -> head.isLockedOut() && !chain.base().isAfter(head.written()))
         .ifPresent(_ -> losses.add(RepositoryProblem.of(Code.LOGIN_REFUSED, LOCKED_OUT)));
     chain
         .folder()

@@ -169,7 +169,7 @@ public record Overview(
               : TickRun.findAfter(generation.folders(), furthest).map(TickRun::last);
       long last = tick.map(ObjectName::to).orElse(furthest);
       chains.forEach(chain -> points.add(new Newest(last, timeOf(chain))));
-      tick.ifPresent(name -> points.add(new Newest(last, name.time())));
+      tick.ifPresent(name -> points.add(new Newest(last, name.timeOrEpoch())));
       Optional<RepositoryProblem> problem = findProblem(generation, chains);
       problem.ifPresent(problems::add);
       if (problem.isEmpty() && maxAge.isPresent()) {
@@ -354,10 +354,9 @@ public record Overview(
         .orElseGet(
             () ->
                 chain.needed().reversed().stream()
-                    .filter(name -> name.timeMillis() != 0)
+                    .flatMap(name -> name.time().stream())
                     .findFirst()
-                    .orElse(chain.base())
-                    .time());
+                    .orElse(chain.base().timeOrEpoch()));
   }
 
   /// {@return a problem if saved revisions cannot be restored, or if witnesses contradict every

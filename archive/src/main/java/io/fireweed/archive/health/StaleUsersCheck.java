@@ -36,7 +36,7 @@ public record StaleUsersCheck(Catalog catalog, ClusterGeneration generation) {
     Instant read =
         generation
             .data()
-            .map(ObjectName::time)
+            .map(ObjectName::timeOrEpoch)
             .filter(generation.reached()::isBefore)
             .max(Comparator.naturalOrder())
             .orElse(generation.reached());
@@ -49,7 +49,7 @@ public record StaleUsersCheck(Catalog catalog, ClusterGeneration generation) {
                 read.plus(head.every().multipliedBy(2))
                     .plus(head.run())
                     .plus(Clocks.SAME_TIME)
-                    .isBefore(ticks.last().time()))
+                    .isBefore(ticks.last().timeOrEpoch()))
         .map(
             _ ->
                 "no run has read users, roles and members since %s, so they may be older than the keys: the runs of %s fail"
@@ -63,7 +63,7 @@ public record StaleUsersCheck(Catalog catalog, ClusterGeneration generation) {
     for (Folder folder : generation.folders()) {
       Optional<ObjectName> next =
           folder.data().stream()
-              .filter(name -> name.time().isAfter(time) && name.to() >= revision)
+              .filter(name -> name.isAfter(time) && name.to() >= revision)
               .findFirst();
       Optional<Label> label =
           next.isPresent() ? catalog.findLabel(folder, next.get()) : Optional.empty();
@@ -74,7 +74,7 @@ public record StaleUsersCheck(Catalog catalog, ClusterGeneration generation) {
         return Optional.empty();
       }
       if (label.isPresent()) {
-        later.put(next.orElseThrow().time(), orItsBase(folder, next.get(), label.get()));
+        later.put(next.orElseThrow().timeOrEpoch(), orItsBase(folder, next.get(), label.get()));
       }
     }
     Optional<Label> base = catalog.findLabel(chain.folder(), chain.base());
@@ -150,7 +150,7 @@ public record StaleUsersCheck(Catalog catalog, ClusterGeneration generation) {
     long serial = next.serial();
     for (ObjectName name : folder.data().reversed()) {
       if (name.serial() == serial - 1) {
-        if (name.timeMillis() != 0 && !name.time().isAfter(time)) {
+        if (name.existedAt(time)) {
           return true;
         }
         serial--;

@@ -185,7 +185,7 @@ public final class Head {
 
   /// {@return when the newest proof was stored, or else the base}
   public Instant lastProofOrBase() {
-    return findProof().isPresent() ? label.time("proof-time") : base().time();
+    return findProof().isPresent() ? label.time("proof-time") : base().timeOrEpoch();
   }
 
   /// {@return the newest compaction that a run on a large db has dealt with; 0 if there is none}

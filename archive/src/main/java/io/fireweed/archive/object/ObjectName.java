@@ -20,9 +20,11 @@ import java.util.stream.Stream;
 
 /// `<kind>-<from>-<to>-<serial>-<time>-<tag>-<digest><ending>`: all that a list tells of an object.
 ///
-/// @param timeMillis 0 if the name has no time
+/// @param time when the revision `to` was known to exist, or when a witness or record was made. A
+///     segment has no time if it stops short of the cluster's newest revision, or if a recovery
+///     has made it from a surviving disk.
 public record ObjectName(
-    String text, ObjectKind kind, long from, long to, long serial, long timeMillis) {
+    String text, ObjectKind kind, long from, long to, long serial, Optional<Instant> time) {
   /// Finds names in any text.
   public static final Pattern PATTERN =
       Pattern.compile(
@@ -34,6 +36,10 @@ public record ObjectName(
       Comparator.comparingLong(ObjectName::to)
           .thenComparingLong(ObjectName::serial)
           .thenComparing(ObjectName::text);
+
+  /// Older first, by time. Names without a time come before all others.
+  public static final Comparator<ObjectName> BY_TIME =
+      Comparator.comparing(ObjectName::timeOrEpoch);
 
   private static final int DIGEST_DIGITS = 32;
   private static final int LINK_DIGITS = 8;
@@ -57,7 +63,7 @@ public record ObjectName(
                   Long.parseLong(parts.group(2)),
                   Long.parseLong(parts.group(3)),
                   Long.parseLong(parts.group(4)),
-                  parts.group(5).equals("0") ? 0 : millis(parts.group(5))))
+                  parseTime(parts.group(5))))
           .filter(name -> name.from <= name.to)
           .filter(name -> name.kind != ObjectKind.PROOF || name.hasTagsOfProof());
     } catch (NumberFormatException | DateTimeException e) {
@@ -67,6 +73,11 @@ public record ObjectName(
 
   private boolean hasTagsOfProof() {
     return tags().size() == 3 && tags().get(1).matches("\\d{1,8}");
+  }
+
+  private static Optional<Instant> parseTime(String text) {
+    long millis = text.equals("0") ? 0 : millis(text);
+    return millis == 0 ? Optional.empty() : Optional.of(Instant.ofEpochMilli(millis));
   }
 
   /// A formatter would take most of the time that a long list takes.
@@ -188,8 +199,25 @@ public record ObjectName(
     return List.of(text.substring(text.lastIndexOf('-', end - 1) + 1, end).split("\\.", -1));
   }
 
-  public Instant time() {
-    return Instant.ofEpochMilli(timeMillis);
+  /// {@return the time, or [Instant#EPOCH] if the name has none} This suits a search for the latest
+  /// time, and objects other than segments. Elsewhere, a segment without a time would look old.
+  public Instant timeOrEpoch() {
+    return time.orElse(Instant.EPOCH);
+  }
+
+  /// {@return whether the name has a time, and that time is after `moment`}
+  public boolean isAfter(Instant moment) {
+    return time.isPresent() && time.get().isAfter(moment);
+  }
+
+  /// {@return whether the name has a time, and that time is before `moment`}
+  public boolean isBefore(Instant moment) {
+    return time.isPresent() && time.get().isBefore(moment);
+  }
+
+  /// {@return whether the name's time shows that the revision `to` existed at `moment`}
+  public boolean existedAt(Instant moment) {
+    return time.isPresent() && !time.get().isAfter(moment);
   }
 
   public boolean isEncrypted() {

@@ -42,9 +42,10 @@ public record AutoBump(long revision, String reason) {
       // If the backups have a later time than this machine's clock, the later time counts.
       now = later.apply(now, folder.reached());
       for (ObjectName name : folder.objects().keySet()) {
-        now = later.apply(now, name.time());
-        if (name.timeMillis() != 0) {
-          known.merge(name.to(), name.time(), earlier);
+        if (name.time().isPresent()) {
+          Instant time = name.time().get();
+          now = later.apply(now, time);
+          known.merge(name.to(), time, earlier);
         }
       }
     }

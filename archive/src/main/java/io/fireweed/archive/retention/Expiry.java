@@ -313,7 +313,7 @@ public final class Expiry {
   }
 
   private boolean isRipe(ObjectName mark) {
-    return !now.isBefore(mark.time().plus(GRACE));
+    return !now.isBefore(mark.timeOrEpoch().plus(GRACE));
   }
 
   /// {@return the removal of a whole history, without a day between}

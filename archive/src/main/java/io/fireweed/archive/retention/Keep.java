@@ -41,7 +41,7 @@ public record Keep(int last, int hourly, int daily, int weekly, int monthly, int
       List<ObjectName> bases, int count, Function<OffsetDateTime, Object> period) {
     Map<Object, ObjectName> newest = new LinkedHashMap<>();
     for (ObjectName base : bases.reversed()) {
-      newest.putIfAbsent(period.apply(base.time().atOffset(ZoneOffset.UTC)), base);
+      newest.putIfAbsent(period.apply(base.timeOrEpoch().atOffset(ZoneOffset.UTC)), base);
     }
     return newest.values().stream().limit(count).toList();
   }

@@ -167,7 +167,7 @@ public final class Renewal {
       if (copy.isEmpty()) {
         keep(copyName(folder, name), stored.get());
       }
-      if (isOld(name.time())) {
+      if (isOld(name.timeOrEpoch())) {
         store.put(folder.path() + name, stored.get());
       }
     } else if (copy.isPresent()) {
@@ -183,7 +183,7 @@ public final class Renewal {
   private void renewEvidence(Folder folder, Catalog catalog) throws IOException {
     Path file = copies.resolve("evidence");
     for (ObjectName name : ComparisonEvidence.forEarlier(folder, catalog)) {
-      if (name.kind() != ObjectKind.BASE && isOld(name.time())) {
+      if (name.kind() != ObjectKind.BASE && isOld(name.timeOrEpoch())) {
         MessageDigest digest = Sha256Trailer.digest();
         try (InputStream in = new DigestInputStream(store.open(folder.path() + name), digest)) {
           Files.copy(in, file, StandardCopyOption.REPLACE_EXISTING);

@@ -15,7 +15,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -58,8 +57,7 @@ public record Retirement(Catalog catalog, Folder heir) {
     long end = folder.savedRevision();
     return folder.head().map(Head::written).orElseGet(folder::reached).isBefore(limit)
         && Stream.concat(heir.data().stream(), heir.all(ObjectKind.HISTORY).stream())
-            .anyMatch(
-                name -> name.to() >= end && name.timeMillis() != 0 && name.time().isBefore(limit));
+            .anyMatch(name -> name.to() >= end && name.isBefore(limit));
   }
 
   /// {@return the bases of a retired folder that the rules still ask for, or that fill a hole}
@@ -68,7 +66,7 @@ public record Retirement(Catalog catalog, Folder heir) {
     Set<ObjectName> kept =
         keep.choose(
             Stream.concat(own.stream(), heir.online().all(ObjectKind.BASE).stream())
-                .sorted(Comparator.comparing(ObjectName::time))
+                .sorted(ObjectName.BY_TIME)
                 .toList());
     kept.retainAll(own);
     ChainIndex reach = new ChainIndex(retired);

@@ -162,7 +162,7 @@ public final class OwnTicks {
   /// {@return when the last revision of each was seen}
   public synchronized NavigableMap<Long, Instant> times() {
     NavigableMap<Long, Instant> times = new TreeMap<>();
-    ticks.forEach(tick -> times.put(tick.to(), tick.time()));
+    ticks.forEach(tick -> times.put(tick.to(), tick.timeOrEpoch()));
     return times;
   }
 

@@ -130,8 +130,8 @@ public final class Outline {
               return new Origin(
                   parent.map(GenerationOutline::id).orElse(history),
                   restore.from(),
-                  parent.map(one -> one.timeOf(restore.from())).orElse(restore.time()),
-                  restore.time());
+                  parent.map(one -> one.timeOf(restore.from())).orElse(restore.timeOrEpoch()),
+                  restore.timeOrEpoch());
             });
   }
 
@@ -209,7 +209,7 @@ public final class Outline {
                     .data()
                     .filter(
                         name ->
-                            name.timeMillis() > time.toEpochMilli()
+                            name.isAfter(time)
                                 && name.to() <= leg.upTo()
                                 && !leg.outline().lacks(name.to()))
                     .map(ObjectName::to)
@@ -227,11 +227,10 @@ public final class Outline {
         long bytes = 0;
         for (Map.Entry<ObjectName, Long> object : folder.objects().entrySet()) {
           ObjectName name = object.getKey();
-          if (name.from() >= leg.upTo() || name.timeMillis() > to.toEpochMilli()) {
+          if (name.from() >= leg.upTo() || name.isAfter(to)) {
             continue;
           }
-          if (name.kind() == ObjectKind.BASE
-              && (bytes == 0 || name.timeMillis() <= from.toEpochMilli())) {
+          if (name.kind() == ObjectKind.BASE && (bytes == 0 || !name.isAfter(from))) {
             bytes = object.getValue();
           } else if (name.kind() == ObjectKind.SEGMENT) {
             bytes += object.getValue();

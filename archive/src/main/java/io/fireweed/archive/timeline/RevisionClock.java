@@ -23,8 +23,10 @@ final class RevisionClock {
   RevisionClock(ClusterGeneration generation) {
     NavigableMap<Long, Long> first = new TreeMap<>();
     Stream.concat(generation.data(), generation.ticks())
-        .filter(name -> name.timeMillis() != 0)
-        .forEach(name -> first.merge(name.to(), name.timeMillis(), Math::min));
+        .forEach(
+            name ->
+                name.time()
+                    .ifPresent(time -> first.merge(name.to(), time.toEpochMilli(), Math::min)));
     if (first.isEmpty()) {
       first.put(generation.lastRevision(), generation.reached().toEpochMilli());
     }

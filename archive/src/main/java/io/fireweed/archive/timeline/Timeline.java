@@ -179,8 +179,8 @@ public final class Timeline implements AutoCloseable {
       return reached();
     }
     return sections.getLast().sources().stream()
-        .filter(source -> source.to() >= upTo() && source.name().timeMillis() != 0)
-        .map(source -> source.name().time())
+        .filter(source -> source.to() >= upTo())
+        .flatMap(source -> source.name().time().stream())
         .min(Comparator.naturalOrder())
         .orElseGet(this::reached);
   }

@@ -83,7 +83,7 @@ final class TimelineSection {
           new Restoration(
               restore.from(),
               restore.to(),
-              restore.time(),
+              restore.timeOrEpoch(),
               history,
               Math.max(
                   parent.map(ClusterGeneration::lastRevision).orElse(0L),
@@ -185,17 +185,14 @@ final class TimelineSection {
         .filter(one -> !one.isBase() && !one.isTick() && revision < one.to() && one.to() <= upTo)
         .sorted(
             Comparator.comparingLong(SourceObject::to)
-                .thenComparingLong(one -> one.name().timeMillis())
+                .thenComparing(SourceObject::name, ObjectName.BY_TIME)
                 .reversed())
         .toList();
   }
 
   /// {@return the times of this section's bases, segments and ticks}
   Stream<Instant> marks() {
-    return sources.stream()
-        .map(SourceObject::name)
-        .filter(name -> name.timeMillis() != 0)
-        .map(ObjectName::time);
+    return sources.stream().map(SourceObject::name).flatMap(name -> name.time().stream());
   }
 
   /// {@return the newest revision that surely existed at a time; 0 if this section's backups began

@@ -20,9 +20,10 @@ final class WriteTimes {
     for (Folder folder : folders) {
       for (ObjectName name :
           Stream.concat(folder.data().stream(), folder.all(ObjectKind.TICK).stream()).toList()) {
-        if (name.timeMillis() != 0) {
-          firstMillis.merge(name.to(), name.timeMillis(), Math::min);
-          lastMillis.merge(name.to(), name.timeMillis(), Math::max);
+        if (name.time().isPresent()) {
+          Instant time = name.time().get();
+          firstMillis.merge(name.to(), time.toEpochMilli(), Math::min);
+          lastMillis.merge(name.to(), time.toEpochMilli(), Math::max);
         }
       }
     }
@@ -34,8 +35,9 @@ final class WriteTimes {
   WriteTime of(long revision, SourceObject source, RevisionTimes sightings) {
     Map.Entry<Long, Long> before = lastMillis.lowerEntry(revision);
     long afterMillis = before == null ? 0 : before.getValue();
-    if (source.isTick() && source.name().timeMillis() != 0) {
-      return between(afterMillis, source.name().timeMillis(), WriteTime.Precision.SECOND);
+    if (source.isTick() && source.name().time().isPresent()) {
+      return between(
+          afterMillis, source.name().timeOrEpoch().toEpochMilli(), WriteTime.Precision.SECOND);
     }
     Map.Entry<Long, Instant> sighted = sightings.times().ceilingEntry(revision);
     Map.Entry<Long, Instant> earlier = sightings.times().lowerEntry(revision);

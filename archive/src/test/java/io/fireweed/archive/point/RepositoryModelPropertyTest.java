@@ -523,7 +523,7 @@ class RepositoryModelPropertyTest {
             .noneMatch(
                 name ->
                     name.to() > machine.cluster.revision
-                        && name.time().plusSeconds(60).isBefore(site.now)
+                        && name.timeOrEpoch().plusSeconds(60).isBefore(site.now)
                         && site.store.isOnline(point.chain().folder().path() + name));
       }
       if (isSaved && !machine.cluster.splits.isEmpty() && !troubles.contains(Trouble.CLOCKS)) {
@@ -806,12 +806,16 @@ class RepositoryModelPropertyTest {
                       .generation()
                       .data()
                       .filter(name -> name.kind() == ObjectKind.SEGMENT && name.to() < revision)
-                      .map(ObjectName::time),
+                      .map(ObjectName::timeOrEpoch),
                   heads.stream().filter(head -> head.revision() < revision).map(Head::reached))
               .max(Comparator.naturalOrder())
               .orElse(Instant.EPOCH);
       return Stream.of(
-              point.generation().data().filter(name -> name.to() >= revision).map(ObjectName::time),
+              point
+                  .generation()
+                  .data()
+                  .filter(name -> name.to() >= revision)
+                  .map(ObjectName::timeOrEpoch),
               heads.stream().filter(head -> head.revision() >= revision).map(Head::written),
               point.generation().folders().stream()
                   .flatMap(one -> site.sightings.getOrDefault(one.path(), List.of()).stream())

@@ -38,7 +38,7 @@ enum RepositoryMutant {
           "point.choose.RevisionByTime", "requireReached(long revision, Instant time) {", "")),
   NO_SKEW_IS_TOLD(Edit.returning("catalog.Clocks", "public List<Skew> skews() {", "List.of()")),
   OLD_RECORDS_ARE_NOT_RENEWED(
-      new Edit("retention.Renewal", "if (isOld(name.time())) {", "if (false) {")),
+      new Edit("retention.Renewal", "if (isOld(name.timeOrEpoch())) {", "if (false) {")),
   LOST_RECORDS_ARE_NOT_PUT_BACK(
       new Edit("retention.Renewal", "store.put(folder.path() + name, copy.get());", "")),
   THE_MARK_IS_NOT_RENEWED(

@@ -80,7 +80,7 @@ class ExpiryPropertyTest {
             Set<Instant> days = new HashSet<>();
             for (int age = 0; age <= step; age++) {
               List<ObjectName> one = shelf.chains.get(step - age);
-              if ((days.add(one.getFirst().time().truncatedTo(ChronoUnit.DAYS))
+              if ((days.add(one.getFirst().timeOrEpoch().truncatedTo(ChronoUnit.DAYS))
                       && days.size() <= daily)
                   || age < last) {
                 wanted.addAll(one);

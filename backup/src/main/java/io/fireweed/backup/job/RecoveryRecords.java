@@ -105,7 +105,7 @@ public interface RecoveryRecords {
                       folder
                           .record()
                           .flatMap(HistoryRecord::restore)
-                          .filter(name -> name.time().equals(record.time()))
+                          .filter(name -> name.timeOrEpoch().equals(record.time()))
                           .isEmpty())
               .toList(),
           List.of());

@@ -103,7 +103,7 @@ final class SnapshotSaver {
     if (head.has(Alarm.Kind.UPGRADE) && !run.wantsBase()) {
       return Optional.of("etcd had data that could not be read").filter(_ -> mayRetry);
     }
-    boolean isOld = observed.hasPassed(due, head.base().time()) && mayRetry;
+    boolean isOld = observed.hasPassed(due, head.base().timeOrEpoch()) && mayRetry;
     return head.findBaseWanted()
         .or(() -> observed.freshness().findReason(head))
         .or(() -> Optional.of("it was asked for").filter(_ -> run.wantsBase()))

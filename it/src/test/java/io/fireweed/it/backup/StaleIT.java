@@ -60,7 +60,7 @@ class StaleIT {
       saver.backup();
       site.client().put("a", "2");
       saver.backup();
-      Instant before = saver.current().findNewest().orElseThrow().time();
+      Instant before = saver.current().findNewest().orElseThrow().timeOrEpoch();
       site.etcdctl("user delete fired");
       long revision = isIdle ? 3 : site.client().put("a", "3");
       saver.ahead = Duration.ofMinutes(1);

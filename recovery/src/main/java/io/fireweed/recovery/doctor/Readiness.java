@@ -751,7 +751,8 @@ public final class Readiness {
           State.WARNING,
           new Finding(
               Code.FILES_NOT_SAVED,
-              "the files here are not those that were last saved, at " + newest.name().time(),
+              "the files here are not those that were last saved, at "
+                  + newest.name().timeOrEpoch(),
               "save them: fireweed backup -c FILE"));
     } else if (here.lacks().isEmpty()) {
       ok(Part.FILES, "those of this machine are saved as they are");

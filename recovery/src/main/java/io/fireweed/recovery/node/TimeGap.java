@@ -91,14 +91,16 @@ public record TimeGap(ClusterGeneration generation, Instant time, long revision)
       return Optional.empty();
     }
     return Stream.concat(generation.data(), generation.ticks())
-        .filter(name -> name.to() > revision && name.timeMillis() != 0)
-        .min(Comparator.comparing(ObjectName::time))
+        .filter(name -> name.to() > revision && name.time().isPresent())
+        .min(ObjectName.BY_TIME)
         .filter(next -> next.kind() != ObjectKind.TICK && next.to() > revision + 1)
         .map(
             next ->
                 "revisions %d to %d were first saved at %s, and are left out, though some may be older than --at\nhint: see them, and name one with --at rev:N: fireweed changes REPO"
                     .formatted(
-                        revision + 1, next.to(), next.time().truncatedTo(ChronoUnit.SECONDS)));
+                        revision + 1,
+                        next.to(),
+                        next.timeOrEpoch().truncatedTo(ChronoUnit.SECONDS)));
   }
 
   /// {@return whether the segment with the next revision says when that was written}

@@ -291,7 +291,7 @@ public final class Backups implements BackupView {
                 Pin.Maker.OPERATOR,
                 opening.history(),
                 rewind.revision(),
-                objects.getLast().time(),
+                objects.getLast().timeOrEpoch(),
                 Optional.empty(),
                 objects));
   }

@@ -20,7 +20,7 @@ public final class SavedRecipients {
     Optional<String> own = repository.keys().findRecipientsDigest();
     return Catalog.readRecent(repository, cluster + "/").folders().stream()
         .filter(folder -> folder.head().flatMap(Head::findRecipients).isPresent())
-        .max(Comparator.comparing(folder -> folder.head().orElseThrow().base().time()))
+        .max(Comparator.comparing(folder -> folder.head().orElseThrow().base().timeOrEpoch()))
         .filter(folder -> !folder.head().flatMap(Head::findRecipients).equals(own))
         .map(Folder::machine);
   }

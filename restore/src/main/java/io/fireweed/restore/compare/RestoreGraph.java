@@ -116,7 +116,7 @@ public final class RestoreGraph {
     return restore.lacks(endOfSource(restore))
         || catalog.origins(restore).stream()
             .flatMap(folder -> folder.data().stream())
-            .anyMatch(name -> name.to() > restore.reached() && name.time().isAfter(late));
+            .anyMatch(name -> name.to() > restore.reached() && name.isAfter(late));
   }
 
   /// {@return the restores after which no write of their source was backed up} Their clusters may

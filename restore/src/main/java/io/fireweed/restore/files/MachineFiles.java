@@ -109,7 +109,7 @@ public record MachineFiles(
   }
 
   StoredSet at(Instant time) {
-    return last(name -> !name.time().isAfter(time));
+    return last(name -> !name.isAfter(time));
   }
 
   private StoredSet last(Predicate<ObjectName> isEarlier) {

@@ -100,7 +100,7 @@ public final class TokenSearch {
                 new ServerToken.Fits(
                     saved.machine(),
                     file.path(),
-                    set.name().time(),
+                    set.name().timeOrEpoch(),
                     momentOf(set, machine),
                     !replaced.contains(file.path())));
           }
@@ -116,7 +116,7 @@ public final class TokenSearch {
   private Moment momentOf(StoredSet set, MachineFiles machine) {
     return machine.at(revision).isLike(set)
         ? new Moment.AtRevision(revision)
-        : new Moment.AtTime(set.name().time());
+        : new Moment.AtTime(set.name().timeOrEpoch());
   }
 
   private List<SavedFile> tokensIn(MachineFiles machine, StoredSet set) throws IOException {

@@ -46,7 +46,7 @@ final class RecentChanges implements RowListener {
             .flatMap(folder -> folder.objects().entrySet().stream())
             .filter(one -> one.getKey().kind() == ObjectKind.SEGMENT)
             .filter(one -> point < one.getKey().to() && one.getKey().to() <= last)
-            .filter(one -> one.getKey().time().isBefore(searched))
+            .filter(one -> one.getKey().timeOrEpoch().isBefore(searched))
             .sorted(Map.Entry.comparingByKey(ObjectName.ORDER.reversed()))
             .toList();
     long sizeBytes = 0;

@@ -43,7 +43,7 @@ public record Offer(
   ///
   /// @param lastRun when the last backup run read the cluster
   public Instant savedUntil(Instant lastRun) {
-    return tail.map(ObjectName::time).filter(lastRun::isBefore).orElse(lastRun);
+    return tail.flatMap(ObjectName::time).filter(lastRun::isBefore).orElse(lastRun);
   }
 
   static Offer of(Label label, String prefix) {

@@ -74,15 +74,16 @@ public record Rewind(
   /// {@return whether its revision alone may give later users} Each change of them brings a base.
   private boolean hasLaterBase(ClusterGeneration generation) {
     Instant own =
-        objectsIn(generation).stream().map(ObjectName::time).findFirst().orElse(Instant.EPOCH);
+        objectsIn(generation).stream()
+            .map(ObjectName::timeOrEpoch)
+            .findFirst()
+            .orElse(Instant.EPOCH);
     return !digests.isEmpty()
         && generation
             .data()
             .anyMatch(
                 name ->
-                    name.kind() == ObjectKind.BASE
-                        && name.to() == revision
-                        && name.time().isAfter(own));
+                    name.kind() == ObjectKind.BASE && name.to() == revision && name.isAfter(own));
   }
 
   /// {@return whether the newest point of a generation, at some revision, may have what this

@@ -92,7 +92,9 @@ public record UnusedReport(Plan plan, String seat, Report report) {
     return !isForced()
         && isFor(generation)
         && findParting(catalog, generation)
-            .filter(name -> generation.reached().isBefore(name.time().plus(GracePeriods.SETTLED)))
+            .filter(
+                name ->
+                    generation.reached().isBefore(name.timeOrEpoch().plus(GracePeriods.SETTLED)))
             .isPresent();
   }
 

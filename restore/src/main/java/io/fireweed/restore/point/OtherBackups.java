@@ -87,7 +87,7 @@ public record OtherBackups(
                     folder
                         .record()
                         .flatMap(HistoryRecord::restore)
-                        .filter(restore -> restore.time().isAfter(time))
+                        .filter(restore -> restore.isAfter(time))
                         .isEmpty())
             .toList(),
         replacing.stream().filter(plan -> !plan.opening().time().isAfter(time)).toList(),

@@ -277,7 +277,11 @@ public record Pinning(
                 .anyMatch(
                     restore ->
                         restore.getValue().saw().contains(folder.id())
-                            && restore.getKey().time().plus(REHEARSAL).isAfter(folder.reached()));
+                            && restore
+                                .getKey()
+                                .timeOrEpoch()
+                                .plus(REHEARSAL)
+                                .isAfter(folder.reached()));
     // A segment says that a run has read the users.
     Optional<String> unread =
         way.ticks()

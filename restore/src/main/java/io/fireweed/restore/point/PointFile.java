@@ -146,9 +146,9 @@ public final class PointFile implements AutoCloseable {
       case Source.Saved(_, RepositoryPoint point) ->
           point.built().chain().needed().stream()
               .filter(name -> name.to() <= revision())
-              .map(ObjectName::time)
+              .map(ObjectName::timeOrEpoch)
               .max(Comparator.naturalOrder())
-              .orElseGet(() -> point.built().chain().base().time());
+              .orElseGet(() -> point.built().chain().base().timeOrEpoch());
     };
   }
 

@@ -300,7 +300,7 @@ public record PointOpener(
                 folder ->
                     Stream.concat(
                         Stream.of(folder.reached()),
-                        folder.objects().keySet().stream().map(ObjectName::time)))
+                        folder.objects().keySet().stream().map(ObjectName::timeOrEpoch)))
             .map(time -> time.plusMillis(1))
             .reduce(clock.instant(), BinaryOperator.maxBy(Comparator.naturalOrder())));
   }

@@ -258,7 +258,7 @@ public record MonthlyUse(
     // Of several segments of one run, only the last has a time.
     List<ObjectName> recent =
         folder.all(ObjectKind.SEGMENT).reversed().stream()
-            .takeWhile(name -> name.timeMillis() == 0 || name.time().isAfter(since))
+            .takeWhile(name -> name.time().isEmpty() || name.isAfter(since))
             .toList();
     return folder.sizeBytes(recent)
         * times(

@@ -22,7 +22,10 @@ class RecentChangesTest {
     long to = 10;
     for (long sizeBytes : sizesBytes) {
       to += 10;
-      objects.put(new ObjectName("s" + to, ObjectKind.SEGMENT, to - 10, to, to, to), sizeBytes);
+      objects.put(
+          new ObjectName(
+              "s" + to, ObjectKind.SEGMENT, to - 10, to, to, Optional.of(Instant.ofEpochMilli(to))),
+          sizeBytes);
     }
     Folder folder = new Folder("", "a", objects, Optional.empty(), Optional.empty());
     return RecentChanges.start(List.of(folder), 10, to, Instant.ofEpochMilli(35));

@@ -15,8 +15,16 @@ class OfferTest {
   @ParameterizedTest
   @CsvSource({"0, 1000", "900, 1000", "1500, 1500"})
   void ticksAfterTheLastRunCountAsSaved(long tickMillis, long savedMillis) {
-    ObjectName base = new ObjectName("base", ObjectKind.BASE, 1, 3, 1, 500);
-    ObjectName ticks = new ObjectName("ticks", ObjectKind.SEGMENT, 3, 5, 2, tickMillis);
+    ObjectName base =
+        new ObjectName("base", ObjectKind.BASE, 1, 3, 1, Optional.of(Instant.ofEpochMilli(500)));
+    ObjectName ticks =
+        new ObjectName(
+            "ticks",
+            ObjectKind.SEGMENT,
+            3,
+            5,
+            2,
+            Optional.of(tickMillis).filter(millis -> millis != 0).map(Instant::ofEpochMilli));
     Offer offer = new Offer(5, base, base, Optional.of(ticks), LogPosition.START, List.of());
 
     assertThat(offer.savedUntil(Instant.ofEpochMilli(1000)).toEpochMilli()).isEqualTo(savedMillis);

@@ -77,7 +77,7 @@ record ChainRanking(
     return new ChainRanking(
         chain,
         last.to(),
-        before.stream().mapToLong(ObjectName::timeMillis).max().orElseThrow(),
+        before.stream().mapToLong(name -> name.timeOrEpoch().toEpochMilli()).max().orElseThrow(),
         accounts,
         read.flatMap(ChainRanking::findAccountsSeen),
         last.kind() == ObjectKind.SEGMENT
@@ -107,7 +107,7 @@ record ChainRanking(
     ObjectName end = chain.segments().getLast();
     // A run that saves several segments records the users in the last segment, which has a time.
     for (ObjectName next : chain.folder().all(ObjectKind.SEGMENT)) {
-      if (end.timeMillis() == 0 && next.from() < next.to() && next.start().equals(end.end())) {
+      if (end.time().isEmpty() && next.from() < next.to() && next.start().equals(end.end())) {
         end = next;
       }
     }

@@ -94,7 +94,7 @@ record NewerHistoryCheck(
                                         || record.replaces().containsKey(id))
                         && record
                             .restore()
-                            .filter(restore -> restore.time().isBefore(time))
+                            .filter(restore -> restore.timeOrEpoch().isBefore(time))
                             .isPresent())
             .min(Comparator.comparing(HistoryRecord::time));
     Optional<Folder> successor =
@@ -119,7 +119,11 @@ record NewerHistoryCheck(
                 "this is the end of a cluster that was replaced: one was restored from revision %d at %s, and first saved at %s; for that one, name @rev:%d with --history %s"
                     .formatted(
                         record.restore().orElseThrow().from(),
-                        record.restore().orElseThrow().time().truncatedTo(ChronoUnit.SECONDS),
+                        record
+                            .restore()
+                            .orElseThrow()
+                            .timeOrEpoch()
+                            .truncatedTo(ChronoUnit.SECONDS),
                         record.time().truncatedTo(ChronoUnit.SECONDS),
                         record.revision(),
                         record.id()));

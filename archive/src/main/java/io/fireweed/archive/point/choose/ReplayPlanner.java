@@ -71,7 +71,7 @@ final class ReplayPlanner {
     Predicate<ObjectName> isLater =
         name ->
             !name.kind().isHash()
-                && name.time().isAfter(time)
+                && name.isAfter(time)
                 && (name.to() == revision
                     || (name.to() > revision && name.kind() == ObjectKind.BASE));
     Predicate<ObjectName> hasRows =

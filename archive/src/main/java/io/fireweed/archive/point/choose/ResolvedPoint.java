@@ -41,7 +41,7 @@ public record ResolvedPoint(
     boolean isNewest =
         moment instanceof Moment.Latest
             || (moment instanceof Moment.AtTime(Instant time)
-                && names.stream().noneMatch(name -> name.time().isAfter(time)));
+                && names.stream().noneMatch(name -> name.isAfter(time)));
     long revision = isNewest ? generation.lastRevision() : found;
     List<String> losses = new ArrayList<>(chooser.losses().splits(revision));
     losses.addAll(chooser.losses().inNewerHistories(found));
@@ -52,8 +52,7 @@ public record ResolvedPoint(
             .noneMatch(
                 name ->
                     name.from() <= found
-                        && (name.to() > found
-                            || (name.to() == found && name.time().isAfter(time))))) {
+                        && (name.to() > found || (name.to() == found && name.isAfter(time))))) {
       losses.add(
           "the revisions after " + found + " are missing, and " + time + " may lie among them");
     }

@@ -53,7 +53,7 @@ final class RevisionByTime {
     Set<ObjectName> strayed = usable.disputes().strayTicks();
     List<ObjectName> marks =
         Stream.concat(generation.data(), generation.ticks())
-            .filter(name -> name.timeMillis() != 0 && !strayed.contains(name))
+            .filter(name -> name.time().isPresent() && !strayed.contains(name))
             .toList();
     long revision =
         findLast(marks.stream(), time)
@@ -66,7 +66,7 @@ final class RevisionByTime {
                                 usable.place(),
                                 time,
                                 marks.stream()
-                                    .map(ObjectName::time)
+                                    .map(ObjectName::timeOrEpoch)
                                     .min(Comparator.naturalOrder())
                                     .orElse(generation.reached())),
                         CommandHint.of(
@@ -122,12 +122,11 @@ final class RevisionByTime {
   /// {@return whether a revision can be read from a folder that has nothing from before a time}
   private static boolean holdsUndated(Folder folder, long revision, Instant time) {
     return !new ChainIndex(folder.online()).chains(revision).isEmpty()
-        && folder.data().stream()
-            .noneMatch(name -> name.timeMillis() != 0 && !name.time().isAfter(time));
+        && folder.data().stream().noneMatch(name -> name.existedAt(time));
   }
 
   private static OptionalLong findLast(Stream<ObjectName> marks, Instant time) {
-    return marks.filter(name -> !name.time().isAfter(time)).mapToLong(ObjectName::to).max();
+    return marks.filter(name -> !name.isAfter(time)).mapToLong(ObjectName::to).max();
   }
 
   /// Refuses a revision that another agent saw well after the time. Agents see a write at once, so
@@ -136,10 +135,10 @@ final class RevisionByTime {
     Instant late = time.plus(Clocks.SAME_TIME);
     for (Folder folder : usable.folders()) {
       NavigableMap<Long, Instant> seen = new TreeMap<>();
-      folder.all(ObjectKind.TICK).forEach(tick -> seen.put(tick.to(), tick.time()));
+      folder.all(ObjectKind.TICK).forEach(tick -> seen.put(tick.to(), tick.timeOrEpoch()));
       for (ObjectName name :
           folder.all(ObjectKind.SEGMENT).reversed().stream()
-              .filter(one -> one.from() < Math.min(revision, one.to()) && one.time().isAfter(late))
+              .filter(one -> one.from() < Math.min(revision, one.to()) && one.isAfter(late))
               .limit(2)
               .toList()) {
         catalog
@@ -177,7 +176,7 @@ final class RevisionByTime {
         RevisionTimes times =
             catalog.findLabel(folder, name).map(RevisionTimes::of).orElse(RevisionTimes.NONE);
         all.add(times);
-        if (name.time().isAfter(time) || times.times().isEmpty()) {
+        if (name.isAfter(time) || times.times().isEmpty()) {
           break;
         }
       }
@@ -190,7 +189,7 @@ final class RevisionByTime {
     // Segments without a time are ignored. A recovery makes them from a surviving disk.
     long dated =
         Stream.concat(generation.data(), generation.ticks())
-            .filter(name -> name.timeMillis() != 0 && name.to() <= revision)
+            .filter(name -> name.time().isPresent() && name.to() <= revision)
             .mapToLong(ObjectName::to)
             .max()
             .orElse(0);
@@ -219,7 +218,7 @@ final class RevisionByTime {
         Stream.concat(generation.data(), generation.ticks()).sorted(ObjectName.ORDER).toList()) {
       if (name.to() >= revision
           && (name.kind() == ObjectKind.BASE ? name.to() : name.from()) <= reached) {
-        if (name.time().isAfter(time)) {
+        if (name.isAfter(time)) {
           return Optional.of(name);
         }
         reached = name.to();
@@ -244,13 +243,13 @@ final class RevisionByTime {
                     && next.kind() != ObjectKind.TICK
                     && generation
                         .data()
-                        .noneMatch(name -> name.to() == revision && name.time().isAfter(recently)))
+                        .noneMatch(name -> name.to() == revision && name.isAfter(recently)))
         .map(
             next ->
                 "the revisions "
                     + new Span(revision + 1, next.to())
                     + " were first seen at "
-                    + next.time()
+                    + next.timeOrEpoch()
                     + ", and may be older than that time");
   }
 
@@ -258,7 +257,7 @@ final class RevisionByTime {
   Optional<String> findEarlyEnd(Instant time) {
     Instant recently = time.minus(USUAL_GAP);
     if (generation.reached().isBefore(recently)
-        && generation.ticks().allMatch(tick -> tick.time().isBefore(recently))) {
+        && generation.ticks().allMatch(tick -> tick.timeOrEpoch().isBefore(recently))) {
       return Optional.of("the backups end at " + generation.reached() + ", before that time");
     }
     return Optional.empty();

@@ -27,7 +27,7 @@ record UserChangeCheck(Catalog catalog, BackupChain chain, String baseAccounts) 
     boolean isSeenLater =
         moment instanceof Moment.AtTime(Instant time)
             && last.to() == revision
-            && last.time().isAfter(time);
+            && last.isAfter(time);
     return isSeenLater ? describeChange(last) : LatestPointLosses.toldAccounts(chain);
   }
 
@@ -53,7 +53,7 @@ record UserChangeCheck(Catalog catalog, BackupChain chain, String baseAccounts) 
         accounts = catalog.findLabel(folder, base).flatMap(label -> label.find("accounts"));
       }
     }
-    return accounts.map(baseAccounts::equals).orElse(!chain.base().time().isAfter(pinned.time()))
+    return accounts.map(baseAccounts::equals).orElse(!chain.base().isAfter(pinned.time()))
         ? Optional.empty()
         : Optional.of(
             "the objects of the pin cannot be used, and the base that stands in for them may have other users or roles");
@@ -87,7 +87,7 @@ record UserChangeCheck(Catalog catalog, BackupChain chain, String baseAccounts) 
         chain.needed().stream()
             .filter(
                 name ->
-                    name.timeMillis() != 0 && name.to() <= chain.revision() && !name.equals(end))
+                    name.time().isPresent() && name.to() <= chain.revision() && !name.equals(end))
             .mapToLong(ObjectName::to)
             .max()
             .orElse(chain.base().to());

@@ -161,7 +161,7 @@ public final class TickRows {
     Surroundings surroundings = around.withLeases(all);
     ObjectName last = plan.chain().needed().getLast();
     NavigableMap<Long, Instant> times = new TreeMap<>();
-    plan.ticks().orElseThrow().ticks().forEach(tick -> times.put(tick.to(), tick.time()));
+    plan.ticks().orElseThrow().ticks().forEach(tick -> times.put(tick.to(), tick.timeOrEpoch()));
     Label label =
         replay(_ -> {})
             .into(

@@ -75,7 +75,7 @@ public record OtherRepositoryAlarm(RunState run) {
     boolean wasContradicted =
         (own.has(Alarm.Kind.RIVAL) && own.notes(CONTRADICTED).equals(endOf(other)))
             || LegacyAlarmTexts.isContradictedBy(other, own);
-    Instant saved = other.newest().time();
+    Instant saved = other.newest().timeOrEpoch();
     boolean isBehind =
         own.seenRevision() < other.revision()
             && saved.isAfter(Instant.EPOCH)

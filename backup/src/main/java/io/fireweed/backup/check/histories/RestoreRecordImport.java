@@ -171,12 +171,12 @@ public final class RestoreRecordImport {
   private static long revisionBy(Folder folder, Instant time) {
     List<ObjectName> dated =
         Stream.concat(folder.data().stream(), folder.all(ObjectKind.TICK).stream())
-            .filter(name -> name.timeMillis() != 0)
+            .filter(name -> name.time().isPresent())
             .toList();
-    return dated.stream().noneMatch(name -> name.time().isAfter(time))
+    return dated.stream().noneMatch(name -> name.isAfter(time))
         ? folder.lastRevision()
         : dated.stream()
-            .filter(name -> !name.time().isAfter(time))
+            .filter(name -> !name.isAfter(time))
             .mapToLong(ObjectName::to)
             .max()
             .orElse(0);

@@ -652,7 +652,7 @@ public final class HistoryWriter {
             .findFirst();
     if (segment.isPresent()) {
       // The age of the proven point is that of its revision, however late the proof comes.
-      Instant time = (segment.get().timeMillis() == 0 ? head().base() : segment.get()).time();
+      Instant time = segment.get().time().orElseGet(() -> head().base().timeOrEpoch());
       ObjectName name =
           put(
               hashCheck.witness().proofLabel(segment.get(), hashCheck.verdict(), time),

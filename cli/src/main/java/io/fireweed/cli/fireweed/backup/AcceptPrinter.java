@@ -96,7 +96,7 @@ record AcceptPrinter(Invocation call, WriteOut format, boolean isConfirmed) {
   private static Instant lastSaved(ClusterGeneration generation) {
     return generation
         .ticks()
-        .map(ObjectName::time)
+        .map(ObjectName::timeOrEpoch)
         .reduce(generation.reached(), BinaryOperator.maxBy(Comparator.naturalOrder()))
         .truncatedTo(ChronoUnit.SECONDS);
   }

@@ -111,7 +111,7 @@ public record ImportVerb(Disk disk) implements Action {
     out.printf(
         "imported  revision %d of %s, %s, %s, as the first backup of %s; not proven%n",
         base.to(),
-        base.time().truncatedTo(ChronoUnit.SECONDS),
+        base.timeOrEpoch().truncatedTo(ChronoUnit.SECONDS),
         Humanize.count(report.snapshot().contents().status().userKeyCount(), "key"),
         Humanize.bytes(report.stored().base().sizeBytes()),
         report.cluster());
@@ -135,7 +135,7 @@ public record ImportVerb(Disk disk) implements Action {
     Json json = new Json().beginObject().name("cluster").value(report.cluster());
     json.name("history").value(report.stored().history());
     json.name("revision").value(base.to());
-    json.name("time").value(base.time().toString());
+    json.name("time").value(base.timeOrEpoch().toString());
     json.name("keys").value(report.snapshot().contents().status().userKeyCount());
     json.name("size").value(report.stored().base().sizeBytes());
     json.name("members").values(members(report));

@@ -145,7 +145,7 @@ public final class RemarkPrinter implements PointListener {
     Instant newest =
         Stream.concat(
                 Stream.of(point.generation().reached()),
-                point.generation().ticks().map(ObjectName::time))
+                point.generation().ticks().map(ObjectName::timeOrEpoch))
             .max(Comparator.naturalOrder())
             .orElseThrow();
     return "age: the newest backup is "

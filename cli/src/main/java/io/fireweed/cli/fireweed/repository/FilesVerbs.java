@@ -133,7 +133,7 @@ public final class FilesVerbs {
       out.println(
           files.told()
               + ", saved at "
-              + name.time().truncatedTo(ChronoUnit.SECONDS)
+              + name.timeOrEpoch().truncatedTo(ChronoUnit.SECONDS)
               + ", revision "
               + name.to());
       for (SavedFile file : chosen) {
@@ -164,7 +164,7 @@ public final class FilesVerbs {
             .name("member")
             .value(files.set().source().member().orElse(""))
             .name("time")
-            .value(files.stored().name().time().toString())
+            .value(files.stored().name().timeOrEpoch().toString())
             .name("revision")
             .value(files.stored().name().to())
             .name("files")

@@ -270,7 +270,7 @@ record PointsPrinter(PrintStream out, WriteOut format, InstantSource clock) {
   private static Instant first(Folder folder) {
     return folder.all(ObjectKind.BASE).stream()
         .findFirst()
-        .map(ObjectName::time)
+        .map(ObjectName::timeOrEpoch)
         .orElse(Instant.EPOCH);
   }
 
@@ -278,10 +278,10 @@ record PointsPrinter(PrintStream out, WriteOut format, InstantSource clock) {
     return Collections.max(
         List.of(
             folder.reached(),
-            folder.findNewest().map(ObjectName::time).orElse(Instant.EPOCH),
+            folder.findNewest().map(ObjectName::timeOrEpoch).orElse(Instant.EPOCH),
             folder.all(ObjectKind.TICK).reversed().stream()
                 .findFirst()
-                .map(ObjectName::time)
+                .map(ObjectName::timeOrEpoch)
                 .orElse(Instant.EPOCH)));
   }
 

@@ -259,7 +259,8 @@ class RestoreRecordsIT extends Scenarios {
     ObjectName name = catalog.restores().firstEntry().getKey();
     Repository repository = catalog.repository();
     ObjectName _ =
-        repository.put(path, repository.label(path, name).with("time", name.time().plus(by)));
+        repository.put(
+            path, repository.label(path, name).with("time", name.timeOrEpoch().plus(by)));
     repository.store().delete(path + name);
   }
 
