@@ -2,7 +2,6 @@ package io.fireweed.agent;
 
 import io.fireweed.agent.monitor.AlarmWatch;
 import io.fireweed.agent.monitor.Event;
-import io.fireweed.agent.monitor.WarningWatch;
 import io.fireweed.agent.status.AgentAlarm;
 import io.fireweed.agent.status.Coverage;
 import io.fireweed.agent.status.RepositoryFacts;
@@ -33,7 +32,6 @@ final class ServedCluster {
   private final String name;
   private final Surroundings around;
   private final List<AlarmWatch> alarmWatches;
-  private final WarningWatch warningWatch = new WarningWatch();
   private volatile Optional<ClusterSetup> setup = Optional.empty();
   private volatile List<ClusterLoops> loops = List.of();
   private volatile Optional<MaintenanceLoop> maintenance = Optional.empty();
@@ -305,8 +303,9 @@ final class ServedCluster {
   }
 
   private void announceWarnings(List<Coverage> coverages, Instant now) {
-    warningWatch
-        .changes(coverages, now)
+    alarmWatches
+        .getFirst()
+        .warningChanges(coverages, now)
         .forEach(event -> announce(around.destinations().getFirst(), event));
   }
 

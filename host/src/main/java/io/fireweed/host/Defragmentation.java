@@ -39,7 +39,7 @@ public final class Defragmentation {
       if (isTight(tx.sizeBytes(), leastBytes) || !Room.fits(db, leastBytes)) {
         return false;
       }
-      try (DiskFile file = new WriteBehind(disk.create(smaller))) {
+      try (DiskFile file = WriteBehind.to(disk.create(smaller))) {
         Meta _ = Compaction.copySound(tx, file, BulkOptions.ETCD);
       }
       // ext4 would write the whole file out before it lets it replace another.

@@ -17,7 +17,7 @@ class BackgroundFailureTest {
 
   @Test
   void aFailedLastWriteIsThrownByClose() throws IOException {
-    DiskFile file = new WriteBehind(failing());
+    DiskFile file = WriteBehind.to(failing());
     file.write(ByteBuffer.allocate(1), 0);
     assertThatThrownBy(file::close).hasMessage("write failed");
   }

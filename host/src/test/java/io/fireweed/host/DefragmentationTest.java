@@ -35,7 +35,7 @@ class DefragmentationTest {
   void onlyALooseDbIsWrittenAnew(int fillPercent, boolean isWritten) throws IOException {
     Path db = folder.resolve("db");
     DefragmentedSize least = new DefragmentedSize();
-    try (DiskFile file = new WriteBehind(disk.create(db))) {
+    try (DiskFile file = WriteBehind.to(disk.create(db))) {
       BulkWriter writer =
           new BulkWriter(
               file, new BulkOptions(4096, new Txid(2), fillPercent, FreelistStorage.NONE));

@@ -2,15 +2,19 @@ package io.fireweed.agent.monitor;
 
 import io.fireweed.agent.status.AgentAlarm;
 import io.fireweed.agent.status.Coverage;
+import io.fireweed.archive.object.EtcdWarning;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
-/// Notices when the alarms of one cluster and repository begin and end.
+/// Notices when the alarms of one cluster and repository begin and end, and likewise the warnings
+/// about the cluster's etcd.
 public final class AlarmWatch {
   /// An agent that barely keeps up ends `behind` with each upload, and raises it again seconds
   /// later. So the end of that alarm is announced only when it has lasted this long.
@@ -22,7 +26,9 @@ public final class AlarmWatch {
 
   private Instant lastBehind = Instant.EPOCH;
   private Instant lastLoss = Instant.EPOCH;
-  private final Map<AgentAlarm.Kind, AgentAlarm> raised = new EnumMap<>(AgentAlarm.Kind.class);
+
+  /// The announcement of each kind of alarm or warning that has not ended.
+  private final Map<Enum<?>, Event> raised = new HashMap<>();
 
   /// {@return an event for each alarm that has begun or ended since the last call}
   public List<Event> changes(Coverage coverage, Instant now) {
@@ -54,44 +60,87 @@ public final class AlarmWatch {
         raised.remove(kind);
         lastLoss = now;
       }
-      AgentAlarm before = alarm == null ? raised.remove(kind) : raised.putIfAbsent(kind, alarm);
-      if (alarm != null && before == null) {
-        events.add(
-            new Event(
-                Event.Change.ALARM,
-                kind.word(),
-                Optional.of(alarm.code()),
-                coverage.cluster(),
-                coverage.repository(),
-                alarm.text(),
-                alarm.hint(),
-                now));
-      } else if (alarm == null && before != null) {
-        events.add(resolved(before, coverage, now));
-      }
+      Optional<Event> beginning =
+          Optional.ofNullable(alarm).map(found -> beginning(found, coverage, now));
+      findChange(kind, beginning, coverage, now).ifPresent(events::add);
+    }
+    return events;
+  }
+
+  /// {@return an event for each warning that has begun or ended since the last call} A warning is
+  /// announced once, however many repositories have noted it.
+  ///
+  /// @param coverages the cluster's status in each repository
+  public List<Event> warningChanges(List<Coverage> coverages, Instant now) {
+    List<Event> events = new ArrayList<>();
+    for (EtcdWarning.Kind kind : EtcdWarning.Kind.values()) {
+      Optional<Event> beginning =
+          coverages.stream()
+              .flatMap(coverage -> coverage.warnings().stream())
+              .filter(warning -> warning.kind() == kind)
+              .findFirst()
+              .map(warning -> beginning(warning, coverages.getFirst(), now));
+      findChange(kind, beginning, coverages.getFirst(), now).ifPresent(events::add);
     }
     return events;
   }
 
   /// {@return the end of each raised alarm, for a cluster that is no longer configured}
   public List<Event> endAll(Coverage coverage, Instant now) {
-    return raised.values().stream().map(alarm -> resolved(alarm, coverage, now)).toList();
+    return Stream.of(AgentAlarm.Kind.values())
+        .flatMap(kind -> Stream.ofNullable(raised.get(kind)))
+        .map(begun -> end(begun, coverage, now))
+        .toList();
   }
 
-  private static Event resolved(AgentAlarm alarm, Coverage coverage, Instant now) {
+  /// @param beginning the announcement of this kind of alarm or warning, if it is present now
+  private Optional<Event> findChange(
+      Enum<?> kind, Optional<Event> beginning, Coverage at, Instant now) {
+    if (beginning.isEmpty()) {
+      return Optional.ofNullable(raised.remove(kind)).map(begun -> end(begun, at, now));
+    }
+    boolean isNew = raised.putIfAbsent(kind, beginning.get()) == null;
+    return isNew ? beginning : Optional.empty();
+  }
+
+  private static Event beginning(AgentAlarm alarm, Coverage at, Instant now) {
     return new Event(
-        Event.Change.RESOLVED,
+        Event.Change.ALARM,
         alarm.kind().word(),
         Optional.of(alarm.code()),
-        coverage.cluster(),
-        coverage.repository(),
+        at.cluster(),
+        at.repository(),
         alarm.text(),
+        alarm.hint(),
+        now);
+  }
+
+  private static Event beginning(EtcdWarning warning, Coverage at, Instant now) {
+    return new Event(
+        Event.Change.WARNING,
+        warning.kind().word(),
+        Optional.of(warning.kind().code()),
+        at.cluster(),
+        at.repository(),
+        warning.text(),
+        warning.hint(),
+        now);
+  }
+
+  private static Event end(Event begun, Coverage at, Instant now) {
+    return new Event(
+        Event.Change.RESOLVED,
+        begun.kind(),
+        begun.code(),
+        at.cluster(),
+        at.repository(),
+        begun.text(),
         "",
         now);
   }
 
   private boolean isFurtherLoss(AgentAlarm alarm, Instant now) {
-    AgentAlarm announced = raised.get(alarm.kind());
+    Event announced = raised.get(alarm.kind());
     return announced == null
         || (!announced.text().equals(alarm.text())
             && Duration.between(lastLoss, now).abs().compareTo(BETWEEN_LOSSES) >= 0);

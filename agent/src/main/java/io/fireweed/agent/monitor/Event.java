@@ -2,14 +2,13 @@ package io.fireweed.agent.monitor;
 
 import io.fireweed.agent.status.Coverage;
 import io.fireweed.format.fault.Code;
-import io.fireweed.format.text.JsonQuoting;
+import io.fireweed.format.text.Json;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// Something that an operator is told when it happens.
@@ -75,13 +74,11 @@ public record Event(
             Map.entry("time", format(time)),
             Map.entry("code", code.map(Code::word).orElse("")),
             Map.entry("content", forDiscord(shown)));
-    return Stream.concat(fields, copy.stream().flatMap(Event::fieldsOfCopy))
-        .map(
-            field ->
-                JsonQuoting.PRINTED.quote(field.getKey())
-                    + ":"
-                    + JsonQuoting.PRINTED.quote(field.getValue()))
-        .collect(Collectors.joining(",", "{", ",\"allowed_mentions\":{\"parse\":[]}}"));
+    Json json = new Json().beginObject();
+    Stream.concat(fields, copy.stream().flatMap(Event::fieldsOfCopy))
+        .forEachOrdered(field -> json.name(field.getKey()).value(field.getValue()));
+    json.name("allowed_mentions").beginObject().name("parse").beginArray().end().end();
+    return json.end().toString();
   }
 
   private static Stream<Map.Entry<String, String>> fieldsOfCopy(Coverage copy) {

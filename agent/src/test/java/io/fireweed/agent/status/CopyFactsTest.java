@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.agent.monitor.AlarmWatch;
 import io.fireweed.agent.monitor.Event;
-import io.fireweed.agent.monitor.WarningWatch;
 import io.fireweed.archive.copy.CopyState;
 import io.fireweed.archive.copy.SourceAlarm;
 import io.fireweed.format.fault.Code;
@@ -67,7 +66,7 @@ class CopyFactsTest {
             .over(listed(), NOW);
 
     assertThat(told.isCovered()).isTrue();
-    assertThat(new WarningWatch().changes(List.of(told), NOW))
+    assertThat(new AlarmWatch().warningChanges(List.of(told), NOW))
         .map(Event::printed)
         .containsExactly("warning copy_expiry: [large-expiry] 4 of 5\nhint: bring them back");
   }

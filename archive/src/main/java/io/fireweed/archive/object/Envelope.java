@@ -6,6 +6,7 @@ import io.fireweed.format.checksum.Sha256Trailer;
 import io.fireweed.format.fault.FailureText;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.wire.Bytes;
+import io.fireweed.host.WriteBehind;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -76,7 +77,7 @@ final class Envelope {
                         Files.newOutputStream(target, StandardOpenOption.WRITE), checksum),
                     BUFFER_BYTES),
                 digest);
-        OutputStream stored = isBase(label) ? new WriteBehindOutput(file) : file;
+        OutputStream stored = isBase(label) ? WriteBehind.to(file) : file;
         OutputStream plain = keys.hasRecipient() ? encrypting(stored, keys) : stored) {
       plain.write(labelFrame(label, keys).toArray());
       body.writeTo(plain);

@@ -11,6 +11,7 @@ import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.host.ReadAheadInput;
+import io.fireweed.host.WriteBehind;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
@@ -147,7 +148,7 @@ public final class OpenObject extends InputStream {
     Stored(InputStream source, ObjectKind kind) {
       this.source = source;
       OutputStream sink = new DigestOutputStream(OutputStream.nullOutputStream(), digest);
-      this.digesting = kind == ObjectKind.BASE ? new WriteBehindOutput(sink) : sink;
+      this.digesting = kind == ObjectKind.BASE ? WriteBehind.to(sink) : sink;
     }
 
     @Override

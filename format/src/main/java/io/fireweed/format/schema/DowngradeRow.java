@@ -1,6 +1,7 @@
 package io.fireweed.format.schema;
 
 import com.fasterxml.jackson.core.JsonParser;
+import io.fireweed.format.text.Json;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.format.wire.Origin;
 import java.io.IOException;
@@ -22,12 +23,8 @@ public record DowngradeRow(String targetVersion, State state) {
   }
 
   public Bytes value() {
-    StringBuilder out = new StringBuilder("{\"target-version\":");
-    GoJson.quote(out, targetVersion)
-        .append(",\"enabled\":")
-        .append(state == State.ENABLED)
-        .append('}');
-    return Bytes.ofUtf8(out.toString());
+    Json row = GoJson.beginRow().name("target-version").value(targetVersion);
+    return GoJson.endRow(row.name("enabled").value(state == State.ENABLED));
   }
 
   public static DowngradeRow decode(MemorySegment json, Origin where) {

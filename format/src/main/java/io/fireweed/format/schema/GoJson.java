@@ -5,7 +5,9 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadFeature;
 import io.fireweed.format.fault.CorruptException;
+import io.fireweed.format.text.Json;
 import io.fireweed.format.text.JsonQuoting;
+import io.fireweed.format.wire.Bytes;
 import io.fireweed.format.wire.Origin;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
@@ -126,12 +128,13 @@ final class GoJson {
     return JsonQuoting.STORED.append(out, text);
   }
 
-  static StringBuilder quoteAll(StringBuilder out, List<String> texts) {
-    out.append('[');
-    for (int i = 0; i < texts.size(); i++) {
-      quote(i == 0 ? out : out.append(','), texts.get(i));
-    }
-    return out.append(']');
+  /// {@return the open object of a new row}
+  static Json beginRow() {
+    return new Json(JsonQuoting.STORED).beginObject();
+  }
+
+  static Bytes endRow(Json row) {
+    return Bytes.ofUtf8(row.end().toString());
   }
 
   static void expect(JsonParser parser, JsonToken found, JsonToken wanted) throws IOException {

@@ -1,5 +1,6 @@
 package io.fireweed.format.schema;
 
+import io.fireweed.format.text.Json;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.format.wire.Origin;
 import java.lang.foreign.MemorySegment;
@@ -23,20 +24,18 @@ public record MemberAttributes(String name, List<String> clientUrls) {
   }
 
   public Bytes encode() {
-    StringBuilder out = new StringBuilder("{");
+    Json out = GoJson.beginRow();
     writeFields(out);
-    return Bytes.ofUtf8(out.append('}').toString());
+    return GoJson.endRow(out);
   }
 
-  /// Appends the fields with a comma before each but the first of the object.
-  void writeFields(StringBuilder out) {
+  /// Adds the fields that are not empty to an open object.
+  void writeFields(Json out) {
     if (!name.isEmpty()) {
-      comma(out).append("\"name\":");
-      GoJson.quote(out, name);
+      out.name("name").value(name);
     }
     if (!clientUrls.isEmpty()) {
-      comma(out).append("\"clientURLs\":");
-      GoJson.quoteAll(out, clientUrls);
+      out.name("clientURLs").values(clientUrls);
     }
   }
 
@@ -56,9 +55,5 @@ public record MemberAttributes(String name, List<String> clientUrls) {
               default -> false;
             });
     return new MemberAttributes(name.isEmpty() ? "" : name.getFirst(), clientUrls);
-  }
-
-  private static StringBuilder comma(StringBuilder out) {
-    return out.charAt(out.length() - 1) == '{' ? out : out.append(',');
   }
 }

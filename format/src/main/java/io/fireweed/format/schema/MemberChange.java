@@ -1,5 +1,6 @@
 package io.fireweed.format.schema;
 
+import io.fireweed.format.text.Json;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.format.wire.Origin;
 import java.lang.foreign.MemorySegment;
@@ -17,11 +18,11 @@ public record MemberChange(MemberRow member, Intent intent) {
   }
 
   public Bytes encode() {
-    StringBuilder out = member.json();
+    Json out = member.json();
     if (intent == Intent.PROMOTE) {
-      out.append(",\"isPromote\":true");
+      out.name("isPromote").value(true);
     }
-    return Bytes.ofUtf8(out.append('}').toString());
+    return GoJson.endRow(out);
   }
 
   public static MemberChange decode(MemorySegment json, Origin where) {

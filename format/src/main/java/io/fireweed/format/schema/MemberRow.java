@@ -1,6 +1,7 @@
 package io.fireweed.format.schema;
 
 import com.fasterxml.jackson.core.JsonParser;
+import io.fireweed.format.text.Json;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.format.wire.Origin;
 import java.io.IOException;
@@ -65,16 +66,14 @@ public record MemberRow(
   }
 
   public Bytes value() {
-    return Bytes.ofUtf8(json().append('}').toString());
+    return GoJson.endRow(json());
   }
 
   /// {@return the object without its closing brace}
-  StringBuilder json() {
-    StringBuilder out = new StringBuilder(128);
-    out.append("{\"id\":").append(Long.toUnsignedString(id.value())).append(",\"peerURLs\":");
-    GoJson.quoteAll(out, peerUrls);
+  Json json() {
+    Json out = GoJson.beginRow().name("id").unsigned(id.value()).name("peerURLs").values(peerUrls);
     if (role == Role.LEARNER) {
-      out.append(",\"isLearner\":true");
+      out.name("isLearner").value(true);
     }
     attributes.writeFields(out);
     return out;

@@ -3,6 +3,7 @@ package io.fireweed.format.schema;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import io.fireweed.format.fault.CorruptException;
+import io.fireweed.format.text.Json;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.format.wire.Origin;
 import java.io.IOException;
@@ -77,12 +78,11 @@ public record Membership(
   private V2Tree tree() {
     V2Tree tree = new V2Tree();
     for (MemberRow member : members) {
-      StringBuilder json = new StringBuilder("{\"peerURLs\":");
-      GoJson.quoteAll(json, member.peerUrls());
+      Json json = GoJson.beginRow().name("peerURLs").values(member.peerUrls());
       if (member.role() == MemberRow.Role.LEARNER) {
-        json.append(",\"isLearner\":true");
+        json.name("isLearner").value(true);
       }
-      tree.create(MEMBERS + member.id() + RAFT_ATTRIBUTES, json.append('}').toString());
+      tree.create(MEMBERS + member.id() + RAFT_ATTRIBUTES, json.end().toString());
     }
     for (MemberRow member : members) {
       if (!member.attributes().equals(MemberAttributes.NONE)) {

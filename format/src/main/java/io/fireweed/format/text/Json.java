@@ -4,13 +4,23 @@ import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Deque;
 
-/// Builds one line of JSON, members in the order of the calls, escaped as Go escapes.
+/// Builds one line of JSON, with the members in the order of the calls.
 ///
-/// For results of a few fields: it keeps simple commands free of a JSON library's start-up time.
+/// A JSON library would slow the start of simple commands, and would not escape as etcd does.
 public final class Json {
   private final StringBuilder text = new StringBuilder();
   private final Deque<Character> open = new ArrayDeque<>();
+  private final JsonQuoting quoting;
   private boolean first = true;
+
+  /// Escapes texts as etcd's tools print them.
+  public Json() {
+    this(JsonQuoting.PRINTED);
+  }
+
+  public Json(JsonQuoting quoting) {
+    this.quoting = quoting;
+  }
 
   public Json beginObject() {
     return begin('{', '}');
@@ -30,7 +40,7 @@ public final class Json {
   /// Begins a member of an object; a value, object or array must follow.
   public Json name(String name) {
     separate();
-    JsonQuoting.PRINTED.append(text, name);
+    quoting.append(text, name);
     text.append(':');
     first = true;
     return this;
@@ -38,7 +48,7 @@ public final class Json {
 
   public Json value(String value) {
     separate();
-    JsonQuoting.PRINTED.append(text, value);
+    quoting.append(text, value);
     return this;
   }
 

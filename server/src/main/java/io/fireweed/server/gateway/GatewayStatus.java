@@ -1,5 +1,6 @@
 package io.fireweed.server.gateway;
 
+import io.fireweed.format.text.Json;
 import io.fireweed.format.text.JsonQuoting;
 import io.fireweed.net.http.HttpAnswer;
 import io.grpc.Status;
@@ -38,11 +39,9 @@ final class GatewayStatus {
   /// {@return the error as JSON}
   static String json(Status status) {
     String message = status.getDescription() == null ? "" : status.getDescription();
-    return "{\"code\":"
-        + status.getCode().value()
-        + ",\"message\":"
-        + JsonQuoting.HTTP.quote(message)
-        + "}";
+    Json json = new Json(JsonQuoting.HTTP).beginObject();
+    json.name("code").value(status.getCode().value()).name("message").value(message);
+    return json.end().toString();
   }
 
   /// {@return the whole answer of a call that failed}

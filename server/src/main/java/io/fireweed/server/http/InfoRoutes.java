@@ -1,5 +1,6 @@
 package io.fireweed.server.http;
 
+import io.fireweed.format.text.Json;
 import io.fireweed.format.text.JsonQuoting;
 import io.fireweed.net.http.HttpAnswer;
 import io.fireweed.net.http.HttpBody;
@@ -11,7 +12,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 
 /// What a member tells about itself: `/version`, `/debug/vars`, and with
 /// `--enable-pprof` the threads under `/debug/pprof`, as far as a JVM has what Go has there.
@@ -41,24 +41,16 @@ public final class InfoRoutes {
 
   /// {@return the answer of `/version`}
   public static HttpAnswer version(Versions versions) {
-    return HttpAnswer.of(
-        200,
-        HttpAnswer.JSON,
-        "{\"etcdserver\":"
-            + JsonQuoting.HTTP.quote(versions.server())
-            + ",\"etcdcluster\":"
-            + JsonQuoting.HTTP.quote(versions.cluster())
-            + ",\"storage\":"
-            + JsonQuoting.HTTP.quote(versions.storage())
-            + "}");
+    Json json = new Json(JsonQuoting.HTTP).beginObject();
+    json.name("etcdserver").value(versions.server());
+    json.name("etcdcluster").value(versions.cluster());
+    json.name("storage").value(versions.storage());
+    return HttpAnswer.of(200, HttpAnswer.JSON, json.end().toString());
   }
 
   private static HttpAnswer variables(List<String> commandLine) {
     MemoryUsage heap = ManagementFactory.getMemoryMXBean().getHeapMemoryUsage();
-    String words =
-        commandLine.stream()
-            .map(JsonQuoting.HTTP::quote)
-            .collect(Collectors.joining(",", "[", "]"));
+    Json words = new Json(JsonQuoting.HTTP).values(commandLine);
     String json =
         "{\n\"cmdline\": "
             + words

@@ -1,18 +1,20 @@
 package io.fireweed.store.rclone;
 
 import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.fault.UnavailableException;
+import io.fireweed.format.text.Json;
 import io.fireweed.store.remote.Remote;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.net.HttpURLConnection;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Locale;
@@ -46,11 +48,10 @@ record RcloneCalls(RcloneProcess process) {
     HttpURLConnection request = process.request(method);
     request.setRequestProperty("Content-Type", "application/json");
     request.setDoOutput(true);
-    try (JsonGenerator out = JSON.createGenerator(request.getOutputStream())) {
-      out.writeStartObject();
-      for (Map.Entry<String, String> argument : arguments.entrySet()) {
-        out.writeStringField(argument.getKey(), argument.getValue());
-      }
+    Json body = new Json().beginObject();
+    arguments.forEach((name, value) -> body.name(name).value(value));
+    try (OutputStream out = request.getOutputStream()) {
+      out.write(body.end().toString().getBytes(StandardCharsets.UTF_8));
     }
     if (!isFound(request)) {
       return false;

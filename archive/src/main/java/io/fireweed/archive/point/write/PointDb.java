@@ -118,7 +118,7 @@ final class PointDb {
     // BulkWriter exceeds the defragmented size by at most 2 %.
     long mostBytes = size.defragmentedBytes() + size.defragmentedBytes() / 50;
     Path target = scratch.freshDb(nameOf(revision), mostBytes, 0, "the db");
-    try (DiskFile file = new WriteBehind(scratch.disk().create(target));
+    try (DiskFile file = WriteBehind.to(scratch.disk().create(target));
         Closeable _ = scratch.syncEarly(target)) {
       BulkWriter writer = new BulkWriter(file, BulkOptions.ETCD);
       for (Bytes name : small.names()) {

@@ -1,6 +1,8 @@
 package io.fireweed.cli.etcd.log;
 
 import ch.qos.logback.classic.spi.ILoggingEvent;
+import io.fireweed.format.text.Json;
+import io.fireweed.format.text.JsonQuoting;
 import java.time.ZoneId;
 
 /// A line for people: time, level, caller and message between tabs, then the fields as JSON.
@@ -15,14 +17,11 @@ final class ConsoleLine extends LineEncoder {
     line.append('\t').append(LineParts.level(event));
     line.append('\t').append(LineParts.caller());
     line.append('\t').append(oneLine(event.getFormattedMessage()));
-    int end = line.length();
-    line.append("\t{");
-    int open = line.length();
-    LineParts.fields(line, event, verbosity);
-    if (line.length() == open) {
-      line.setLength(end);
-    } else {
-      line.append('}');
+    Json json = new Json(JsonQuoting.LOG).beginObject();
+    LineParts.fields(json, event, verbosity);
+    String fields = json.end().toString();
+    if (!fields.equals("{}")) {
+      line.append('\t').append(fields);
     }
   }
 

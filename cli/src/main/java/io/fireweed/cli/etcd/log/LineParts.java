@@ -5,6 +5,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.IThrowableProxy;
 import ch.qos.logback.classic.spi.ThrowableProxy;
 import ch.qos.logback.classic.spi.ThrowableProxyUtil;
+import io.fireweed.format.text.Json;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.ZonedDateTime;
@@ -87,36 +88,27 @@ final class LineParts {
     return folder + frame.getFileName() + ":" + frame.getLineNumber();
   }
 
-  /// Appends the fields, each after a comma; the first without, if `first` says so.
-  static void fields(StringBuilder line, ILoggingEvent event, Verbosity verbosity) {
+  /// Adds the event's fields to the object that is open in `line`.
+  static void fields(Json line, ILoggingEvent event, Verbosity verbosity) {
     List<KeyValuePair> pairs = event.getKeyValuePairs();
     boolean told = false;
     if (pairs != null) {
       for (KeyValuePair pair : pairs) {
-        field(line, pair.key);
-        JsonText.value(line, pair.value == null ? "" : pair.value);
+        line.name(pair.key);
+        FieldValues.value(line, pair.value == null ? "" : pair.value);
         told |= pair.key.equals("error");
       }
     }
     IThrowableProxy thrown = event.getThrowableProxy();
     if (thrown instanceof ThrowableProxy proxy) {
       if (!told) {
-        field(line, "error");
-        JsonText.string(line, JsonText.words(proxy.getThrowable()));
+        line.name("error");
+        line.value(FieldValues.words(proxy.getThrowable()));
       }
       if (verbosity == Verbosity.STACKS) {
-        field(line, "stacktrace");
-        JsonText.string(line, ThrowableProxyUtil.asString(thrown));
+        line.name("stacktrace");
+        line.value(ThrowableProxyUtil.asString(thrown));
       }
     }
-  }
-
-  private static void field(StringBuilder line, String key) {
-    char before = line.charAt(line.length() - 1);
-    if (before != '{') {
-      line.append(',');
-    }
-    JsonText.string(line, key);
-    line.append(':');
   }
 }

@@ -1,6 +1,8 @@
 package io.fireweed.cli.etcd.log;
 
 import ch.qos.logback.classic.spi.ILoggingEvent;
+import io.fireweed.format.text.Json;
+import io.fireweed.format.text.JsonQuoting;
 import java.time.ZoneId;
 
 /// One line of JSON an event, keys in the order `level`, `ts`, `caller`, `msg`, then the fields.
@@ -11,13 +13,12 @@ final class ZapLine extends LineEncoder {
 
   @Override
   void write(StringBuilder line, ILoggingEvent event, LineParts parts, Verbosity verbosity) {
-    line.append("{\"level\":\"").append(LineParts.level(event)).append("\",\"ts\":\"");
-    parts.time(line, event.getInstant());
-    line.append("\",\"caller\":");
-    JsonText.string(line, LineParts.caller());
-    line.append(",\"msg\":");
-    JsonText.string(line, event.getFormattedMessage());
-    LineParts.fields(line, event, verbosity);
-    line.append('}');
+    StringBuilder time = new StringBuilder();
+    parts.time(time, event.getInstant());
+    Json json = new Json(JsonQuoting.LOG).beginObject();
+    json.name("level").value(LineParts.level(event)).name("ts").value(time.toString());
+    json.name("caller").value(LineParts.caller()).name("msg").value(event.getFormattedMessage());
+    LineParts.fields(json, event, verbosity);
+    line.append(json.end());
   }
 }

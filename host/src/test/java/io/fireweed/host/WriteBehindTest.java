@@ -1,6 +1,6 @@
-package io.fireweed.archive.object;
+package io.fireweed.host;
 
-import static io.fireweed.archive.object.WriteBehindOutput.PIECE_BYTES;
+import static io.fireweed.host.WriteBehind.STREAM_PIECE_BYTES;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -13,15 +13,23 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class WriteBehindOutputTest {
+class WriteBehindTest {
   @ParameterizedTest
-  @ValueSource(ints = {0, 1, PIECE_BYTES - 1, PIECE_BYTES, PIECE_BYTES + 1, 11 * PIECE_BYTES})
+  @ValueSource(
+      ints = {
+        0,
+        1,
+        STREAM_PIECE_BYTES - 1,
+        STREAM_PIECE_BYTES,
+        STREAM_PIECE_BYTES + 1,
+        11 * STREAM_PIECE_BYTES
+      })
   void everyByteArrivesOnceAndInOrder(int length) throws IOException {
     byte[] bytes = new byte[length];
     new SplittableRandom(1).nextBytes(bytes);
     ByteArrayOutputStream target = new ByteArrayOutputStream();
 
-    OutputStream out = new WriteBehindOutput(target);
+    OutputStream out = WriteBehind.to(target);
     out.write(bytes, 0, length / 3);
     out.write(bytes, length / 3, length - length / 3);
     out.close();
@@ -47,8 +55,8 @@ class WriteBehindOutputTest {
 
     assertThatThrownBy(
             () -> {
-              try (OutputStream out = new WriteBehindOutput(target)) {
-                out.write(new byte[8 * PIECE_BYTES]);
+              try (OutputStream out = WriteBehind.to(target)) {
+                out.write(new byte[8 * STREAM_PIECE_BYTES]);
               }
             })
         .hasMessage("No space left on device");
