@@ -33,6 +33,14 @@
     </dependency>
     <dependency>
       <groupId>io.fireweed</groupId>
+      <artifactId>fireweed-store</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.fireweed</groupId>
+      <artifactId>fireweed-archive</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.fireweed</groupId>
       <artifactId>fireweed-settings</artifactId>
     </dependency>
     <dependency>

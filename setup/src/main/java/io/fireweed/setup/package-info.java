@@ -1,5 +1,8 @@
-/// Sets a machine up for backups and recoveries. `discover` works out its configuration from the
-/// etcd that runs on it.
+/// Sets a machine up for backups and recoveries.
+///
+/// - `init` has the workflows of `fireweed init`. Start there.
+/// - `discover` works out a configuration from the etcd that runs on the machine.
+/// - `kit` has the formats of the recovery kit and of the installer bundle.
 ///
 /// The only caller is `cli`. Nothing here prints.
 @NullMarked

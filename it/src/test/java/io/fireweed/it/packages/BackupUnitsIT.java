@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.fireweed.cli.kit.InstallKit;
-import io.fireweed.cli.kit.Installation;
 import io.fireweed.fixtures.EtcdPrograms;
 import io.fireweed.fixtures.ProgramRun;
 import io.fireweed.fixtures.RealEtcd;
@@ -15,10 +13,13 @@ import io.fireweed.it.cluster.Kind;
 import io.fireweed.recovery.kubeadm.KubeadmSettings;
 import io.fireweed.settings.PortableSettings;
 import io.fireweed.settings.Settings;
+import io.fireweed.setup.kit.InstallKit;
+import io.fireweed.setup.kit.Installation;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -73,7 +74,7 @@ class BackupUnitsIT {
 
   @Test
   void aKitKeepsTheKeyOfTheCachesAndTheOperatorsConfiguration() throws IOException {
-    kitOfASmallPackage().write(folder.resolve("kit.tar.gz"));
+    kitOfASmallPackage().write(folder.resolve("kit.tar.gz"), InstantSource.system());
     run("install -D -t machine/etc/fireweed usr/lib/fireweed/share/systemd/fireweed.yaml");
     run("umask 077; tar -xzf kit.tar.gz; " + INSTALL);
     String key = "; . $root/bin/launch.sh; installation_key; echo $key; cat $root/cache/*";
@@ -115,7 +116,7 @@ class BackupUnitsIT {
 
   @Test
   void aKitNamesItsMachineAndRemovesItsGuard() throws IOException {
-    kitOfASmallPackage().write(folder.resolve("kit.tar.gz"));
+    kitOfASmallPackage().write(folder.resolve("kit.tar.gz"), InstantSource.system());
     run("tar -xzf kit.tar.gz; %s --name m2; %<s --name=m2".formatted(INSTALL));
     assertThat(attempt(INSTALL + " --name m3").exitCode()).isEqualTo(4);
     assertThat(attempt(INSTALL + " --name 'a b'").exitCode()).isEqualTo(2);
@@ -135,7 +136,7 @@ class BackupUnitsIT {
 
   @Test
   void aKitEnablesTheAgentOrTheTimerAndKeepsThatChoice() throws IOException {
-    kitOfASmallPackage().write(folder.resolve("kit.tar.gz"));
+    kitOfASmallPackage().write(folder.resolve("kit.tar.gz"), InstantSource.system());
     run("tar -xzf kit.tar.gz");
     assertThat(attempt(INSTALL + " --enable both").exitCode()).isEqualTo(2);
     assertThat(attempt(INSTALL + " --enable").exitCode()).isEqualTo(2);
@@ -156,7 +157,7 @@ class BackupUnitsIT {
   void aKitThatFailsLeavesNothing() throws IOException {
     InstallKit kit = kitOfASmallPackage();
     run("rm -r usr/lib/fireweed/runtime");
-    assertThatThrownBy(() -> kit.write(folder.resolve("kit.tar.gz")))
+    assertThatThrownBy(() -> kit.write(folder.resolve("kit.tar.gz"), InstantSource.system()))
         .hasMessageContaining("runtime");
     assertThat(run("ls")).doesNotContain("kit");
   }

@@ -99,11 +99,13 @@ public record ConfigurationDraft(
       yaml.append("files:\n");
       files.forEach(file -> yaml.append("  - ").append(value(file)).append('\n'));
     }
-    if (!destination.variables().isEmpty()) {
-      yaml.append("environment:\n");
-      new TreeMap<>(destination.variables())
-          .forEach((name, text) -> yaml.append(line("  " + name, text)));
-    }
+    return yaml + environmentSection(destination.variables());
+  }
+
+  /// {@return the section `environment`, or an empty text if there are no variables}
+  public static String environmentSection(Map<String, String> variables) {
+    StringBuilder yaml = new StringBuilder(variables.isEmpty() ? "" : "environment:\n");
+    new TreeMap<>(variables).forEach((name, text) -> yaml.append(line("  " + name, text)));
     return yaml.toString();
   }
 
@@ -124,7 +126,7 @@ public record ConfigurationDraft(
     return key + ": " + value(text) + "\n";
   }
 
-  /// {@return the same for a shell command, in which the reader leaves variables alone}
+  /// {@return a setting for a shell command, in which the reader leaves variables alone}
   static String commandLine(String key, String command) {
     return key + ": " + quoted(command) + "\n";
   }

@@ -1,7 +1,5 @@
 package io.fireweed.cli.fireweed.setup;
 
-import io.fireweed.cli.command.CommandFailure;
-import io.fireweed.cli.command.ExitCode;
 import io.fireweed.cli.command.Flag;
 import io.fireweed.cli.command.Invocation;
 import io.fireweed.client.Endpoint;
@@ -17,7 +15,7 @@ import java.util.Optional;
 
 /// The flags of `fireweed init --discover` that settle what it cannot find by itself.
 final class DiscoveryFlags {
-  /// Those whose values usually fit the other machines too.
+  /// The flags whose values usually fit the other machines too.
   static final List<String> FOR_ALL_MACHINES =
       List.of("cacert", "cert", "key", "user", "password-file", "start", "stop");
 
@@ -59,18 +57,18 @@ final class DiscoveryFlags {
 
   private static Endpoint endpoint(String url) {
     if (!url.contains("://")) {
-      throw usage("--endpoints requires whole URLs, such as https://10.0.0.1:2379");
+      throw InitFlags.usage("--endpoints requires whole URLs, such as https://10.0.0.1:2379");
     }
     try {
       return Endpoint.parseTyped(url);
     } catch (IllegalArgumentException mistake) {
-      throw usage("--endpoints: " + mistake.getMessage());
+      throw InitFlags.usage("--endpoints: " + mistake.getMessage());
     }
   }
 
   private static Optional<Overrides.Login> findLogin(Invocation call) throws IOException {
     if (call.text("user").contains(":")) {
-      throw usage(
+      throw InitFlags.usage(
           "--user must not include the password\nhint: put it into a file, and add --password-file FILE");
     }
     if (!hasBoth(call, "user", "password-file")) {
@@ -83,7 +81,7 @@ final class DiscoveryFlags {
 
   private static boolean hasBoth(Invocation call, String one, String other) {
     if (call.findText(one).isPresent() != call.findText(other).isPresent()) {
-      throw usage("--" + one + " and --" + other + " must be given together");
+      throw InitFlags.usage("--" + one + " and --" + other + " must be given together");
     }
     return call.findText(one).isPresent();
   }
@@ -94,12 +92,9 @@ final class DiscoveryFlags {
     if (!Files.isRegularFile(file)
         || !Files.isReadable(file)
         || file.toString().matches("/dev/(stdin|fd/.*)")) {
-      throw usage("--" + flag + " must name a readable file, which the backups will keep using");
+      throw InitFlags.usage(
+          "--" + flag + " must name a readable file, which the backups will keep using");
     }
     return file;
-  }
-
-  private static CommandFailure usage(String message) {
-    return new CommandFailure(ExitCode.USAGE, message);
   }
 }

@@ -1,13 +1,7 @@
 package io.fireweed.cli.fireweed.setup;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import io.fireweed.archive.object.Head;
-import io.fireweed.archive.object.Keys;
-import io.fireweed.archive.object.Repository;
 import io.fireweed.cli.command.ArgumentCount;
 import io.fireweed.cli.command.Command;
-import io.fireweed.cli.command.CommandFailure;
 import io.fireweed.cli.command.ExitCode;
 import io.fireweed.cli.command.Flag;
 import io.fireweed.cli.command.Invocation;
@@ -16,37 +10,15 @@ import io.fireweed.cli.fireweed.flags.DryRunFlag;
 import io.fireweed.cli.fireweed.flags.MachineFlag;
 import io.fireweed.cli.fireweed.flags.RepositoryFlags;
 import io.fireweed.cli.fireweed.output.WriteOut;
-import io.fireweed.cli.kit.RecoveryKit;
-import io.fireweed.format.disk.AtomicFile;
-import io.fireweed.format.disk.LocalDisk;
-import io.fireweed.format.fault.Code;
-import io.fireweed.format.fault.NotFoundException;
-import io.fireweed.format.fault.RefusedException;
-import io.fireweed.format.text.Json;
-import io.fireweed.format.text.ShellWord;
-import io.fireweed.restore.repository.MonthlyUse;
-import io.fireweed.restore.repository.StoreProbe;
-import io.fireweed.settings.KeysAddition;
 import io.fireweed.settings.Settings;
-import io.fireweed.settings.WritingKeys;
-import io.fireweed.store.ObjectStore;
-import io.fireweed.store.UnusedLock;
-import io.fireweed.store.open.Stores;
+import io.fireweed.setup.init.KeyRequestException;
+import io.fireweed.setup.init.RepositorySetup;
 import java.io.IOException;
-import java.io.PrintStream;
-import java.nio.ByteBuffer;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// `fireweed init`.
-///
-/// The recovery kit is out before the repository is marked with its keys, so no failure leaves a
-/// repository whose keys nobody has.
+/// `fireweed init`: its help, the choice of a variant, and the plain variant.
 public final class InitVerb {
   private static final String DETAILS =
       """
@@ -82,12 +54,7 @@ public final class InitVerb {
       saved in REPO; different files are kept beside them as .NAME.before-1. The configuration then
       names REPO and this shell's credentials. Use it before node recover, if the repository has moved.
       """;
-  static final String OUTPUT = "output";
-  static final String USUAL_KIT = "recovery-kit.txt";
-  private static final String RECIPIENT = "recipient";
   private static final String WRITE_CONFIG = "write-config";
-
-  private record Place(Repository repository, boolean isNew) {}
 
   private InitVerb() {}
 
@@ -105,7 +72,7 @@ public final class InitVerb {
     return List.of(
         Configuration.flag(),
         Flag.onOff(
-            MachineInit.DISCOVER, "write the configuration for the etcd that runs on this machine"),
+            InitFlags.DISCOVER, "write the configuration for the etcd that runs on this machine"),
         Flag.string(
             CopyInit.FLAG,
             "",
@@ -119,26 +86,28 @@ public final class InitVerb {
             "",
             "give this machine the saved configuration and files of the member or machine with this `name`"),
         Flag.onOff(
-            MachineInit.REPLACE,
+            InitFlags.REPLACE,
             "with --copy-from or --restore-machine: change a configuration that exists"),
         Flag.string(
             RestoredInit.HISTORY,
             "",
             "with --restore-machine: the `id` of the history to use, if REPO holds conflicting backups"),
         Flag.onOff(
-            MachineInit.ENABLE,
+            InitFlags.ENABLE,
             "with --discover, --kubeadm, --copy-from or --watch: enable and start the agent"),
         Flag.onOff(
             DryRunFlag.NAME,
             "with --discover, --kubeadm, --copy-from or --watch: print the configuration, and write nothing"),
-        Flag.onOff("encrypt", "encrypt the backups, to a new key unless --recipient names yours"),
-        Flag.strings(RECIPIENT, "", "encrypt to this public `key` of age; may be repeated"),
+        Flag.onOff(
+            InitFlags.ENCRYPT, "encrypt the backups, to a new key unless --recipient names yours"),
+        Flag.strings(
+            InitFlags.RECIPIENT, "", "encrypt to this public `key` of age; may be repeated"),
         Flag.onOff(
             WRITE_CONFIG, "add the new keys for writing to the configuration, with --encrypt"),
         Flag.onOff(
-            MachineInit.KUBEADM,
+            InitFlags.KUBEADM,
             "write the configuration for this machine of a kubeadm control plane"),
-        Flag.onOff(MachineInit.GUARD, "for kubeadm: enable the guard before the kubelet"),
+        Flag.onOff(InitFlags.GUARD, "for kubeadm: enable the guard before the kubelet"),
         Flag.repeated(
                 RepositoryFlags.IDENTITY,
                 "with --discover or --kubeadm: take the keys for writing from this recovery kit `file`; if repeated, from the last kit, and check with all identities. With --copy-from or --watch: drill with it. With --restore-machine: decrypt with it")
@@ -149,25 +118,34 @@ public final class InitVerb {
             "with --discover, --kubeadm, --watch or --restore-machine: the `name` of the cluster"),
         MachineFlag.flag(),
         Flag.string(
-                OUTPUT, "", "write the recovery kit to this new `file` (default standard output)")
+                InitFlags.OUTPUT,
+                "",
+                "write the recovery kit to this new `file` (default standard output)")
             .orShort("o"));
   }
 
   private static ExitCode run(Invocation call) throws IOException {
     WriteOut format = WriteOut.of(call);
     if (call.isGiven(CopyInit.FLAG)) {
-      return CopyInit.of(call).run(format);
+      return CopyInit.of(call, format).run();
     }
     if (call.isGiven(Configuration.WATCH)) {
-      return WatchInit.of(call).run(format);
+      return WatchInit.of(call, format).run();
     }
     if (call.isGiven(RestoredInit.FLAG)) {
-      return RestoredInit.of(call).run(format);
+      return RestoredInit.of(call, format).run();
     }
-    Optional<MachineInit> machine = MachineInit.find(call);
-    if (machine.isPresent()) {
-      return runForMachine(call, format, machine.get());
+    InitFlags.requireFlagsFit(call);
+    try {
+      return InitFlags.isForMember(call)
+          ? new MachineInit(call, format).run()
+          : makeRepository(call, format);
+    } catch (KeyRequestException mistake) {
+      throw InitFlags.usage(words(mistake.reason()));
     }
+  }
+
+  private static ExitCode makeRepository(Invocation call, WriteOut format) throws IOException {
     Optional<Settings> settings =
         call.arguments().isEmpty() || call.isGiven(Configuration.FLAG) || call.isOn(WRITE_CONFIG)
             ? Optional.of(Configuration.read(call))
@@ -176,286 +154,35 @@ public final class InitVerb {
         call.arguments().isEmpty()
             ? settings.orElseThrow().repository()
             : call.arguments().getFirst();
-    Optional<WritingKeys> configured =
-        settings.filter(given -> given.keys().hasLinkKey()).isPresent()
-            ? Configuration.read(call, WritingKeys::find)
-            : Optional.empty();
     // The keys of a configuration are those of both its repositories.
     Optional<String> second =
         settings
             .filter(given -> given.repository().equals(location))
             .filter(_ -> call.arguments().isEmpty() || call.isOn(WRITE_CONFIG))
             .flatMap(Settings::second);
-    Map<String, String> environment =
-        settings.map(Settings::environment).orElse(call.terminal().environment());
-    try (ObjectStore store = Stores.open(location, environment);
-        ObjectStore other = second.isPresent() ? Stores.open(second.get(), environment) : null) {
-      List<ObjectStore> stores = other == null ? List.of(store) : List.of(store, other);
-      RecoveryKit kit =
-          kit(
-              call,
-              stores.stream().map(ObjectStore::location).toList(),
-              configured,
-              settings.flatMap(Settings::kubeadm).isPresent()
-                  ? RecoveryKit.Setup.KUBEADM
-                  : RecoveryKit.Setup.ANY_ETCD);
-      Keys keys = keys(kit);
-      boolean hasNewKeys = configured.isEmpty() && kit.keys().isPresent();
-      if (hasNewKeys) {
-        for (ObjectStore each : stores) {
-          requireUnused(each);
-        }
-      }
-      Optional<KeysAddition> addition =
-          call.isOn(WRITE_CONFIG) && configured.isEmpty()
-              ? Optional.of(addition(call, kit, settings.orElseThrow(), location))
-              : Optional.empty();
-      List<Place> places = new ArrayList<>();
-      for (ObjectStore each : stores) {
-        Repository repository = new Repository(each, keys);
-        places.add(new Place(repository, !repository.isInitialized()));
-        probeRepository(call, each);
-      }
-      handOver(call, format, kit, places);
-      PrintStream err = call.terminal().err();
-      if (addition.isPresent()) {
-        addition.get().write();
-        err.println("added the keys for writing to " + call.text(Configuration.FLAG));
-      }
-      for (Place place : places) {
-        initialize(call, place, kit);
-        printCost(call, place.repository().store(), settings);
-      }
-      if (call.arguments().isEmpty() && places.getFirst().isNew()) {
-        err.println(
-            nextStep(
-                call,
-                hasNewKeys && addition.isEmpty()
-                    ? "add the kit's lines that begin with #> to the configuration, and "
-                    : ""));
-      }
+    RepositorySetup.Request request =
+        new RepositorySetup.Request(
+            location, second, settings, InitFlags.keys(call), call.isOn(WRITE_CONFIG));
+    RepositorySetup.Result result =
+        new RepositorySetup(InitTerminal.context(call), request).run(new KitOutput(call, format));
+    if (call.arguments().isEmpty() && result.isNew()) {
+      InitTerminal.printNextStep(
+          call,
+          result.areKeysOnlyInKit()
+              ? "add the kit's lines that begin with #> to the configuration, and "
+              : "");
     }
     return ExitCode.DONE;
   }
 
-  private static ExitCode runForMachine(Invocation call, WriteOut format, MachineInit init)
-      throws IOException {
-    if (call.isOn(DryRunFlag.NAME)) {
-      init.preview(format);
-      return ExitCode.DONE;
-    }
-    Optional<String> identity = Optional.empty();
-    if (init.draft().isPresent()) {
-      identity = configure(call, format, init).identity();
-    } else {
-      call.terminal()
-          .err()
-          .println("kept " + MachineInit.file(call) + " as it is; to change a setting, edit it");
-    }
-    return new FirstBackup(init).run(identity);
-  }
-
-  /// The configuration is written before the repository is marked, so a second call goes on by it.
-  private static RecoveryKit configure(Invocation call, WriteOut format, MachineInit init)
-      throws IOException {
-    Optional<WritingKeys> given = init.findGivenKeys();
-    try (ObjectStore store =
-        Stores.open(call.arguments().getFirst(), call.terminal().environment())) {
-      RecoveryKit kit = kit(call, List.of(store.location()), given, init.kitSetup());
-      Repository repository = new Repository(store, keys(kit));
-      if (given.isEmpty() && store.exists(Repository.MARK)) {
-        throw new RefusedException(
-            store.location()
-                + " already has a repository, which cannot get new keys; it stays as it is",
-            "if another machine of this cluster has made it, add --identity with its recovery kit; else name another place");
-      }
-      if (given.isEmpty()) {
-        requireUnused(store);
-      }
-      Place place = new Place(repository, !repository.isInitialized());
-      if (given.isPresent() && place.isNew()) {
-        throw new NotFoundException(
-            Code.BACKUPS_NOT_FOUND,
-            store.location()
-                + ": the repository of that recovery kit is not there; nothing was written",
-            "compare this with the line Repository: in the kit, and check that this machine has mounted it. If the first init went wrong, see docs/backup/setup.md#start-again");
-      }
-      String text = init.text(repository, kit.keys().orElseThrow());
-      probeRepository(call, store);
-      // No kit goes out unless the configuration can be written.
-      try (AtomicFile file = init.begin()) {
-        file.file().write(ByteBuffer.wrap(text.getBytes(UTF_8)), 0);
-        if (given.isEmpty()) {
-          handOver(call, format, kit, List.of(place));
-        }
-        file.publish();
-      }
-      call.terminal().err().println("wrote " + MachineInit.file(call));
-      initialize(call, place, kit);
-      printCost(call, store, Optional.of(Configuration.read(call)));
-      return kit;
-    }
-  }
-
-  private static void probeRepository(Invocation call, ObjectStore store) throws IOException {
-    probe(call, store);
-    if (Stores.findUnusedLock(store).equals(Optional.of(UnusedLock.LOCKS_NOTHING))) {
-      call.terminal()
-          .err()
-          .println(
-              "note: the bucket has Object Lock, but no file is locked, because the location lacks lock and lock-days; see docs/backup/storage.md#s3");
-    }
-  }
-
-  static void probe(Invocation call, ObjectStore store) throws IOException {
-    StoreProbe.Report report = RepositoryFlags.probe(call, store);
-    PrintStream err = call.terminal().err();
-    report.warnings().forEach(warning -> err.println("warning: " + warning.printed()));
-    report.notes().forEach(note -> err.println("note: " + note));
-  }
-
-  private static void printCost(Invocation call, ObjectStore store, Optional<Settings> settings) {
-    if (MonthlyUse.mayBeBilled(store)) {
-      MonthlyUse use =
-          settings.isPresent()
-              ? MonthlyUse.ofNewRepository(settings.get())
-              : MonthlyUse.ofNewRepository();
-      boolean hasNoClusters =
-          settings.filter(all -> all.configured().names().isEmpty()).isPresent();
-      call.terminal()
-          .err()
-          .println("note: " + (hasNoClusters ? "for each cluster, " : "") + use.describeCost());
-    }
-  }
-
-  private static void initialize(Invocation call, Place place, RecoveryKit kit) throws IOException {
-    place.repository().initialize(call.now());
-    call.terminal()
-        .err()
-        .println(
-            (place.isNew() ? "made the repository " : "kept the repository ")
-                + place.repository().store().location()
-                + (kit.keys().isPresent() ? ", encrypted" : ", not encrypted")
-                + "; keep "
-                + (call.isGiven(OUTPUT) ? call.text(OUTPUT) : "the recovery kit")
-                + " away from this machine");
-  }
-
-  /// The unit reads the usual configuration only.
-  static String nextStep(Invocation call, String before) {
-    return "next: "
-        + before
-        + "start the agent"
-        + (call.isGiven(Configuration.FLAG)
-            ? ": fireweed run -c " + ShellWord.of(call.text(Configuration.FLAG))
-            : ": systemctl enable --now fireweed-agent");
-  }
-
-  private static RecoveryKit kit(
-      Invocation call,
-      List<String> locations,
-      Optional<WritingKeys> configured,
-      RecoveryKit.Setup setup) {
-    if (call.isGiven(RECIPIENT)) {
-      if (configured.isPresent() || call.list(RECIPIENT).isEmpty()) {
-        throw new CommandFailure(
-            ExitCode.USAGE,
-            configured.isPresent()
-                ? "--recipient cannot be used, because the configuration already has public keys"
-                : "--recipient requires a public key");
-      }
-      return new RecoveryKit(
-          locations,
-          Optional.of(new WritingKeys(call.list(RECIPIENT), Keys.newLinkKey())),
-          Optional.empty(),
-          setup);
-    }
-    if (configured.isPresent() || !(call.isOn("encrypt") || MachineInit.isWanted(call))) {
-      return new RecoveryKit(locations, configured, Optional.empty(), setup);
-    }
-    Keys.Pair pair = Keys.newPair();
-    return new RecoveryKit(
-        locations,
-        Optional.of(new WritingKeys(List.of(pair.recipient()), Keys.newLinkKey())),
-        Optional.of(pair.identity()),
-        setup);
-  }
-
-  private static KeysAddition addition(
-      Invocation call, RecoveryKit kit, Settings settings, String location) throws IOException {
-    if (kit.keys().isEmpty() || !settings.repository().equals(location)) {
-      throw new CommandFailure(
-          ExitCode.USAGE,
-          kit.keys().isEmpty()
-              ? "--write-config requires --encrypt or --recipient"
-              : "--write-config works only for the configured repository\nhint: leave out REPO");
-    }
-    return Configuration.read(
-        call, (file, environment) -> KeysAddition.of(file, environment, kit.keys().orElseThrow()));
-  }
-
-  private static Keys keys(RecoveryKit kit) {
-    try {
-      return kit.keys().map(keys -> keys.parse("--" + RECIPIENT)).orElse(Keys.NONE);
-    } catch (RefusedException e) {
-      throw Configuration.usage(e);
-    }
-  }
-
-  /// Nobody shall be handed a kit whose keys open nothing.
-  private static void requireUnused(ObjectStore store) throws IOException {
-    if (store.exists(Repository.MARK)
-        || store.list("").stream()
-            .anyMatch(entry -> entry.name().matches("[^/]+/[^/]+/" + Head.NAME))) {
-      throw new RefusedException(
-          store.location()
-              + " already has a repository, which cannot get new keys; it stays as it is",
-          "go on with the recovery kit of its first init, or name another place");
-    }
-  }
-
-  private static void handOver(
-      Invocation call, WriteOut format, RecoveryKit kit, List<Place> places) throws IOException {
-    boolean toFile = call.isGiven(OUTPUT);
-    String text =
-        kit.text(toFile ? String.valueOf(call.pathFlag(OUTPUT).getFileName()) : USUAL_KIT);
-    if (toFile) {
-      write(call.pathFlag(OUTPUT), kit, text);
-    }
-    PrintStream out = call.terminal().out();
-    if (format == WriteOut.JSON) {
-      for (Place place : places) {
-        out.println(
-            new Json()
-                .beginObject()
-                .name("repository")
-                .value(place.repository().store().location())
-                .name("created")
-                .value(place.isNew())
-                .name("encrypted")
-                .value(kit.keys().isPresent())
-                .name(toFile ? OUTPUT : "kit")
-                .value(toFile ? call.text(OUTPUT) : text)
-                .end());
-      }
-    } else if (!toFile) {
-      out.print(text);
-    }
-    if (out.checkError()) {
-      throw new IOException(
-          "cannot print the recovery kit, because standard output is closed or full; no repository was made");
-    }
-  }
-
-  private static void write(Path file, RecoveryKit kit, String text) throws IOException {
-    if (!Files.exists(file)) {
-      try (AtomicFile atomic = AtomicFile.create(LocalDisk.allowingShares(), file)) {
-        atomic.file().write(ByteBuffer.wrap(text.getBytes(UTF_8)), 0);
-        atomic.publish();
-      }
-    } else if (!kit.isIn(file)) {
-      throw new RefusedException(
-          file + " already exists, and may hold other keys", "name another with --output");
-    }
+  private static String words(KeyRequestException.Reason reason) {
+    return switch (reason) {
+      case RECIPIENTS_BESIDE_EXISTING_KEYS ->
+          "--recipient cannot be used, because the configuration already has public keys";
+      case NO_RECIPIENT -> "--recipient requires a public key";
+      case NO_KEYS_TO_ADD -> "--write-config requires --encrypt or --recipient";
+      case NOT_THE_CONFIGURED_REPOSITORY ->
+          "--write-config works only for the configured repository\nhint: leave out REPO";
+    };
   }
 }

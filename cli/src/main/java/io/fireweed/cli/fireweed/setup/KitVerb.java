@@ -7,13 +7,13 @@ import io.fireweed.cli.command.Flag;
 import io.fireweed.cli.command.Invocation;
 import io.fireweed.cli.fireweed.flags.Configuration;
 import io.fireweed.cli.fireweed.output.WriteOut;
-import io.fireweed.cli.kit.InstallKit;
-import io.fireweed.cli.kit.Installation;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.text.Humanize;
 import io.fireweed.format.text.Json;
 import io.fireweed.format.text.ShellWord;
 import io.fireweed.settings.PortableSettings;
+import io.fireweed.setup.kit.InstallKit;
+import io.fireweed.setup.kit.Installation;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
@@ -65,7 +65,8 @@ public final class KitVerb {
       throw new RefusedException(
           output + " already exists", "remove it, or name another with --output");
     }
-    List<String> notes = new InstallKit(Installation.running(), settings).write(output);
+    List<String> notes =
+        new InstallKit(Installation.running(), settings).write(output, call.clock());
     PrintStream out = call.terminal().out();
     if (format == WriteOut.JSON) {
       Json json =

@@ -1,8 +1,10 @@
-/// The verbs for installing Fireweed: `init`, `kit` and `version`.
+/// The verbs for installing Fireweed: `init`, `kit` and `version`. The module `setup` does the
+/// work.
 ///
-/// [InitVerb] makes the repository and its kit. With `--discover` or `--kubeadm`, [MachineInit]
-/// adds the configuration, and [FirstBackup] and [InitCheck] follow. [CopyInit] sets up a machine
-/// that keeps a copy, and [RestoredInit] one that takes the place of a lost machine.
+/// [InitVerb] chooses a variant, which turns flags into a request and a result into an exit code:
+/// [CopyInit], [WatchInit], [RestoredInit], or [MachineInit] followed by [ConfiguredInit] and
+/// [InitVerdict]. [InitFlags] and [DiscoveryFlags] check the flags. [InitTerminal] prints the steps
+/// of a workflow, and [KitOutput] hands the recovery kit over.
 @NullMarked
 package io.fireweed.cli.fireweed.setup;
 

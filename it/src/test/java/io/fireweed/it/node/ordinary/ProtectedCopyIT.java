@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fireweed.agent.status.AgentAlarm;
 import io.fireweed.archive.object.Repository;
-import io.fireweed.cli.kit.RecoveryKit;
 import io.fireweed.fixtures.FreePorts;
 import io.fireweed.fixtures.MinioUsers;
 import io.fireweed.fixtures.Slow;
@@ -20,6 +19,7 @@ import io.fireweed.it.node.site.Box;
 import io.fireweed.it.node.site.Call;
 import io.fireweed.it.node.site.Scenarios;
 import io.fireweed.it.node.site.Site;
+import io.fireweed.setup.kit.RecoveryKit;
 import io.fireweed.store.ObjectStore;
 import io.fireweed.store.open.Stores;
 import java.io.IOException;

@@ -1,4 +1,4 @@
-package io.fireweed.cli.kit;
+package io.fireweed.setup.kit;
 
 import io.fireweed.format.disk.AtomicFile;
 import io.fireweed.format.disk.LocalDisk;
@@ -9,6 +9,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -17,7 +18,8 @@ import java.util.Optional;
 import java.util.zip.Deflater;
 import java.util.zip.GZIPOutputStream;
 
-/// The archive that sets up backups on a machine without network, package manager or JDK.
+/// The installer bundle: an archive that sets up backups on a machine without network, package
+/// manager or JDK.
 ///
 /// It holds the script `install` and a folder `fireweed-kit` with `programs`, `config` and `units`.
 public record InstallKit(Installation installation, PortableSettings configuration) {
@@ -25,8 +27,8 @@ public record InstallKit(Installation installation, PortableSettings configurati
   private static final String TIMER = "fireweed-backup.timer";
   private static final Bytes ELF_MAGIC = Bytes.ofUtf8("\177ELF");
 
-  /// Writes it whole or not at all. {@return what the operator should know of it}
-  public List<String> write(Path output) throws IOException {
+  /// Writes the archive whole or not at all. {@return notes for the operator}
+  public List<String> write(Path output, InstantSource clock) throws IOException {
     List<String> notes = new ArrayList<>(configuration.notes());
     Optional<Path> rclone = configuration.needsRclone() ? findRclone() : Optional.empty();
     if (configuration.needsRclone() && rclone.isEmpty()) {
@@ -37,7 +39,8 @@ public record InstallKit(Installation installation, PortableSettings configurati
           "its programs start slowly: only a kit from a package or the tarball has their caches");
     }
     try (AtomicFile file = AtomicFile.create(new LocalDisk(), output)) {
-      try (TarWriter tar = new TarWriter(new QuickGzip(Files.newOutputStream(file.file().path())));
+      try (TarWriter tar =
+              new TarWriter(new QuickGzip(Files.newOutputStream(file.file().path())), clock);
           InputStream script = InstallKit.class.getResourceAsStream("install")) {
         for (Map.Entry<String, Bytes> entry : configuration.files().entrySet()) {
           tar.add(FOLDER + "config/" + entry.getKey(), TarWriter.SECRET, entry.getValue());
@@ -47,7 +50,7 @@ public record InstallKit(Installation installation, PortableSettings configurati
         if (rclone.isPresent()) {
           tar.addTree(FOLDER + "rclone", rclone.get());
         }
-        // Last, so that an archive that was cut on its way has nothing to run.
+        // The script comes last, so that an archive that was cut on its way has nothing to run.
         tar.add(
             "install", TarWriter.PROGRAM, Bytes.of(Objects.requireNonNull(script).readAllBytes()));
       }

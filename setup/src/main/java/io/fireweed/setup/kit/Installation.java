@@ -1,4 +1,4 @@
-package io.fireweed.cli.kit;
+package io.fireweed.setup.kit;
 
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.fault.NotFoundException;
@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 public record Installation(Path root, Path lib) {
   private static final Duration LINK_LIMIT = Duration.ofMinutes(15);
 
-  /// {@return the one whose launcher started this process}
+  /// {@return the installation whose launcher started this process}
   public static Installation running() throws IOException {
     String programs = System.getProperty("fireweed.programs");
     Path lib = Path.of(System.getProperty("java.class.path")).getParent();
@@ -36,7 +36,7 @@ public record Installation(Path root, Path lib) {
     return root.resolve(isCheckout() ? "packaging/systemd" : "share/systemd");
   }
 
-  /// Packs it in the layout of the tarball, so that an installed kit can make kits.
+  /// Packs the installation in the layout of the tarball, so that an installed kit can make kits.
   void addTo(TarWriter tar, String folder) throws IOException {
     tar.addTree(folder + "share/systemd", units());
     tar.addTree(folder + "bin", root.resolve("bin"));

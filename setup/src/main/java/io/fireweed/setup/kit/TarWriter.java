@@ -1,4 +1,4 @@
-package io.fireweed.cli.kit;
+package io.fireweed.setup.kit;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -10,6 +10,7 @@ import java.nio.file.FileVisitOption;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -26,14 +27,16 @@ final class TarWriter implements AutoCloseable {
   private static final int MAGIC_AT = 257;
 
   private final OutputStream out;
+  private final InstantSource clock;
 
-  TarWriter(OutputStream out) {
+  TarWriter(OutputStream out, InstantSource clock) {
     this.out = out;
+    this.clock = clock;
   }
 
   void add(String name, int mode, Bytes content) throws IOException {
     byte[] bytes = content.toArray();
-    header(name, '0', mode, bytes.length, Instant.now());
+    header(name, '0', mode, bytes.length, clock.instant());
     out.write(bytes);
     pad(bytes.length);
   }

@@ -1,4 +1,4 @@
-package io.fireweed.cli.fireweed.setup;
+package io.fireweed.setup.init;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

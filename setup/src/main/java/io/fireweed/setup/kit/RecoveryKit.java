@@ -1,5 +1,7 @@
-package io.fireweed.cli.kit;
+package io.fireweed.setup.kit;
 
+import io.fireweed.format.disk.AtomicFile;
+import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.text.HumanText;
@@ -47,8 +49,22 @@ public record RecoveryKit(
     locations = List.copyOf(locations);
   }
 
+  /// Writes the kit to a new file. An existing file is accepted only if it holds this kit.
+  public void writeTo(Path file) throws IOException {
+    if (!Files.exists(file)) {
+      String text = text(String.valueOf(file.getFileName()));
+      try (AtomicFile atomic = AtomicFile.create(LocalDisk.allowingShares(), file)) {
+        atomic.file().write(Bytes.ofUtf8(text).buffer(), 0);
+        atomic.publish();
+      }
+    } else if (!isIn(file)) {
+      throw new RefusedException(
+          file + " already exists, and may hold other keys", "name another with --output");
+    }
+  }
+
   /// {@return whether a file holds this kit, as this release or one without the agent wrote it}
-  public boolean isIn(Path file) throws IOException {
+  private boolean isIn(Path file) throws IOException {
     String text = text(String.valueOf(file.getFileName()));
     Bytes whole = Bytes.ofUtf8(text);
     if (Files.size(file) > whole.length()) {
@@ -69,8 +85,8 @@ public record RecoveryKit(
         .toList();
   }
 
-  /// {@return the keys for writing of the last kit among some files} Those of several kits are not
-  /// joined, because an earlier kit may name a key that was given up.
+  /// {@return the keys for writing of the last kit among some files} The keys of several kits are
+  /// not joined, because an earlier kit may name a key that was given up.
   public static WritingKeys keysIn(List<Path> files) throws IOException {
     for (Path file : files.reversed()) {
       Optional<WritingKeys> keys = findKeysIn(file);
@@ -116,7 +132,7 @@ public record RecoveryKit(
     }
   }
 
-  /// @param fileName what its commands call the kit
+  /// @param fileName what the commands in the text call the kit's file
   public String text(String fileName) {
     String location = locations.getFirst();
     String file = ShellWord.of(fileName);

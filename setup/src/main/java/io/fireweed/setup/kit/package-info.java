@@ -3,6 +3,6 @@
 ///
 /// [Installation] finds the parts of the running program, and [TarWriter] packs them.
 @NullMarked
-package io.fireweed.cli.kit;
+package io.fireweed.setup.kit;
 
 import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,128 @@
+package io.fireweed.cli.fireweed.setup;
+
+import io.fireweed.archive.object.Keys;
+import io.fireweed.cli.command.Invocation;
+import io.fireweed.cli.fireweed.flags.Configuration;
+import io.fireweed.cli.fireweed.flags.RepositoryFlags;
+import io.fireweed.cli.fireweed.hint.CallContext;
+import io.fireweed.cli.fireweed.output.StoredText;
+import io.fireweed.cli.fireweed.output.WriteOut;
+import io.fireweed.format.fault.RefusedException;
+import io.fireweed.format.text.Json;
+import io.fireweed.format.text.ShellWord;
+import io.fireweed.recovery.kubeadm.Units;
+import io.fireweed.recovery.machine.Machine;
+import io.fireweed.restore.repository.StoreProbe;
+import io.fireweed.settings.Settings;
+import io.fireweed.settings.WritingKeys;
+import io.fireweed.setup.init.InitCaller;
+import io.fireweed.setup.init.InitContext;
+import io.fireweed.setup.init.InitRemark;
+import io.fireweed.setup.init.RepositoryPlace;
+import io.fireweed.store.ObjectStore;
+import java.io.IOException;
+import java.util.Optional;
+
+/// Connects the workflows of `init` to one call, and puts their remarks on standard error.
+record InitTerminal(Invocation call) implements InitCaller {
+  static InitContext context(Invocation call) {
+    return new InitContext(
+        InitFlags.configuration(call),
+        call.terminal().environment(),
+        call.clock(),
+        new InitTerminal(call));
+  }
+
+  /// Says how to start the agent. Its systemd unit reads only the usual configuration file.
+  static void printNextStep(Invocation call, String before) {
+    String command =
+        call.isGiven(Configuration.FLAG)
+            ? ": fireweed run -c " + ShellWord.of(call.text(Configuration.FLAG))
+            : ": systemctl enable --now fireweed-agent";
+    call.terminal().err().println("next: " + before + "start the agent" + command);
+  }
+
+  static void printPreview(Invocation call, WriteOut format, Optional<String> text) {
+    if (format == WriteOut.JSON) {
+      Json json =
+          new Json().beginObject().name("configuration").value(InitFlags.file(call).toString());
+      json.name("changed").value(false);
+      text.ifPresent(yaml -> json.name("text").value(yaml));
+      call.terminal().out().println(json.end());
+    } else {
+      text.ifPresent(call.terminal().out()::print);
+    }
+  }
+
+  @Override
+  public void hear(InitRemark remark) {
+    call.terminal().err().println(words(remark));
+  }
+
+  @Override
+  public Settings readSettings() throws IOException {
+    return Configuration.read(call);
+  }
+
+  @Override
+  public <T> T readConfiguration(Reading<T> reading) throws IOException {
+    return Configuration.read(call, reading::of);
+  }
+
+  @Override
+  public Keys parseKeys(WritingKeys keys) {
+    try {
+      return keys.parse("--" + InitFlags.RECIPIENT);
+    } catch (RefusedException e) {
+      throw Configuration.usage(e);
+    }
+  }
+
+  @Override
+  public StoreProbe.Report probe(ObjectStore store) throws IOException {
+    return RepositoryFlags.probe(call, store);
+  }
+
+  @Override
+  public Optional<String> findShowable(String location) {
+    return CallContext.tellable(location);
+  }
+
+  private String words(InitRemark remark) {
+    return switch (remark) {
+      case InitRemark.Note(String text) -> "note: " + text;
+      case InitRemark.Warning(String text) -> "warning: " + text;
+      case InitRemark.OfStaticPod(String text) -> text;
+      case InitRemark.ConfigurationWritten() -> "wrote " + InitFlags.file(call);
+      case InitRemark.ConfigurationKept() ->
+          "kept " + InitFlags.file(call) + " as it is; to change a setting, edit it";
+      case InitRemark.PlacesReplaced() -> "wrote the new places into " + InitFlags.file(call);
+      case InitRemark.KeysAdded() ->
+          "added the keys for writing to " + call.text(Configuration.FLAG);
+      case InitRemark.RepositoryReady(RepositoryPlace place, boolean isEncrypted) ->
+          (place.isNew() ? "made the repository " : "kept the repository ")
+              + place.location()
+              + (isEncrypted ? ", encrypted" : ", not encrypted")
+              + "; keep "
+              + (call.isGiven(InitFlags.OUTPUT) ? call.text(InitFlags.OUTPUT) : "the recovery kit")
+              + " away from this machine";
+      case InitRemark.MemberFound(Machine machine) -> describe(machine);
+      case InitRemark.GuardEnabled() -> "enabled " + Units.GUARD;
+      case InitRemark.GuardMissing() ->
+          "next: keep a blank disk from founding an empty cluster, which restarts etcd here once: fireweed init --kubeadm --guard";
+      case InitRemark.Saved(long revision) -> "saved revision " + revision;
+      case InitRemark.AgentStarted() -> "enabled and started " + InitContext.AGENT;
+    };
+  }
+
+  private static String describe(Machine machine) {
+    Settings.Member member = machine.member();
+    return "the member "
+        + StoredText.shown(member.name())
+        + member.release().map(release -> ", etcd " + release.label()).orElse("")
+        + ", is at "
+        + machine.cluster().client().endpoints().getFirst()
+        + " and in "
+        + member.dataDir();
+  }
+}
