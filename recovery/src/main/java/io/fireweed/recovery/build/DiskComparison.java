@@ -33,26 +33,27 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.Optional;
 
-/// Checks whether a later state has all writes of a data directory. If the later state has
-/// compacted too much to show that, the directory's last revision is looked up in the backups.
+/// Checks whether a later state, which is a restore point or a running cluster, has all writes of a
+/// data directory. If the later state has compacted too much for a comparison, the directory's last
+/// revision is looked up in the backups.
 ///
 /// A later state lacks writes of the directory in these cases:
 ///
-/// - Its revision is lower, or it would take more changes to get its users and roles than its auth
-///   revision is higher by.
+/// - Its revision is lower, or its users and roles differ by more changes than its auth revision
+///   accounts for.
 /// - It has the directory's last revision, and the keys there differ.
-/// - It has compacted that revision, and has a row or key from up to then that did not live in the
-///   directory, or a key with another create revision or an impossible version.
-/// - Its backups have other rows at that revision, or in the segments that lead there since the
-///   last base and the directory's compaction.
+/// - It has compacted that revision, and has a key version from up to then that the directory did
+///   not have, or a key with another create revision or an impossible version.
+/// - Its backups have other key changes at that revision, or in the incremental backups that lead
+///   there since the last full snapshot and the directory's compaction.
 ///
-/// etcd 3.4 salts a password anew on each member, so another hash shows nothing by itself. A
-/// password counts as changed only if the directory's log still has the entry that set it; with 3.4
-/// that must be one of the last 16.
+/// etcd 3.4 salts a password anew on each member, so a different password hash proves nothing by
+/// itself. A password counts as changed only if the directory's log still has the entry that set
+/// it; with 3.4 that entry must be one of the last 16.
 ///
-/// If the directory's last revision is in a hole of the backups or beyond them, a key without a
-/// lease counts as missing if it was created after the last row that both have, and the later state
-/// has no trace of it.
+/// The directory's last revision may be in a gap of the backups, or beyond them. Then a key without
+/// a lease counts as missing if it was created after the last key change that both sides have, and
+/// the later state has no trace of the key.
 abstract sealed class DiskComparison implements DbOperations.Later {
   final LocalDbOperations dbOperations;
   final Backups backups;
@@ -62,7 +63,7 @@ abstract sealed class DiskComparison implements DbOperations.Later {
     this.backups = dbOperations.backups();
   }
 
-  /// Compares two open dbs.
+  /// Decides whether the later of two open dbs has all writes of the earlier db.
   interface Judgement {
     Ancestry of(ReadTx earlier, ReadTx later, Users.Passwords passwords) throws IOException;
   }
@@ -73,7 +74,8 @@ abstract sealed class DiskComparison implements DbOperations.Later {
     private final Verdict verdict;
     private final Optional<ClusterSnapshot> standIn;
 
-    /// @param standIn of the plan's cluster, to be read instead of the backups
+    /// @param standIn a snapshot of the recovered cluster, which is read instead of the restore
+    ///     point if the backups cannot be decrypted
     WithPoint(
         LocalDbOperations dbOperations,
         Plan plan,
@@ -106,23 +108,33 @@ abstract sealed class DiskComparison implements DbOperations.Later {
         long revision = HashKv.currentRevision(tx);
         // A restored directory without later writes is ahead only by its revision bump.
         if (revision == start && revision > pointRevision) {
-          return Ancestry.hasLaterUsers(tx, later)
-                  || !Users.of(tx).mayLeadTo(Users.of(later), passwords)
+          return hasOtherUsers(tx, later, passwords)
               ? Ancestry.HAS_OTHER_USERS
               : Ancestry.CONTAINED;
         }
         if (RestoreGraph.isBumpBetween(revision, pointRevision)) {
-          // A directory that a join has set aside was compared then, or given up on purpose.
-          return revision == start
-                  || revision <= 1
-                  || NearbyDirectories.findTag(place).equals(Optional.of(Directories.JOIN_TAG))
-              ? Ancestry.CONTAINED
-              : new PreRestoreDirectory(backups.catalog(), node.plans().all()).of(tx, later);
+          boolean hasNoOwnWrites = revision == start || revision <= 1;
+          if (hasNoOwnWrites || isSetAsideByJoin(place)) {
+            return Ancestry.CONTAINED;
+          }
+          return new PreRestoreDirectory(backups.catalog(), node.plans().all()).of(tx, later);
         }
         return revision > pointRevision
             ? Ancestry.AHEAD
             : dbOperations.judge(tx, later, compareWithSaved(tx, saved), passwords);
       };
+    }
+
+    private static boolean hasOtherUsers(ReadTx earlier, ReadTx later, Users.Passwords passwords)
+        throws IOException {
+      return Ancestry.hasLaterUsers(earlier, later)
+          || !Users.of(earlier).mayLeadTo(Users.of(later), passwords);
+    }
+
+    /// A directory that `node join` has set aside needs no new comparison, because the join has
+    /// compared it or has given it up on purpose.
+    private static boolean isSetAsideByJoin(MemberDir place) {
+      return NearbyDirectories.findTag(place).equals(Optional.of(Directories.JOIN_TAG));
     }
 
     @Override
@@ -133,9 +145,9 @@ abstract sealed class DiskComparison implements DbOperations.Later {
     }
   }
 
-  /// Compares a directory with a serving cluster, by HashKV where possible. Users or a compacted
-  /// revision require a snapshot. For a large cluster, the backups stand in for the compacted
-  /// revision.
+  /// Compares a directory with a running cluster, by HashKV where possible. A snapshot of the
+  /// cluster is needed if there are users, or if the cluster has compacted the directory's
+  /// revision. For a large cluster, the backups stand in for the compacted revision.
   static final class WithCluster extends DiskComparison {
     private final ClientProbe.Responder serving;
     private final Optional<ClusterGeneration> saved;
@@ -157,11 +169,15 @@ abstract sealed class DiskComparison implements DbOperations.Later {
     @Override
     public Optional<Ancestry> of(MemberDir place, UncommittedTail tail) throws IOException {
       if (!snapshot.isFetched() && !isSuspect) {
-        Optional<Boolean> isShown = dbOperations.findIn(place, tail, this::isShownWithoutSnapshot);
-        if (isShown.orElse(true)) {
-          return isShown.map(_ -> Ancestry.CONTAINED);
+        Optional<Agreement> quick = dbOperations.findIn(place, tail, this::compareWithoutSnapshot);
+        if (quick.isEmpty()) {
+          return Optional.empty();
         }
-        // Only `node start` runs without backups, and a full disk must not keep its member down.
+        if (quick.get() == Agreement.SAME) {
+          return Optional.of(Ancestry.CONTAINED);
+        }
+        // Only `node start` compares a directory without any backups, and a lack of room for the
+        // snapshot must not keep the member from starting.
         if (backups.catalog().folders().isEmpty() && !snapshot.fits()) {
           dbOperations
               .node()
@@ -186,27 +202,25 @@ abstract sealed class DiskComparison implements DbOperations.Later {
                   passwords));
     }
 
-    private boolean isShownWithoutSnapshot(ReadTx tx) throws IOException {
-      if (Ancestry.authRevisionOf(tx) > 1 && !countsUsersOnly(tx)) {
-        return false;
+    private Agreement compareWithoutSnapshot(ReadTx tx) throws IOException {
+      if (Ancestry.authRevisionOf(tx) > 1 && !acceptsUsersByAuthRevision(tx)) {
+        return Agreement.UNKNOWN;
       }
-      Optional<Boolean> byHash = serving.hashesAs(tx);
-      return byHash.isPresent()
-          ? byHash.get()
-          : serving.status().getDbSize() > Budget.SMALL_DB_BYTES
-              && saved.isPresent()
-              && compareWithSaved(tx, saved.get()) == Agreement.SAME;
+      Agreement byHash = serving.compareHash(tx);
+      if (byHash != Agreement.UNKNOWN) {
+        return byHash;
+      }
+      boolean isLarge = serving.status().getDbSize() > Budget.SMALL_DB_BYTES;
+      if (isLarge && saved.isPresent()) {
+        return compareWithSaved(tx, saved.get());
+      }
+      return Agreement.UNKNOWN;
     }
 
-    /// {@return whether equal counts of user changes must do, for lack of room for a snapshot}
-    private boolean countsUsersOnly(ReadTx tx) throws IOException {
-      boolean isEnough =
-          !snapshot.fits()
-              && mayAskForCount()
-              && ClientProbe.tryCall(
-                      () -> serving.ask(Rpc.AUTH_STATUS, AuthStatusRequest.getDefaultInstance()))
-                  .filter(status -> status.getAuthRevision() >= Ancestry.authRevisionOf(tx))
-                  .isPresent();
+    /// Returns whether the directory's users are accepted by their auth revision alone. That weaker
+    /// check is used, with a warning, if there is no room for a snapshot of the cluster.
+    private boolean acceptsUsersByAuthRevision(ReadTx tx) throws IOException {
+      boolean isEnough = !snapshot.fits() && mayAskForAuthStatus() && hasReachedAuthRevisionOf(tx);
       if (isEnough) {
         dbOperations
             .node()
@@ -218,9 +232,20 @@ abstract sealed class DiskComparison implements DbOperations.Later {
       return isEnough;
     }
 
-    /// AuthStatus goes through the raft log, and crashes members of 3.4. A backup records its
-    /// result only if the cluster has no such member.
-    private boolean mayAskForCount() {
+    private boolean hasReachedAuthRevisionOf(ReadTx tx) {
+      Optional<Long> authRevision =
+          ClientProbe.tryCall(
+              () ->
+                  serving
+                      .ask(Rpc.AUTH_STATUS, AuthStatusRequest.getDefaultInstance())
+                      .getAuthRevision());
+      return authRevision.isPresent() && authRevision.get() >= Ancestry.authRevisionOf(tx);
+    }
+
+    /// The AuthStatus call goes through the raft log, and crashes members of etcd 3.4. The call is
+    /// safe if the last backup has recorded its result, which a backup does only if the cluster has
+    /// no such member.
+    private boolean mayAskForAuthStatus() {
       return FormerAddresses.heads(backups.catalog())
           .filter(head -> head.clusterId() == serving.clusterId())
           .max(Comparator.comparingLong(Head::appliedIndex))
@@ -234,7 +259,8 @@ abstract sealed class DiskComparison implements DbOperations.Later {
     }
   }
 
-  /// The later db is opened first, so that its faults are not taken for those of the directory.
+  /// The db with which a directory is compared is opened first, so that damage in that db is not
+  /// blamed on the directory.
   final Optional<Ancestry> compare(
       MemberDir place, UncommittedTail tail, Path later, Judgement judgement) throws IOException {
     try (SnapshotImage image = SnapshotImage.open(backups.scratch().disk(), later);

@@ -41,7 +41,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/// A restored point as Kubernetes will see it: whether its Secrets decrypt, and what it lacks.
+/// Examines a restore point as Kubernetes will see it: whether its Secrets can be decrypted, and
+/// which changes of objects it lacks.
 record KubernetesReview(
     LocalDbOperations dbOperations, KubeadmFolder folder, Plan plan, Verdict verdict) {
   ClientNotes carryOut(Optional<MemberDir> late) throws IOException {
@@ -98,7 +99,8 @@ record KubernetesReview(
     return next;
   }
 
-  /// {@return what the backups hold beyond the point}
+  /// Describes the changes of Kubernetes objects that are undone by going back to the restore
+  /// point, as far as the later backups show them.
   private List<String> undone(List<String> warnings) throws IOException {
     Backups backups = dbOperations.backups();
     NetChanges changes = new NetChanges();
@@ -150,7 +152,8 @@ record KubernetesReview(
     return changes.lines();
   }
 
-  /// A tombstone has no version.
+  /// Counts a key change among the changes of Kubernetes objects. A deletion is recognized by its
+  /// version of 0.
   private static void add(MemorySegment row, KeyValueView view, NetChanges changes) {
     if (view.parse(row, 0, row.byteSize())) {
       changes.add(Bytes.of(view.key()), view.version());

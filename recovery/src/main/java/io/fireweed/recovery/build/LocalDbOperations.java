@@ -70,7 +70,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 
-/// The [DbOperations] on the real files of this machine.
+/// Performs a recovery's work on dbs and logs, using the real files of this machine.
 public record LocalDbOperations(
     Node node, Backups backups, Disk disk, DiskDirectories directories, PlanDb planDb)
     implements DbOperations {
@@ -120,7 +120,8 @@ public record LocalDbOperations(
         .report(place, directories.logEnd(), stopped, release(point), node.now());
   }
 
-  /// {@return the configured release, else the one that the backups saw}
+  /// Returns the etcd release for which the new member is built: the configured release, or else
+  /// the release that the backups recorded.
   private EtcdRelease release(BuiltPoint point) {
     Surroundings around = point.surroundings();
     String seen =
@@ -205,13 +206,12 @@ public record LocalDbOperations(
             "what " + place.dataDir() + " holds is not known: " + FailureText.of(cause));
   }
 
-  /// Reads a value from a db.
   interface Reading<T> {
     T of(ReadTx tx) throws IOException;
   }
 
-  /// {@return a value from a directory's db after replaying its log} If the directory cannot be
-  /// read, this warns and returns nothing.
+  /// Reads a value from a directory's db after replaying its log. If the directory cannot be read,
+  /// a warning is given and the result is empty.
   <T> Optional<T> findIn(MemberDir place, UncommittedTail tail, Reading<T> reading)
       throws IOException {
     return findWithLog(place, tail, (tx, _) -> reading.of(tx));
@@ -227,7 +227,7 @@ public record LocalDbOperations(
     return findWithLog(place, tail, backups.scratch().fresh("old.db"), reading);
   }
 
-  /// @param file in which the log is replayed
+  /// @param file the temporary db file in which the directory's log is replayed
   private <T> Optional<T> findWithLog(
       MemberDir place, UncommittedTail tail, Path file, LogReading<T> reading) throws IOException {
     try {
@@ -276,17 +276,16 @@ public record LocalDbOperations(
             later,
             UncommittedTail.KEEP,
             backups.scratch().fresh("later.db"),
-            (after, _) ->
-                findWithLog(
-                        earlier,
-                        UncommittedTail.DROP,
-                        (before, log) ->
-                            judge(
-                                before,
-                                after,
-                                Agreement.UNKNOWN,
-                                DiskComparison.passwordsOf(before, log)))
-                    .orElse(Ancestry.UNSHOWN))
+            (after, _) -> compareWithDb(earlier, after))
+        .orElse(Ancestry.UNSHOWN);
+  }
+
+  private Ancestry compareWithDb(MemberDir earlier, ReadTx after) throws IOException {
+    return findWithLog(
+            earlier,
+            UncommittedTail.DROP,
+            (before, log) ->
+                judge(before, after, Agreement.UNKNOWN, DiskComparison.passwordsOf(before, log)))
         .orElse(Ancestry.UNSHOWN);
   }
 
@@ -301,11 +300,14 @@ public record LocalDbOperations(
     for (Folder folder : backups.catalog().folders()) {
       folders.add(backups.catalog().listedAt(folder, revision));
     }
-    boolean isUnseen =
-        folders.stream().flatMap(one -> one.data().stream()).anyMatch(name -> name.to() < revision)
-            && folders.stream().allMatch(one -> one.holders(revision).isEmpty());
+    boolean hasEarlierBackup =
+        folders.stream()
+            .flatMap(folder -> folder.data().stream())
+            .anyMatch(name -> name.to() < revision);
+    boolean isMissedByBackups =
+        hasEarlierBackup && folders.stream().allMatch(folder -> folder.holders(revision).isEmpty());
     Ancestry found = Ancestry.of(earlier, later, saved, passwords);
-    return isUnseen ? found.strictly(earlier, later) : found;
+    return isMissedByBackups ? found.strictly(earlier, later) : found;
   }
 
   @Override
@@ -373,7 +375,8 @@ public record LocalDbOperations(
         restoreOf(point).execute(disk, restore, backups.scratch(), backups.progress());
     planDb.noteStaged(plan, point, stage);
     if (machine.findKubeadm().isPresent()) {
-      // The review needs them when the member already runs on the point's file.
+      // The kinds of Secret encryption are read and cached now, because the Kubernetes review needs
+      // them when etcd already runs on the restore point's file.
       Set<Encryption> _ = planDb.encryptions(plan, verdict);
     }
     new RecoveryMark(plan.id(), machine.name(), machine.id(), plan.expected()).write(disk, stage);
@@ -391,8 +394,9 @@ public record LocalDbOperations(
     }
   }
 
-  /// A point holds only live rows, so the bump adds just one row to its HashKV. The db is hashed
-  /// again only if that row replaces an earlier bump, or if keys were left out.
+  /// Returns the HashKV that the new member will have at its start. A restore point holds only live
+  /// keys, so the revision bump adds just one record to the point's known hash. The db is hashed
+  /// again if there is no bump, if the record replaces an earlier bump, or if keys were left out.
   private long hashAtStart(BuiltPoint point, RestorePlan restore, long revision, MemberDir stage)
       throws IOException {
     if (revision > point.revision()
@@ -416,7 +420,8 @@ public record LocalDbOperations(
     if (!disk.exists(db) || hasRun(verdict)) {
       return;
     }
-    // A service manager may have started the member meanwhile.
+    // A service manager may have started the member while its db was being checked, and a changed
+    // db is no damage then.
     if (!isIntact(db, hash, usersAndLeases) && !hasRun(verdict)) {
       throw new CorruptException(
           Code.DATA_DIR_DAMAGED,
@@ -437,7 +442,8 @@ public record LocalDbOperations(
     }
   }
 
-  /// A new log has one entry for each voter.
+  /// Returns whether a newly built member has been started. Until its first start, its log has
+  /// exactly one entry for each voter.
   private boolean hasRun(Verdict verdict) throws IOException {
     return directories.isInUse() || directories.logEnd() != verdict.voters().size();
   }
@@ -452,7 +458,8 @@ public record LocalDbOperations(
 
   @Override
   public void recordRestore(Plan plan, Verdict verdict, ClusterId made) throws IOException {
-    // The point is built from its own objects alone, and does not know what comes after them.
+    // A restore point does not know of later backups, so the last revision that a plan with `--at`
+    // undoes is looked up in the repository.
     long undoneUpTo = plan.opening().at().isEmpty() ? 0 : node.generationOf(plan).lastRevision();
     BuiltPoint _ =
         planDb.read(

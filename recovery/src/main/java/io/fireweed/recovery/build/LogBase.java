@@ -37,49 +37,51 @@ import java.util.Set;
 
 /// Finds a snapshot in the backups on which to replay a log whose db is lost.
 ///
-/// That is the newest base, if the two share their last writes. Otherwise the log of a restored
-/// cluster is replayed on the restored point. Only a plan names that point exactly: after
-/// `fireweed restore`, or if the point has expired, the recovery exits with 3.
+/// The newest full snapshot is used if it shares its last writes with the log. Otherwise the log of
+/// a restored cluster is replayed on the point from which the cluster was restored. Only a recovery
+/// plan names that point exactly: after `fireweed restore`, or if the point has expired, the
+/// recovery reports that writes may be missing.
 record LogBase(Node node, Backups backups) {
-  /// Writes a db snapshot, if the backups hold a suitable one.
+  /// Writes a db snapshot on which a log may be replayed, if the backups hold a suitable snapshot.
   private interface Maker {
     Optional<Path> find() throws IOException;
   }
 
-  /// {@return the examined directory} If its db is lost, a snapshot that the log is known to
-  /// continue is added.
+  /// Examines a data directory for a salvage. If its db is lost, the result includes a snapshot
+  /// from the backups that the directory's log is known to continue.
   Inquest of(MemberDir place) throws IOException {
     Inquest alone = DiskSalvage.salvage(backups).inquest(List.of(place), Optional.empty());
-    if (hasState(alone)
+    if (hasDbOrSnapshot(alone)
         || !(alone.survivors().getFirst().log() instanceof LogEvidence.Present log)) {
       return alone;
     }
     long cluster = log.metadata().clusterId();
     Optional<Inquest> saved = findOn(place, () -> findNewestBase(cluster));
-    if (saved.isPresent() && isShown(saved.get())) {
+    if (saved.isPresent() && continuesSnapshot(saved.get())) {
       return saved.get();
     }
     return log.beginsWithARestore() ? findOn(place, () -> findStart(cluster)).orElse(alone) : alone;
   }
 
-  /// {@return `known`, with the point's full snapshot as a guess if it has no db} The salvage then
-  /// reports the guess as a possible loss.
+  /// Supplies the restore point's full snapshot as a guess, if an examined directory still has no
+  /// db on which to replay its log. The salvage reports the guess as a possible loss.
   Inquest orGuess(Inquest known, BuiltPoint point) throws IOException {
-    return hasState(known)
-        ? known
-        : findOn(
-                known.survivors().getFirst().place(),
-                () -> Optional.of(backups.unpack(point.chain().folder(), point.chain().base())))
-            .orElse(known);
+    if (hasDbOrSnapshot(known)) {
+      return known;
+    }
+    return findOn(
+            known.survivors().getFirst().place(),
+            () -> Optional.of(backups.unpack(point.chain().folder(), point.chain().base())))
+        .orElse(known);
   }
 
-  private static boolean hasState(Inquest inquest) {
+  private static boolean hasDbOrSnapshot(Inquest inquest) {
     return inquest.snapshot().isPresent()
         || inquest.survivors().getFirst().dbs().stream()
             .anyMatch(DbEvidence.Whole.class::isInstance);
   }
 
-  private static boolean isShown(Inquest inquest) throws IOException {
+  private static boolean continuesSnapshot(Inquest inquest) throws IOException {
     return inquest.evidence().bases().stream()
         .anyMatch(
             base ->
@@ -98,7 +100,8 @@ record LogBase(Node node, Backups backups) {
       SalvagePlan.Evidence _ = helped.evidence();
       return Optional.of(helped);
     } catch (RefusedException | CorruptException | NotFoundException unfit) {
-      // The snapshot does not fit or cannot be read. The caller reports what the log alone lacks.
+      // The snapshot does not match the log or cannot be read. The caller goes on without a
+      // snapshot, and reports what the log alone cannot supply.
       return Optional.empty();
     }
   }
@@ -113,8 +116,9 @@ record LogBase(Node node, Backups backups) {
         : Optional.of(backups.unpack(folder.get(), folder.get().all(ObjectKind.BASE).getLast()));
   }
 
-  /// {@return the point from which a cluster was restored, with its bump} On other revisions, the
-  /// transactions of its log would take the other branch.
+  /// Rebuilds the db with which a restored cluster started, including its revision bump. The
+  /// revisions must be exact, or transactions in the log that compare revisions would take the
+  /// wrong branch.
   private Optional<Path> findStart(long cluster) throws IOException {
     Optional<RestoreRecord> restore =
         RecoveryRecords.Restored.find(backups.catalog(), cluster)
@@ -127,7 +131,8 @@ record LogBase(Node node, Backups backups) {
     if (plan.isPresent() && verdict.isEmpty()) {
       return Optional.empty();
     }
-    // The point of this command is still in use.
+    // The earlier restore point is built in a separate scratch folder, because the current
+    // recovery's restore point is still in use.
     try (Scratch aside = new Scratch(Files.createDirectory(backups.scratch().fresh("start")))) {
       Backups earlier =
           new Backups(backups.catalog(), node.plans().cluster(), aside, backups.progress());
@@ -138,7 +143,8 @@ record LogBase(Node node, Backups backups) {
                   backups.catalog(),
                   new Moment.AtRevision(restore.get().revision()),
                   Optional.of(restore.get().history()));
-      // A record that release 0.2.0 has copied from the other repository lacks the field.
+      // The dropped locks are read from the plan first, because a restore record that release 0.2.0
+      // has copied from the other repository does not list them.
       Optional<DroppedLocks> dropped =
           plan.flatMap(maker -> maker.opening().findDroppedLocks())
               .or(() -> DroppedLocks.find(restore.get()));

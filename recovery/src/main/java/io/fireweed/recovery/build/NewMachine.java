@@ -43,19 +43,22 @@ import java.util.stream.Stream;
 /// Restores the files that a kubeadm machine has lost, before its recovery begins.
 ///
 /// The machine's address decides which member it is. The manifests are written beside the kubelet's
-/// folder. That of etcd comes last, so that the next call resumes after an interruption.
+/// folder. The manifest of etcd is written last, so that the next call resumes after an
+/// interruption.
 ///
 /// @param configuration where `fireweed.yaml` belongs
 /// @param say takes a line for the operator
 public record NewMachine(
     Catalog catalog, Optional<String> history, Path configuration, Consumer<String> say) {
-  /// The authorities and the key of the service accounts: those of two control planes do not mix.
+  /// Matches the files of the certificate authorities and the service account key. All machines of
+  /// a control plane share these files, so files from two control planes must not be mixed.
   private static final Pattern SHARED = Pattern.compile("(.*-)?ca\\.(crt|key)|sa\\.(key|pub)");
 
   /// How much of kubeadm's files a machine has.
   public enum State {
     WHOLE,
-    /// etcd can be reached, but a pod or the kubelet lacks something.
+    /// The machine has the files for connecting to etcd, but lacks a file that a static pod or the
+    /// kubelet needs.
     INCOMPLETE,
     BARE
   }
@@ -68,23 +71,20 @@ public record NewMachine(
     if (settings.member().isEmpty()) {
       return folder.find(Component.ETCD).isEmpty() ? State.BARE : State.WHOLE;
     }
-    if (settings
-        .clusters()
-        .getFirst()
-        .client()
-        .tls()
-        .authority()
-        .filter(Files::notExists)
-        .isPresent()) {
+    Optional<Path> authority = settings.clusters().getFirst().client().tls().authority();
+    if (authority.isPresent() && Files.notExists(authority.get())) {
       return State.BARE;
     }
-    return FileSet.of(settings.files()).lacks().isEmpty()
-            && Files.exists(new KubeletService(folder).configuration())
+    if (!FileSet.of(settings.files()).lacks().isEmpty()) {
+      return State.INCOMPLETE;
+    }
+    return Files.exists(new KubeletService(folder).configuration())
         ? State.WHOLE
         : State.INCOMPLETE;
   }
 
-  /// {@return false if no machine has saved the files of kubeadm}
+  /// Restores this machine's missing kubeadm files from the backups. Returns false if no machine
+  /// has backed up such files.
   public boolean restoreFiles(Instant now) throws IOException {
     Plans plans = new Plans(catalog.repository(), catalog.clusters().getFirst());
     Optional<Opening> open = plans.findOpen(now).map(Plan::opening);
@@ -232,26 +232,22 @@ public record NewMachine(
     warnOfHostName(member, set);
   }
 
-  /// With its certificates back, etcd could start, and found an empty cluster.
+  /// Takes etcd's manifest away from the kubelet if the data directory has no WAL. Otherwise etcd
+  /// could start as soon as its certificates are restored, and create an empty cluster.
   private static void holdBlankMember(KubeadmFolder folder) throws IOException {
-    if (folder
-        .find(Component.ETCD)
-        .flatMap(etcd -> folder.findPath(etcd, "data-dir"))
-        .filter(data -> Files.notExists(MemberDir.of(data).walDir()))
-        .isPresent()) {
+    Optional<Path> dataDir =
+        folder.find(Component.ETCD).flatMap(etcd -> folder.findPath(etcd, "data-dir"));
+    if (dataDir.isPresent() && Files.notExists(MemberDir.of(dataDir.get()).walDir())) {
       List<Path> _ = new Manifests(folder).takeOut(Component.ETCD);
     }
   }
 
-  /// kubeadm names the member after the node, and the kubelet's certificate is for that name alone.
+  /// Warns if the host name differs from the member's name. kubeadm names the member after the
+  /// node, and the kubelet's certificate is valid only for that name.
   private void warnOfHostName(String member, FileSet set) throws IOException {
     String host = String.join("", Files.readAllLines(Path.of("/proc/sys/kernel/hostname"))).strip();
     if (!host.equalsIgnoreCase(member)
-        && set.files().stream()
-            .noneMatch(
-                file ->
-                    file.path().toString().contains("kubelet")
-                        && file.content().toUtf8().contains("--hostname-override"))) {
+        && set.files().stream().noneMatch(NewMachine::overridesHostName)) {
       say.accept(
           "warning: "
               + Code.WRONG_SETTING.tag("this machine is called ")
@@ -261,5 +257,10 @@ public record NewMachine(
               + "; run: hostnamectl set-hostname "
               + ShellWord.of(member));
     }
+  }
+
+  private static boolean overridesHostName(SavedFile file) {
+    return file.path().toString().contains("kubelet")
+        && file.content().toUtf8().contains("--hostname-override");
   }
 }

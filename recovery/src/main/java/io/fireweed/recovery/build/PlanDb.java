@@ -21,20 +21,25 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/// Reads the db of a plan's point, also after its file has become the new member's db.
+/// Reads the db of a plan's restore point, even after its file has become the new member's db.
 ///
-/// The restore changes that file in one transaction, which overwrites no page. So the point stays
-/// readable there until etcd starts. After that it has to be built again.
+/// The restore changes the file in one transaction, which overwrites no page. So the restore point
+/// stays readable in the file until etcd starts. After etcd has started, the point has to be built
+/// again.
 public final class PlanDb {
   private final Backups backups;
   private final Directories directories;
   private final Map<String, Set<Encryption>> encryptionsByPlan = new HashMap<>();
   private Optional<Moved> moved = Optional.empty();
 
-  /// @param fileKey tells the file from the old member's db, whose place it takes
+  /// A restore point whose file has become a new member's db.
+  ///
+  /// @param fileKey the file system's id of the file, which distinguishes it from the old member's
+  ///     db at the same path
   private record Moved(String plan, BuiltPoint point, MemberDir stage, Object fileKey) {}
 
-  /// Reads a value from a point. It is called again if etcd has started meanwhile.
+  /// Reads a value from a restore point. The reading is repeated if etcd has started on the point's
+  /// file in the meantime.
   interface Reading<T> {
     T of(BuiltPoint point, ReadTx rows) throws IOException;
   }
@@ -44,7 +49,7 @@ public final class PlanDb {
     this.directories = directories;
   }
 
-  /// Notes that a member was built from the point of a plan.
+  /// Remembers where a restore point's file has moved when a new member was built from it.
   void noteStaged(Plan plan, BuiltPoint point, MemberDir stage) throws IOException {
     moved =
         Files.exists(point.file())
@@ -68,7 +73,8 @@ public final class PlanDb {
     }
   }
 
-  /// {@return how the point's objects of Kubernetes are encrypted} The answer is remembered.
+  /// Returns the kinds of encryption that the Kubernetes objects in a restore point use. The answer
+  /// is cached for each plan.
   Set<Encryption> encryptions(Plan plan, Verdict verdict) throws IOException {
     Set<Encryption> used = encryptionsByPlan.get(plan.id());
     if (used == null) {
@@ -78,7 +84,8 @@ public final class PlanDb {
     return used;
   }
 
-  /// A service manager may start etcd at any moment, so the file is checked again afterwards.
+  /// A service manager may start etcd at any moment, so the new member's db is checked for changes
+  /// both before and after the restore point is read from it.
   private <T> Optional<T> readIn(MemberDir place, Moved file, Reading<T> reading)
       throws IOException {
     Optional<Meta> state = findUntouched(place, file);

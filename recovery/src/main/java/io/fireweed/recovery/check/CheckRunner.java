@@ -13,7 +13,8 @@ import java.util.function.Consumer;
 /// Runs one named safety check. A check refuses by throwing, which no runner catches.
 @FunctionalInterface
 interface CheckRunner {
-  /// Ends the command with any failure of a check.
+  /// The strict runner ends the command whenever a safety check fails, even for unreadable
+  /// evidence.
   CheckRunner STRICT = (_, check) -> check.run();
 
   @FunctionalInterface
@@ -24,7 +25,8 @@ interface CheckRunner {
   /// @param danger what the check looks for, in words that follow "could not check for"
   void run(String danger, Check check) throws IOException;
 
-  /// Skips each check whose evidence cannot be read, and remembers its name.
+  /// Skips each safety check whose evidence cannot be read, and remembers the check's name for a
+  /// warning.
   final class Skipping implements CheckRunner {
     private final Map<String, List<String>> skippedByCause = new LinkedHashMap<>();
 
@@ -40,7 +42,7 @@ interface CheckRunner {
       }
     }
 
-    /// Gives one warning for each cause.
+    /// Warns of the skipped safety checks, with one warning for all checks that had the same cause.
     void report(Consumer<String> warnings) {
       skippedByCause.forEach(
           (cause, dangers) ->

@@ -20,21 +20,25 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/// Detects backups that end with writes of this directory's members, but from unknown addresses.
+/// Detects that the newest backups may come from a clone: they show the member ids of this
+/// machine's data directory, but at addresses that the directory does not list.
 ///
 /// A clone with all saved writes looks like production until production writes again. A cluster
 /// that was moved looks the same, so only the operator can decide.
 public record CloneBackups(Node node) {
-  /// Refuses to replace this directory with those backups, unless the operator has decided.
+  /// Refuses to replace the data directory with backups that may come from a clone, unless the
+  /// operator has decided with `--directory` or `--history`.
   public void requireNone() throws IOException {
     Optional<WalMetadata> own = node.directories().findWholeIdentity();
-    if (own.isEmpty()
-        || node.options().directory() != NodeOptions.Directory.ASK
-        || node.options().history().isPresent()) {
+    boolean hasOperatorDecided =
+        node.options().directory() != NodeOptions.Directory.ASK
+            || node.options().history().isPresent();
+    if (own.isEmpty() || hasOperatorDecided) {
       return;
     }
     List<Peer> voters = node.directories().findVoters(node.machine().place());
-    // Whoever calls this member lost has been told that it has moved.
+    // An operator who names this member in `--lost` has already been told that the member has
+    // moved.
     if (voters.stream()
         .anyMatch(
             one -> one.id() == own.get().nodeId() && node.options().decisions().callsLost(one))) {
@@ -55,19 +59,12 @@ public record CloneBackups(Node node) {
         head -> !Collections.disjoint(known, Address.all(head.listedAddresses()));
     Optional<Folder> here = findFurthest(generation, isHere);
     Optional<Folder> there =
-        findFurthest(
-                generation,
-                isHere
-                    .negate()
-                    .and(head -> !head.listedAddresses().isEmpty())
-                    .and(
-                        head ->
-                            voters.stream()
-                                .anyMatch(one -> head.members().listed().containsKey(one.id()))))
+        findFurthest(generation, head -> !isHere.test(head) && listsAnyOf(voters, head))
             .filter(folder -> !folder.machine().equals(node.machine().id()));
-    if (here.isPresent()
-        && there.isPresent()
-        && there.get().lastRevision() > here.get().lastRevision()) {
+    if (here.isEmpty() || there.isEmpty()) {
+      return;
+    }
+    if (there.get().lastRevision() > here.get().lastRevision()) {
       throw new Finding(
               Code.BACKUPS_MAY_BE_OF_CLONE,
               "the newest backups do not come from the members that %s lists; those after revision %d are from %s, by the machine %s: that is a clone, or the cluster has moved there"
@@ -80,6 +77,13 @@ public record CloneBackups(Node node) {
                   .formatted(ShellWord.of(there.get().cluster() + "/" + there.get().machine())))
           .refusal();
     }
+  }
+
+  private static boolean listsAnyOf(List<Peer> voters, Head head) {
+    if (head.listedAddresses().isEmpty()) {
+      return false;
+    }
+    return voters.stream().anyMatch(voter -> head.members().listed().containsKey(voter.id()));
   }
 
   private static Optional<Folder> findFurthest(

@@ -11,6 +11,7 @@ import io.fireweed.client.Endpoint;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Finding;
 import io.fireweed.format.schema.ClusterId;
+import io.fireweed.format.schema.MemberRow;
 import io.fireweed.recovery.context.Node;
 import io.fireweed.recovery.evidence.BackupLineage;
 import io.fireweed.recovery.evidence.StandbyCheck;
@@ -38,12 +39,13 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Decides whether a running cluster is the right one. `node start`, `wait`, `join`, `recover` and
-/// `doctor` all use this check, so that none accepts or recommends what another refuses.
+/// Decides whether a running cluster is the cluster that this machine should belong to. `node
+/// start`, `wait`, `join`, `recover` and `doctor` all use this check, so that no command accepts or
+/// recommends what another refuses.
 ///
-/// If two sides of a split both serve under one cluster id, neither is accepted. The other side is
-/// also looked for wherever a backup has seen a member in the last 30 days. Members that a head
-/// records as removed are refused while they list a silent member that went on without them.
+/// If two sides of a split both serve under one cluster id, neither side is accepted. The other
+/// side is also looked for wherever a backup has seen a member in the last 30 days. Members that a
+/// backup records as removed are refused while they list a silent member that went on without them.
 ///
 /// Members that answer only at their peer port are an objection if they have a higher revision, and
 /// belong to a cluster that no backup or plan knows, to the same restore, to this cluster with
@@ -61,15 +63,14 @@ public record ClusterCheck(
     OtherClusterNames names,
     Instant now,
     Consumer<String> unchecked) {
-  /// The outcome of the check.
   public sealed interface Result {}
 
-  /// The cluster is the right one, as far as the evidence goes.
+  /// The running cluster is accepted, because no evidence speaks against it.
   ///
   /// @param doubt a warning about what could not be proven
   public record Counts(Optional<Finding> doubt) implements Result {}
 
-  /// The member has stopped answering.
+  /// The cluster could not be judged, because its member stopped answering during the check.
   public record Unknown() implements Result {}
 
   public record Objection(Kind kind, Finding finding) implements Result {
@@ -79,13 +80,15 @@ public record ClusterCheck(
   }
 
   public enum Kind {
-    /// The backups and plans belong to another cluster.
+    /// The running cluster is not the cluster that the backups and recovery plans describe.
     NOT_SAVED,
-    /// Another cluster is running, and could equally be the right one.
+    /// A second cluster is running, and has an equally good claim to be the real cluster.
     RIVAL,
-    /// Members outside the cluster may have later writes. This is checked last.
+    /// Members outside the running cluster may have later writes than the cluster. This kind of
+    /// objection is looked for last.
     LEFT_BEHIND,
-    /// A member without a quorum answers, and does have later writes.
+    /// A member without a quorum answers, and is known to have writes that the running cluster
+    /// lacks.
     OUTVOTED;
 
     public boolean isLeftBehind() {
@@ -104,20 +107,29 @@ public record ClusterCheck(
     return switch (lineage.of(serving)) {
       case BackupLineage.Result.Unknown _ -> new Unknown();
       case BackupLineage.Result.Breaks(Finding finding) -> new Objection(Kind.NOT_SAVED, finding);
-      case BackupLineage.Result.Continues(Optional<Finding> doubt) -> {
-        serving.connection().unchecked().forEach(unchecked);
-        lineage.damagedReports(serving.clusterId()).forEach(unchecked);
-        Optional<Objection> other = findSavedElsewhere(serving);
-        if (other.isEmpty()
-            && !(lineage.catalog().folders().isEmpty() && lineage.allHeads().isEmpty())) {
-          other = findOther(probe, serving);
-        }
-        yield other.isPresent() ? other.get() : besideUnsaved(serving, doubt);
-      }
+      case BackupLineage.Result.Continues(Optional<Finding> doubt) ->
+          checkBeyondBackups(probe, serving, doubt);
     };
   }
 
-  /// {@return whether the cluster lacks saved writes, so that waiting cannot help}
+  private Result checkBeyondBackups(
+      ClientProbe probe, ClientProbe.Responder serving, Optional<Finding> doubt)
+      throws IOException {
+    serving.connection().unchecked().forEach(unchecked);
+    lineage.damagedReports(serving.clusterId()).forEach(unchecked);
+    Optional<Objection> other = findSavedElsewhere(serving);
+    if (other.isEmpty() && hasAnyBackups()) {
+      other = findOtherClusterOrMember(probe, serving);
+    }
+    return other.isPresent() ? other.get() : checkForUnsavedCluster(serving, doubt);
+  }
+
+  private boolean hasAnyBackups() throws IOException {
+    return !lineage.catalog().folders().isEmpty() || !lineage.allHeads().isEmpty();
+  }
+
+  /// Returns whether a running cluster lacks backed-up writes for certain, so that waiting longer
+  /// cannot get the cluster accepted.
   public boolean refutes(ClientProbe.Responder serving) throws IOException {
     return lineage.refutes(serving) || findSavedElsewhere(serving).isPresent();
   }
@@ -127,11 +139,14 @@ public record ClusterCheck(
       return Optional.empty();
     }
     Optional<Finding> lack = new StandbyCheck(machine, lineage, unchecked).findLack(serving);
-    return (lack.isPresent() ? lack : names.findLack(serving, lineage.catalog(), unchecked))
-        .map(found -> new Objection(Kind.NOT_SAVED, found));
+    if (lack.isEmpty()) {
+      lack = names.findLack(serving, lineage.catalog(), unchecked);
+    }
+    return lack.map(found -> new Objection(Kind.NOT_SAVED, found));
   }
 
-  /// {@return an objection if a member of a later cluster answers, even without a quorum}
+  /// Objects to a cluster if a member of a newer cluster answers, even if the newer cluster has no
+  /// quorum.
   Optional<Objection> findLater(ClientProbe probe, long cluster, long revision) throws IOException {
     List<PeerProbe.MemberRevision> ahead =
         probe.peers(unchecked).beyond(revision, id -> id != cluster);
@@ -140,8 +155,9 @@ public record ClusterCheck(
         : LaterCluster.of(lineage).findAmong(ahead, probe).map(ClusterCheck::leftBehind);
   }
 
-  /// A restored cluster counts as a rehearsal if this cluster was backed up or recovered after it.
-  private Result besideUnsaved(ClientProbe.Responder serving, Optional<Finding> doubt)
+  /// Objects if a restored cluster without backups runs beside the serving cluster. A restore that
+  /// looks like a rehearsal causes only a warning.
+  private Result checkForUnsavedCluster(ClientProbe.Responder serving, Optional<Finding> doubt)
       throws IOException {
     long cluster = serving.clusterId();
     Optional<UnsavedClusters.Found> found =
@@ -149,39 +165,43 @@ public record ClusterCheck(
     if (found.isEmpty()) {
       return new Counts(doubt);
     }
-    boolean isRehearsal =
-        plans
-                .findMaker(cluster)
-                .filter(plan -> plan.opening().time().isAfter(found.get().made()))
-                .isPresent()
-            || lineage.allHeads().stream()
-                .anyMatch(
-                    head ->
-                        head.clusterId() == cluster && head.reached().isAfter(found.get().made()));
-    return isRehearsal
-        ? new Counts(
-            Optional.of(
-                new Finding(
-                    Code.TWO_CLUSTERS,
-                    doubt.map(earlier -> earlier.message() + ". And ").orElse("")
-                        + "there is also "
-                        + found.get().told()
-                        + "; unless that is a rehearsal, stop one of the two",
-                    "")))
-        : leftBehind(OtherClusters.also(found.get().told()));
+    if (!isRehearsal(found.get(), cluster)) {
+      return leftBehind(OtherClusters.also(found.get().told()));
+    }
+    return new Counts(
+        Optional.of(
+            new Finding(
+                Code.TWO_CLUSTERS,
+                doubt.map(earlier -> earlier.message() + ". And ").orElse("")
+                    + "there is also "
+                    + found.get().told()
+                    + "; unless that is a rehearsal, stop one of the two",
+                "")));
   }
 
-  /// {@return an objection if the members disagree} `--accept-other-history` does not overrule it.
+  /// A restored cluster counts as a rehearsal if the serving cluster was backed up or recovered
+  /// after that restore.
+  private boolean isRehearsal(UnsavedClusters.Found restored, long serving) throws IOException {
+    Optional<Plan> maker = plans.findMaker(serving);
+    if (maker.isPresent() && maker.get().opening().time().isAfter(restored.made())) {
+      return true;
+    }
+    return lineage.allHeads().stream()
+        .anyMatch(head -> head.clusterId() == serving && head.reached().isAfter(restored.made()));
+  }
+
+  /// Objects if the members of one cluster id have split into sides that disagree.
+  /// `--accept-other-history` does not overrule this objection.
   public Optional<Objection> findSplit(ClientProbe probe, long cluster) throws IOException {
     Optional<String> split = probe.findSplit(cluster);
-    return (split.isPresent()
-            ? split
-            : former().findWider(probe, cluster, wider -> wider.findSplit(cluster)))
-        .map(
-            found -> new Objection(Kind.RIVAL, Code.CLUSTER_SPLIT, found, ClientProbe.AFTER_SPLIT));
+    if (split.isEmpty()) {
+      split = former().findWider(probe, cluster, wider -> wider.findSplit(cluster));
+    }
+    return split.map(
+        found -> new Objection(Kind.RIVAL, Code.CLUSTER_SPLIT, found, ClientProbe.AFTER_SPLIT));
   }
 
-  /// {@return an objection if the cluster is recovered under another `cluster.name`}
+  /// Objects if a recovery plan for the same cluster exists under another `cluster.name`.
   public Optional<Objection> findRenamed() throws IOException {
     return RenamedPlan.find(plans, lineage.catalog(), Optional.empty(), now)
         .map(
@@ -193,29 +213,34 @@ public record ClusterCheck(
                     renamed.advice() + ". If that was for a clone, first: fireweed backup"));
   }
 
-  /// {@return an objection to starting a cluster that is down, because a second one may be running}
+  /// Objects to starting a stopped cluster if a second cluster may be running in its place.
   ///
-  /// If this cluster has backups, a restored cluster that does not respond counts as a rehearsal.
+  /// If the stopped cluster has backups, a restored cluster that does not respond counts as a
+  /// rehearsal.
   Optional<Objection> findBeforeStart(long cluster, List<Peer> voters) throws IOException {
     Optional<RestoreRecord> restore = findNewRestore(cluster);
-    return (restore.isPresent()
-            ? others()
-                .findBeside(restore.get(), voters, Set.of(Network.Port.OPEN, Network.Port.SILENT))
-            : others().findUnsaved(cluster, voters, Set.of(Network.Port.OPEN)))
+    if (restore.isPresent()) {
+      return others()
+          .findBeside(restore.get(), voters, Set.of(Network.Port.OPEN, Network.Port.SILENT))
+          .map(ClusterCheck::leftBehind);
+    }
+    return others()
+        .findUnsaved(cluster, voters, Set.of(Network.Port.OPEN))
         .map(ClusterCheck::leftBehind);
   }
 
-  /// {@return the `fireweed restore` that created a cluster, until a backup has seen no second
-  /// cluster beside it}
+  /// Finds the `fireweed restore` that created a cluster, as long as the old cluster may still be
+  /// running. The result is empty once the restored cluster has backups, and they report no second
+  /// cluster.
   private Optional<RestoreRecord> findNewRestore(long cluster) throws IOException {
     List<Head> heads =
         lineage.allHeads().stream().filter(head -> head.clusterId() == cluster).toList();
-    boolean isSettled =
-        (lineage.catalog().hasBackupsOf(cluster) || lineage.other().hasBackupsOf(cluster))
-            && heads.stream().noneMatch(head -> head.has(Alarm.Kind.BESIDE));
-    return isSettled
-        ? Optional.empty()
-        : lineage.restoresByHand(cluster).reversed().stream().findFirst();
+    boolean hasBackups =
+        lineage.catalog().hasBackupsOf(cluster) || lineage.other().hasBackupsOf(cluster);
+    if (hasBackups && heads.stream().noneMatch(head -> head.has(Alarm.Kind.BESIDE))) {
+      return Optional.empty();
+    }
+    return lineage.restoresByHand(cluster).reversed().stream().findFirst();
   }
 
   private static Objection leftBehind(Finding found) {
@@ -243,8 +268,8 @@ public record ClusterCheck(
         + replacing.howToAbandon();
   }
 
-  private Optional<Objection> findOther(ClientProbe probe, ClientProbe.Responder serving)
-      throws IOException {
+  private Optional<Objection> findOtherClusterOrMember(
+      ClientProbe probe, ClientProbe.Responder serving) throws IOException {
     Optional<Objection> other = findSecondMatch(probe, serving.clusterId());
     if (other.isEmpty()) {
       other = findBesideRestore(probe, serving).map(ClusterCheck::leftBehind);
@@ -313,30 +338,34 @@ public record ClusterCheck(
         .map(ClusterCheck::outvoted);
   }
 
-  /// Asks the members that answer only at their peer port. A member with the same member list is
-  /// left out, because it will soon follow the leader.
+  /// Looks for later writes on members that answer only at their peer port. A member with the same
+  /// member list as the serving cluster is ignored, because it will soon follow the leader.
   private Optional<Objection> findAtPeerPort(ClientProbe probe, ClientProbe.Responder serving)
       throws IOException {
     Set<Long> listed = serving.members().stream().map(Member::getID).collect(Collectors.toSet());
-    return probe
-        .peers(unchecked)
-        .with(former().peerUrls(cluster -> cluster == serving.clusterId()))
-        .peerOnlyBeyond(
-            serving.status().getHeader().getRevision(),
-            cluster ->
-                cluster.id().value() == serving.clusterId()
-                    && !cluster.members().stream()
-                        .map(row -> row.id().value())
-                        .collect(Collectors.toSet())
-                        .equals(listed))
-        .stream()
-        .filter(one -> serving.findRevision().filter(now -> now < one.revision()).isPresent())
-        .findFirst()
-        .map(
-            one ->
-                outvoted(
-                    "a member at %s has no quorum, and has writes up to revision %d that the serving members lack, as after --force-new-cluster"
-                        .formatted(one.endpoint(), one.revision())));
+    List<PeerProbe.MemberRevision> ahead =
+        probe
+            .peers(unchecked)
+            .with(former().peerUrls(cluster -> cluster == serving.clusterId()))
+            .peerOnlyBeyond(
+                serving.status().getHeader().getRevision(),
+                cluster ->
+                    cluster.id().value() == serving.clusterId()
+                        && !hasIds(cluster.members(), listed));
+    for (PeerProbe.MemberRevision member : ahead) {
+      Optional<Long> current = serving.findRevision();
+      if (current.isPresent() && current.get() < member.revision()) {
+        return Optional.of(
+            outvoted(
+                "a member at %s has no quorum, and has writes up to revision %d that the serving members lack, as after --force-new-cluster"
+                    .formatted(member.endpoint(), member.revision())));
+      }
+    }
+    return Optional.empty();
+  }
+
+  private static boolean hasIds(List<MemberRow> members, Set<Long> ids) {
+    return members.stream().map(row -> row.id().value()).collect(Collectors.toSet()).equals(ids);
   }
 
   private static Objection outvoted(String found) {
@@ -349,7 +378,8 @@ public record ClusterCheck(
 
   /// {@return an objection if a listed member does not respond, and a backup saw it diverge}
   ///
-  /// Members that a forced member has removed do not know that, and form a quorum of their own.
+  /// A member started with `--force-new-cluster` removes the other members without their knowledge,
+  /// so they can still form a quorum of their own.
   private Optional<Objection> findDivergedMember(ClientProbe probe, ClientProbe.Responder serving)
       throws IOException {
     List<Member> listed = serving.members();

@@ -22,22 +22,24 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Detects a plan that is left from an earlier outage. A plan stays open for a day, even if its
-/// outage has ended in another way. `--plan` confirms that the operator still wants it.
+/// Detects a recovery plan that is left from an earlier outage. A plan stays open for a day, even
+/// if its outage has ended in another way. `--plan` confirms that the operator still wants the
+/// plan.
 ///
 /// A plan looks forgotten in these cases:
 ///
 /// - It has `--at`, and the cluster was still backed up 30 minutes after the plan was written.
 /// - It has `--lost` or `--without`, and the cluster was backed up more than a minute later.
-/// - It is one of these two kinds, and is dated that far in the future.
-/// - No member is in yet, and another cluster has since been backed up beyond the plan's backups,
-///   or for 30 minutes. Without `--at` and `--history`, the first backup of a recovered cluster
-///   counts too, from a minute before the plan.
+/// - It has one of those flags, and is dated in the future by more than the same margin.
+/// - No member has joined yet, and another cluster has since been backed up beyond the plan's
+///   backups, or for 30 minutes. Without `--at` and `--history`, the first backup of a recovered
+///   cluster counts too, from a minute before the plan.
 public record ForgottenPlan(Node node, Plan plan) {
 
   private static final String AHEAD = "it was dated by a clock that is ahead of this machine's";
 
-  /// Refuses a plan after which the backups have gone on.
+  /// Refuses a recovery plan that seems to be left from an earlier outage, because backups were
+  /// made after the plan was written.
   public void requireNone() throws IOException {
     if (node.options().plan().isPresent() || !plan.having(Step.IN).isEmpty()) {
       return;
@@ -48,12 +50,13 @@ public record ForgottenPlan(Node node, Plan plan) {
       if (plan.opening().at().isPresent()) {
         requireRecent(plan.opening().at().get());
       } else {
-        requireNoneBack();
+        requireLeftOutStillGone();
       }
     }
   }
 
-  /// Refuses to start the cluster of a fixed point beside one that was restored by hand meanwhile.
+  /// Refuses to start a plan's cluster if another cluster, such as a cluster restored by hand, has
+  /// begun to serve in its place.
   public void requireNoOtherServing() throws IOException {
     Optional<Long> made = plan.findClusterId();
     long point = plan.findVerdict().map(verdict -> verdict.offer().revision()).orElse(0L);
@@ -61,7 +64,8 @@ public record ForgottenPlan(Node node, Plan plan) {
       return;
     }
     try (ClientProbe probe = node.probeClients(List.of(), ClientProbe.Wait.BRIEFLY)) {
-      // A member that has started empty in the middle of a recovery is no reason.
+      // A member that has started empty during the recovery is no reason to refuse, so only a
+      // cluster that has reached the restore point's revision counts.
       Optional<ClientProbe.Responder> other =
           probe
               .findServing(id -> id != made.get() && !plan.opening().oldClusters().contains(id))
@@ -86,7 +90,9 @@ public record ForgottenPlan(Node node, Plan plan) {
     return node.backups().catalog().folders();
   }
 
-  /// A member that starts empty during a recovery is backed up too, which is no reason to refuse.
+  /// Refuses a recovery plan whose backup history is gone, or has been overtaken by another
+  /// cluster's backups. A backup of a member that merely started empty during the recovery is no
+  /// reason to refuse.
   private void requireNoLaterHistory() throws IOException {
     String history = plan.opening().history();
     if (folders().stream().noneMatch(folder -> history.startsWith(folder.id()))) {
@@ -100,21 +106,35 @@ public record ForgottenPlan(Node node, Plan plan) {
     ClusterGenerations generations = new ClusterGenerations(node.backups().catalog());
     Optional<Long> made = plan.findClusterId();
     for (Folder folder : folders()) {
-      boolean isOwn =
-          own.folders().stream().anyMatch(one -> one.history().equals(folder.history()))
-              || (made.isPresent() && made.equals(folder.findClusterId()));
-      boolean isBeyond =
-          folder.lastRevision() > own.lastRevision()
-              && folder.record().filter(this::isNew).isPresent();
-      // A replaced cluster's backup that is dated after this moment shows only a wrong clock.
-      boolean isLate =
-          isBackedUpAfter(folder, GracePeriods.SWITCHOVER)
-              && !(folder.reached().isAfter(node.now().plus(GracePeriods.CLOCK_SKEW))
-                  && generations.isReplaced(folder));
-      if (!isOwn && (isBeyond || isLate)) {
+      if (isOfPlan(folder, own, made)) {
+        continue;
+      }
+      if (isNewAndBeyond(folder, own) || isBackedUpLongAfterPlan(folder, generations)) {
         throw overtakenBy(folder);
       }
     }
+  }
+
+  private static boolean isOfPlan(
+      Folder folder, ClusterGeneration restored, Optional<Long> newCluster) {
+    if (restored.folders().stream().anyMatch(own -> own.history().equals(folder.history()))) {
+      return true;
+    }
+    return newCluster.isPresent() && newCluster.equals(folder.findClusterId());
+  }
+
+  private boolean isNewAndBeyond(Folder folder, ClusterGeneration own) {
+    return folder.lastRevision() > own.lastRevision()
+        && folder.record().filter(this::isNew).isPresent();
+  }
+
+  private boolean isBackedUpLongAfterPlan(Folder folder, ClusterGenerations generations) {
+    if (!isBackedUpAfter(folder, GracePeriods.SWITCHOVER)) {
+      return false;
+    }
+    // A backup of a replaced cluster that is dated in the future shows only that a clock was wrong.
+    boolean isInFuture = folder.reached().isAfter(node.now().plus(GracePeriods.CLOCK_SKEW));
+    return !isInFuture || !generations.isReplaced(folder);
   }
 
   /// Refuses a plan that was written before the first backup of the cluster that it replaces,
@@ -132,16 +152,23 @@ public record ForgottenPlan(Node node, Plan plan) {
               .filter(
                   folder -> BackupLineage.isOf(folder, cluster) && folder.findNewest().isPresent())
               .toList();
-      if (!saved.isEmpty()
-          && node.plans()
-              .findMaker(cluster)
-              .filter(maker -> !maker.has(Step.ABANDONED, ""))
-              .isPresent()
-          && saved.stream().allMatch(this::wasUnknownAtOpening)
+      if (saved.isEmpty() || !isRecoveredAndKept(cluster)) {
+        continue;
+      }
+      if (saved.stream().allMatch(this::wasUnknownAtOpening)
           && saved.getFirst().lastRevision() > node.generationOf(plan).lastRevision()) {
         throw overtakenBy(saved.getFirst());
       }
     }
+  }
+
+  private boolean isRecoveredAndKept(long cluster) throws IOException {
+    Optional<Plan> maker = node.plans().findMaker(cluster);
+    return maker.isPresent() && !maker.get().has(Step.ABANDONED, "");
+  }
+
+  private boolean hasBackupAfter(Duration time) {
+    return folders().stream().anyMatch(folder -> isBackedUpAfter(folder, time));
   }
 
   private boolean wasUnknownAtOpening(Folder folder) {
@@ -161,18 +188,19 @@ public record ForgottenPlan(Node node, Plan plan) {
             + plan.id());
   }
 
-  /// Recorded restores are left to `SuccessorSearch`.
+  /// Returns whether a backup history began after the plan, or belongs to a cluster that the plan
+  /// does not replace. `SuccessorSearch` checks the histories that began with a recorded restore.
   private boolean isNew(HistoryRecord record) {
-    return record.restore().isEmpty()
-        && (record.time().isAfter(plan.opening().time())
-            || !plan.opening().oldClusters().contains(record.clusterId()));
+    if (record.restore().isPresent()) {
+      return false;
+    }
+    return record.time().isAfter(plan.opening().time())
+        || !plan.opening().oldClusters().contains(record.clusterId());
   }
 
   private void requireRecent(long revision) {
     boolean isAhead = plan.opening().time().isAfter(node.now().plus(GracePeriods.SWITCHOVER));
-    if (isAhead
-        || folders().stream()
-            .anyMatch(folder -> isBackedUpAfter(folder, GracePeriods.SWITCHOVER))) {
+    if (isAhead || hasBackupAfter(GracePeriods.SWITCHOVER)) {
       throw new RefusedException(
           Code.PLAN_OUTDATED,
           "plan %s goes back to revision %d, and may no longer be wanted: %s"
@@ -189,8 +217,9 @@ public record ForgottenPlan(Node node, Plan plan) {
     }
   }
 
-  /// Machines that were given up may have come back with the cluster, and have its newest writes.
-  private void requireNoneBack() {
+  /// Refuses a plan that leaves machines out, if the cluster was backed up after the plan was
+  /// written. Those machines may have come back with the cluster, and may have its newest writes.
+  private void requireLeftOutStillGone() {
     OperatorDecisions now = node.options().decisions();
     List<String> leftOut =
         Stream.concat(
@@ -202,10 +231,10 @@ public record ForgottenPlan(Node node, Plan plan) {
             .distinct()
             .toList();
     boolean isAhead = plan.opening().time().isAfter(node.now().plus(GracePeriods.CLOCK_SKEW));
-    if (!leftOut.isEmpty()
-        && (isAhead
-            || folders().stream()
-                .anyMatch(folder -> isBackedUpAfter(folder, GracePeriods.CLOCK_SKEW)))) {
+    if (leftOut.isEmpty()) {
+      return;
+    }
+    if (isAhead || hasBackupAfter(GracePeriods.CLOCK_SKEW)) {
       throw new RefusedException(
           Code.PLAN_OUTDATED,
           "plan %s leaves out %s, and may be left from an earlier outage: %s"

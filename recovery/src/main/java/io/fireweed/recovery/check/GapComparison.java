@@ -23,11 +23,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/// Compares the newest backups of a cluster with encrypted backups that end in a gap before them.
+/// Compares the newest backups of a cluster with older, encrypted backups from which a gap
+/// separates them.
 ///
-/// A cluster that was set back, and has compacted before its next backup, matches that backup. Only
-/// the rows of the newest point show what it has lost, so that point is built, as in `doctor`.
-/// That reads a base: it is done only if such backups exist, and once for the same ones.
+/// A cluster that was rolled back, and has compacted before its next backup, matches that backup.
+/// Only the keys of the newest restore point show what the cluster has lost, so that point is
+/// built, as in `doctor`. Building reads a full snapshot, so it happens only if backups before a
+/// gap exist, and only once for the same backups.
 public final class GapComparison {
   private final ScratchFolders folders;
   private final Progress progress;
@@ -35,14 +37,15 @@ public final class GapComparison {
   private List<String> compared = List.of();
   private Optional<Finding> found = Optional.empty();
 
-  /// @param unchecked gets a warning if the point cannot be built
+  /// @param unchecked gets a warning if the newest restore point cannot be built for the comparison
   public GapComparison(ScratchFolders folders, Progress progress, Consumer<String> unchecked) {
     this.folders = folders;
     this.progress = progress;
     this.unchecked = unchecked;
   }
 
-  /// {@return how a cluster contradicts the backups before a gap; nothing without the identity}
+  /// Finds a contradiction between a cluster and its encrypted backups from before a gap. Nothing
+  /// is found without the decryption key.
   public Optional<Finding> findContradiction(ClusterCheck check, long cluster) throws IOException {
     BackupLineage lineage = check.lineage();
     List<String> earlier = unopened(lineage.catalog(), cluster);
@@ -56,7 +59,8 @@ public final class GapComparison {
     return found;
   }
 
-  /// {@return the ids of the folders that only this command can compare}
+  /// Returns the ids of the backup folders that backup runs could not compare for lack of the
+  /// decryption key. The list is empty if this command lacks the key too.
   private static List<String> unopened(Catalog catalog, long cluster) throws IOException {
     List<String> ids = new ArrayList<>();
     if (catalog.repository().keys().hasIdentity()) {
@@ -74,19 +78,20 @@ public final class GapComparison {
   private Optional<Finding> compare(BackupLineage lineage, String name, List<String> earlier)
       throws IOException {
     try (Scratch scratch = folders.newScratch()) {
-      List<String> line =
+      List<String> generation =
           new Backups(lineage.catalog(), name, scratch, progress)
               .read(new Moment.Latest(), lineage.history())
               .line();
-      // The history that the operator has named was parted from all that went on.
-      return earlier.containsAll(line)
-          ? Optional.of(
-              new Finding(
-                  Code.CLUSTER_CONTRADICTS_BACKUPS,
-                  "the running cluster lacks writes of history %s, as after a start from old copies"
-                      .formatted(line.getFirst()),
-                  "stop etcd on every machine, and then on each machine: fireweed node recover"))
-          : Optional.empty();
+      if (!earlier.containsAll(generation)) {
+        return Optional.empty();
+      }
+      // The history that `--history` names ends before the gap, and no later backup continues it.
+      return Optional.of(
+          new Finding(
+              Code.CLUSTER_CONTRADICTS_BACKUPS,
+              "the running cluster lacks writes of history %s, as after a start from old copies"
+                  .formatted(generation.getFirst()),
+              "stop etcd on every machine, and then on each machine: fireweed node recover"));
     } catch (Fault | IOException failure) {
       if (Lookup.isInterruption(failure)) {
         throw failure;

@@ -24,6 +24,7 @@ import io.fireweed.recovery.probe.ClientProbe;
 import io.fireweed.restore.compare.RestoreGraph;
 import io.fireweed.restore.plan.Peer;
 import io.fireweed.restore.plan.Plan;
+import io.fireweed.restore.plan.Roster;
 import io.fireweed.restore.plan.Step;
 import io.fireweed.restore.salvage.UncommittedTail;
 import java.io.IOException;
@@ -33,7 +34,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Refuses a join without a plan if it would lose writes that only this machine has.
+/// Refuses to join this machine to a running cluster, outside a recovery plan, if the join would
+/// lose writes that only this machine has.
 ///
 /// @param serving a member of the cluster that is to be joined
 public record JoinCheck(Node node, ClientProbe.Responder serving) {
@@ -41,18 +43,21 @@ public record JoinCheck(Node node, ClientProbe.Responder serving) {
     if (node.options().directory() == NodeOptions.Directory.IGNORE) {
       return;
     }
-    Directories directories = node.directories();
-    if (directories
-            .findIdentity()
-            .filter(own -> own.clusterId() == serving.clusterId() && isListed(own.nodeId()))
-            .isEmpty()
-        || !directories.isInUse()) {
-      requireOfDataDirectory();
-      requireNothingSpooled();
-      requireOfOthers(node.nearbyDirectories());
-    } else {
+    if (isRunningInCluster()) {
       requireOfNeighbours();
+      return;
     }
+    requireOfDataDirectory();
+    requireNothingSpooled();
+    requireOfOthers(node.nearbyDirectories());
+  }
+
+  private boolean isRunningInCluster() throws IOException {
+    Optional<WalMetadata> own = node.directories().findIdentity();
+    if (own.isEmpty() || own.get().clusterId() != serving.clusterId()) {
+      return false;
+    }
+    return isListed(own.get().nodeId()) && node.directories().isInUse();
   }
 
   /// Checks the directories that the operator has moved aside, for a member that keeps its id. A
@@ -66,7 +71,8 @@ public record JoinCheck(Node node, ClientProbe.Responder serving) {
           || identity.filter(one -> one.clusterId() == serving.clusterId()).isEmpty()) {
         others.add(other);
       } else if (isOfTheBackups() && new MovedAside(node).isReplacedByHand(other)) {
-        // Members that were replaced one by one look like a forced start, so only proof counts.
+        // A cluster whose members were replaced one by one looks as if it came from
+        // `--force-new-cluster`, so only writes that are provably missing count here.
         requireNoLack(new LeftoverDirectory(node, other), serving.clusterId(), false, false);
       }
     }
@@ -74,7 +80,10 @@ public record JoinCheck(Node node, ClientProbe.Responder serving) {
   }
 
   private void requireOfOthers(List<MemberDir> others) throws IOException {
-    for (MemberDir other : isOfTheBackups() ? others : List.<MemberDir>of()) {
+    if (!isOfTheBackups()) {
+      return;
+    }
+    for (MemberDir other : others) {
       if (isMovedAside(other)) {
         if (!wasUndone(other)) {
           requireContained(Optional.of(other));
@@ -91,23 +100,40 @@ public record JoinCheck(Node node, ClientProbe.Responder serving) {
     }
   }
 
-  /// Checks only the data directory. A plain start puts no spool at risk.
+  /// Refuses if the data directory has writes that the running cluster lacks. The spool is not
+  /// checked here, because merely starting a member does not endanger the spool.
   void requireOfDataDirectory() throws IOException {
     Directories directories = node.directories();
     Optional<WalMetadata> own = directories.findIdentity();
     Optional<Plan> maker = node.plans().findMaker(serving.clusterId());
-    if (own.isEmpty()
-        && maker.isPresent()
-        && directories.findRemains().isPresent()
-        && directories.findVoters(directories.place()).stream()
-            .noneMatch(voter -> isListed(voter.id()))) {
-      // A db without its log names no cluster, and this one is from before the plan.
+    if (own.isPresent()) {
+      requireOfIdentifiedDirectory(own.get());
+    } else if (maker.isPresent() && hasDbOfUnlistedMembers()) {
+      // A db without its WAL has no cluster id. The running cluster lists none of the db's voters,
+      // so the db dates from before the recovery plan.
       requireNothingUnreported(maker.get());
-    } else if (own.isPresent() && own.get().clusterId() != serving.clusterId()) {
-      requireNothingOwn(own.get().clusterId());
-    } else if (own.isPresent() && isListed(own.get().nodeId())) {
-      requireNotForced(own.get());
-      // A join leaves nothing but ids until its member has started.
+    } else {
+      requireContained(directories.findRemains());
+    }
+  }
+
+  private boolean hasDbOfUnlistedMembers() throws IOException {
+    return node.directories().findRemains().isPresent()
+        && !hasListedVoter(node.directories().place());
+  }
+
+  private boolean hasListedVoter(MemberDir place) throws IOException {
+    return node.directories().findVoters(place).stream().anyMatch(voter -> isListed(voter.id()));
+  }
+
+  private void requireOfIdentifiedDirectory(WalMetadata own) throws IOException {
+    Directories directories = node.directories();
+    if (own.clusterId() != serving.clusterId()) {
+      requireNothingOwn(own.clusterId());
+    } else if (isListed(own.nodeId())) {
+      requireNotForced(own);
+      // A directory that `node join` has prepared holds only ids until its member starts, so it has
+      // no writes to compare.
       if (Files.exists(directories.place().db()) || directories.logEnd() > 0) {
         requireContained(directories.findRemains());
       }
@@ -116,7 +142,8 @@ public record JoinCheck(Node node, ClientProbe.Responder serving) {
     }
   }
 
-  /// `fireweed restore` knows the spool of its own machine only.
+  /// Refuses if this machine's spool has writes that the restored cluster lacks. `fireweed restore`
+  /// sees only the spool of the machine on which it runs.
   private void requireNothingSpooled() throws IOException {
     for (KeptHead kept : node.files().keptHeads()) {
       Optional<String> found = kept.spooled().isEmpty() ? Optional.empty() : findLack(kept);
@@ -132,7 +159,7 @@ public record JoinCheck(Node node, ClientProbe.Responder serving) {
     }
   }
 
-  /// {@return what shows that the serving cluster was made without the end of a spool}
+  /// Finds evidence that the running cluster was restored without the last writes in a spool.
   private Optional<String> findLack(KeptHead kept) throws IOException {
     Optional<RestoreRecord> restore = findRestore(kept.head().clusterId());
     if (restore.isPresent()) {
@@ -140,21 +167,32 @@ public record JoinCheck(Node node, ClientProbe.Responder serving) {
           .filter(one -> one.lacks(kept.revision()))
           .map(one -> "it was restored from revision " + one.revision());
     }
-    // A machine that has missed only the last plan is told after its join.
+    // A machine that has missed only the last recovery plan is not refused here. Its missing writes
+    // are reported after the join.
     Plan replacing = node.plans().replaced().get(kept.head().clusterId());
     boolean isToldLater =
         replacing != null && replacing.findClusterId().equals(Optional.of(serving.clusterId()));
-    return !isToldLater && isOfTheBackups() && isBeyondAll(kept.revision())
-        ? Optional.of("it was restored, no backup or plan has those writes")
-        : Optional.empty();
+    if (isToldLater || !isOfTheBackups() || !isBeyondAll(kept.revision())) {
+      return Optional.empty();
+    }
+    return Optional.of("it was restored, no backup or plan has those writes");
   }
 
-  /// {@return whether a revision is from before a bump, and no backup or plan has reached it}
+  /// Returns whether a revision dates from before the running cluster was restored, and is higher
+  /// than any backup or recovery plan had reached.
   private boolean isBeyondAll(long revision) throws IOException {
-    return revision > 1
-        && RestoreGraph.isBumpBetween(revision, serving.status().getHeader().getRevision())
-        && new PreRestoreDirectory(node.backups().catalog(), node.plans().all())
-            .isBeyondAll(revision);
+    if (revision <= 1 || !RestoreGraph.isBumpBetween(revision, servingRevision())) {
+      return false;
+    }
+    return preRestore().isBeyondAll(revision);
+  }
+
+  private PreRestoreDirectory preRestore() {
+    return new PreRestoreDirectory(node.backups().catalog(), node.plans().all());
+  }
+
+  private long servingRevision() {
+    return serving.status().getHeader().getRevision();
   }
 
   private boolean isOfTheBackups() {
@@ -165,57 +203,71 @@ public record JoinCheck(Node node, ClientProbe.Responder serving) {
     return serving.members().stream().anyMatch(one -> one.getID() == member);
   }
 
-  /// {@return whether the operator has moved a directory aside, and its writes are still wanted} A
-  /// command compares what it moves, and a restore of an earlier point gives writes up on purpose.
+  /// Returns whether the operator has moved a directory aside whose writes the running cluster
+  /// should have.
   private boolean isMovedAside(MemberDir other) throws IOException {
     Directories directories = node.directories();
     Optional<WalMetadata> identity = directories.findIdentity(other);
-    return NearbyDirectories.findTag(other).isEmpty()
-        && node.isRecent(other)
-        && (identity.isEmpty()
-            ? directories.findVoters(other).stream().anyMatch(voter -> isListed(voter.id()))
-            : identity.get().clusterId() == serving.clusterId()
-                || findRestore(identity.get().clusterId())
-                    .filter(RestoreRecord::isOfNewestPoint)
-                    .isPresent())
-        && !directories.isInUse(other);
+    if (!isRecentlyMovedByHand(other)) {
+      return false;
+    }
+    return leadsToServingCluster(other, identity) && !directories.isInUse(other);
   }
 
-  /// {@return whether a restore of an earlier point, under the same token, has given up its writes}
+  /// A directory that a Fireweed command has moved aside needs no check, because that command has
+  /// compared it.
+  private boolean isRecentlyMovedByHand(MemberDir other) throws IOException {
+    return NearbyDirectories.findTag(other).isEmpty() && node.isRecent(other);
+  }
+
+  private boolean leadsToServingCluster(MemberDir other, Optional<WalMetadata> identity)
+      throws IOException {
+    if (identity.isEmpty()) {
+      return hasListedVoter(other);
+    }
+    if (identity.get().clusterId() == serving.clusterId()) {
+      return true;
+    }
+    // A restore of an earlier point gives up the later writes on purpose.
+    Optional<RestoreRecord> restore = findRestore(identity.get().clusterId());
+    return restore.isPresent() && restore.get().isOfNewestPoint();
+  }
+
+  /// Returns whether a directory's writes were given up on purpose, by a restore that went back in
+  /// time and kept the cluster id.
   private boolean wasUndone(MemberDir other) throws IOException {
-    Optional<RestoreRecord> back =
-        findRestore(serving.clusterId())
-            .filter(restore -> !restore.isOfNewestPoint())
-            .filter(
-                restore -> restore.startRevision() <= serving.status().getHeader().getRevision());
-    return back.isPresent()
-        && node.dbOperations()
-            .findRevision(other, UncommittedTail.KEEP)
-            .filter(revision -> revision < back.get().startRevision())
-            .isPresent();
+    Optional<RestoreRecord> restore = findRestore(serving.clusterId());
+    if (restore.isEmpty() || restore.get().isOfNewestPoint()) {
+      return false;
+    }
+    long start = restore.get().startRevision();
+    if (servingRevision() < start) {
+      return false;
+    }
+    Optional<Long> revision = node.dbOperations().findRevision(other, UncommittedTail.KEEP);
+    return revision.isPresent() && revision.get() < start;
   }
 
-  /// {@return whether a directory is a copy of the current member, which the cluster still lists}
-  /// Then no other member can have been forced since.
+  /// Returns whether a directory is a copy of this machine's member, and the cluster still lists
+  /// that member. If so, no other member has been started with `--force-new-cluster` since the
+  /// copy.
   private boolean isCopyOfListed(MemberDir other) throws IOException {
     Optional<WalMetadata> own = node.directories().findIdentity();
-    return !other.equals(node.machine().place())
-        && own.equals(node.directories().findIdentity(other))
-        && own.filter(one -> isListed(one.nodeId())).isPresent();
+    if (other.equals(node.machine().place())
+        || !own.equals(node.directories().findIdentity(other))) {
+      return false;
+    }
+    return own.isPresent() && isListed(own.get().nodeId());
   }
 
-  /// {@return whether a moved directory belongs to a cluster whose newest point was restored}
+  /// Returns whether a directory that was moved aside belongs to an earlier cluster whose newest
+  /// backup was restored.
   ///
-  /// A machine that has missed the last plan reports its losses after the join instead.
+  /// The answer is false on a machine that has missed the last recovery plan, because such a
+  /// machine reports its missing writes after the join.
   private boolean isOfFormerCluster(MemberDir other) throws IOException {
     Directories directories = node.directories();
-    if (NearbyDirectories.findTag(other).isPresent()
-        || !node.isRecent(other)
-        || directories.isInUse(other)
-        || node.plans()
-            .findMaker(serving.clusterId())
-            .filter(plan -> !plan.has(Step.IN, node.machine().name()))
-            .isPresent()) {
+    if (!isRecentlyMovedByHand(other) || directories.isInUse(other) || hasMissedLastPlan()) {
       return false;
     }
     Optional<Long> cluster = directories.findIdentity(other).map(WalMetadata::clusterId);
@@ -223,17 +275,22 @@ public record JoinCheck(Node node, ClientProbe.Responder serving) {
         && node.restores().from(cluster.get()).stream().anyMatch(RestoreRecord::isOfNewestPoint);
   }
 
-  /// A bump compacts all earlier revisions, so only the counters of an older directory can be
-  /// compared.
+  private boolean hasMissedLastPlan() throws IOException {
+    Optional<Plan> maker = node.plans().findMaker(serving.clusterId());
+    return maker.isPresent() && !maker.get().has(Step.IN, node.machine().name());
+  }
+
+  /// Refuses a directory from before a restore if its revision or auth revision is higher than the
+  /// restore knew of. Keys cannot be compared, because the restore has compacted all earlier
+  /// revisions.
   private void requireEndKnown(MemberDir place) throws IOException {
     Revisions revisions =
         node.dbOperations()
             .findExtent(place, node.options().decisions().uncommitted())
             .orElse(Revisions.EMPTY);
     long here = revisions.revision();
-    if (RestoreGraph.isBumpBetween(here, serving.status().getHeader().getRevision())
-        && new PreRestoreDirectory(node.backups().catalog(), node.plans().all())
-            .hasUnknownUsers(revisions)) {
+    if (RestoreGraph.isBumpBetween(here, servingRevision())
+        && preRestore().hasUnknownUsers(revisions)) {
       throw refusal(
           new LeftoverDirectory(node, place),
           "the cluster was restored without the directory's last changes of users or roles");
@@ -245,15 +302,17 @@ public record JoinCheck(Node node, ClientProbe.Responder serving) {
     }
   }
 
-  /// {@return the `fireweed restore` that has made the serving cluster from the backups of another}
+  /// Finds the `fireweed restore` that created the running cluster from the backups of the given
+  /// cluster.
   private Optional<RestoreRecord> findRestore(long cluster) throws IOException {
     return node.plans().replaced().containsKey(cluster)
         ? Optional.empty()
         : node.restores().between(cluster, serving.clusterId()).stream().findFirst();
   }
 
-  /// A forced member may have lacked this member's last writes when it removed it. Members that
-  /// started empty or from old copies still list this member, and raft would overwrite its log.
+  /// Refuses if the running cluster lacks writes of a directory. The cluster may stem from
+  /// `--force-new-cluster` on a member that was behind. Its members may also have started empty or
+  /// from old copies, and raft would then overwrite this member's log.
   private void requireContained(Optional<MemberDir> place) throws IOException {
     if (place.isEmpty()) {
       return;
@@ -270,10 +329,7 @@ public record JoinCheck(Node node, ClientProbe.Responder serving) {
           node.dbOperations()
               .findRevision(place.get(), node.options().decisions().uncommitted())
               .orElse(0L);
-      // Under the old token, only the bump tells the directories of the two clusters apart.
-      if (cluster == serving.clusterId()
-          && (here >= restore.get().startRevision()
-              || serving.status().getHeader().getRevision() < restore.get().startRevision())) {
+      if (cluster == serving.clusterId() && !separatesFromCluster(restore.get(), here)) {
         restore = Optional.empty();
       } else if (here > restore.get().revision()) {
         throw refusal(
@@ -284,7 +340,8 @@ public record JoinCheck(Node node, ClientProbe.Responder serving) {
                 + here);
       }
     }
-    // `etcdutl` keeps the ids, and leaves no record.
+    // A restore with `etcdutl` keeps the cluster id and leaves no record, so only the backups show
+    // that several clusters have used the id.
     if (isOfTheBackups() && node.backups().catalog().hasSeveralClusters(cluster)) {
       requireEndKnown(place.get());
     }
@@ -293,6 +350,13 @@ public record JoinCheck(Node node, ClientProbe.Responder serving) {
             && !isCopyOfListed(place.get())
             && LeftoverDirectory.mayBeForced(node.directories(), place.get(), serving.voters());
     requireNoLack(old, cluster, mayBeForced, restore.isPresent());
+  }
+
+  /// If a restore kept the cluster id, only its revision bump shows that a directory dates from
+  /// before the restore, and the running cluster from after it.
+  private boolean separatesFromCluster(RestoreRecord restore, long directoryRevision) {
+    return directoryRevision < restore.startRevision()
+        && restore.startRevision() <= servingRevision();
   }
 
   private void requireNoLack(
@@ -308,7 +372,8 @@ public record JoinCheck(Node node, ClientProbe.Responder serving) {
     }
   }
 
-  /// {@return the backups of a cluster, if the serving one is known to go on from them}
+  /// Finds the backups of a directory's cluster, if the running cluster is known to continue those
+  /// backups.
   private Optional<ClusterGeneration> findSaved(long cluster) throws IOException {
     ClusterGenerations generations = new ClusterGenerations(node.backups().catalog());
     List<ClusterGeneration> own =
@@ -318,7 +383,10 @@ public record JoinCheck(Node node, ClientProbe.Responder serving) {
                     generation.folders().stream()
                         .anyMatch(folder -> folder.findClusterId().equals(Optional.of(cluster))))
             .toList();
-    return own.stream().findFirst().filter(_ -> own.size() == 1 && isOfTheBackups());
+    if (own.size() == 1 && isOfTheBackups()) {
+      return Optional.of(own.getFirst());
+    }
+    return Optional.empty();
   }
 
   private String describe(LeftoverDirectory.Difference lack) {
@@ -326,7 +394,7 @@ public record JoinCheck(Node node, ClientProbe.Responder serving) {
     return switch (lack) {
       case AHEAD ->
           "the cluster is only at revision "
-              + serving.status().getHeader().getRevision()
+              + servingRevision()
               + ", so it has started empty, or from old copies";
       case DIFFERS ->
           "its last revision reads differently in the cluster, which was forced from a member that was behind, or runs on old copies";
@@ -344,13 +412,16 @@ public record JoinCheck(Node node, ClientProbe.Responder serving) {
   private void requireNothingOwn(long cluster) throws IOException {
     Plan replacing = node.plans().replaced().get(cluster);
     if (replacing != null) {
-      // A restore may have replaced the cluster of the last plan since.
+      // No plan has created the running cluster if `fireweed restore` ran after the last plan. The
+      // directory is then compared with the plan that replaced the directory's cluster.
       requireNothingUnreported(node.plans().findMaker(serving.clusterId()).orElse(replacing));
       return;
     }
     boolean isRestored = findRestore(cluster).isPresent();
-    if (node.plans().findAbandoned(Optional.of(cluster)).isPresent()
-        || !(isRestored || isOfTheBackups())) {
+    if (node.plans().findAbandoned(Optional.of(cluster)).isPresent()) {
+      return;
+    }
+    if (!isRestored && !isOfTheBackups()) {
       return;
     }
     Revisions here = requireExtent(cluster);
@@ -373,35 +444,46 @@ public record JoinCheck(Node node, ClientProbe.Responder serving) {
     }
   }
 
-  /// A machine that has missed the plan reports its losses after the join. A machine that took part
-  /// may have done so without this disk.
+  /// Refuses a directory with writes that a recovery plan has not seen. A machine may have taken
+  /// part in the plan while this disk was absent.
   private void requireNothingUnreported(Plan plan) throws IOException {
-    String name = node.machine().name();
-    if (plan.has(Step.IN, name)
-        || (node.directories().findMovedAside(plan.id()).isPresent()
-            && node.directories().findNote().isEmpty())
-        || !plan.findClusterId().equals(Optional.of(serving.clusterId()))) {
-      List<String> missing = MissingWrites.onReturn(node, plan);
-      if (!missing.isEmpty()) {
-        throw new RefusedException(
-            Code.DATA_DIR_HAS_MORE_WRITES,
-            "this machine has a directory with writes that plan "
-                + plan.id()
-                + " has not seen"
-                + Finding.UNTOUCHED,
-            missing.getFirst()
-                + ". To join, and leave them out: fireweed node join --directory ignore");
-      }
+    if (reportsLossesAfterJoin(plan)) {
+      return;
+    }
+    List<String> missing = MissingWrites.onReturn(node, plan);
+    if (!missing.isEmpty()) {
+      throw new RefusedException(
+          Code.DATA_DIR_HAS_MORE_WRITES,
+          "this machine has a directory with writes that plan "
+              + plan.id()
+              + " has not seen"
+              + Finding.UNTOUCHED,
+          missing.getFirst()
+              + ". To join, and leave them out: fireweed node join --directory ignore");
     }
   }
 
-  /// {@return how far the directory of another cluster is}
+  /// A machine that took no part in the recovery of the running cluster may join, and reports its
+  /// missing writes afterwards.
+  private boolean reportsLossesAfterJoin(Plan plan) throws IOException {
+    if (plan.has(Step.IN, node.machine().name()) || hasReplacedDirectoryFor(plan)) {
+      return false;
+    }
+    return plan.findClusterId().equals(Optional.of(serving.clusterId()));
+  }
+
+  private boolean hasReplacedDirectoryFor(Plan plan) throws IOException {
+    return node.directories().findMovedAside(plan.id()).isPresent()
+        && node.directories().findNote().isEmpty();
+  }
+
+  /// Returns the revisions of a data directory that belongs to another cluster, and refuses the
+  /// join if the directory cannot be read.
   private Revisions requireExtent(long cluster) throws IOException {
     MemberDir place = node.machine().place();
     Optional<Revisions> revisions =
         node.dbOperations().findExtent(place, node.options().decisions().uncommitted());
-    // A join leaves nothing but ids until its member has started.
-    if (revisions.isEmpty() && !(Files.notExists(place.db()) && node.directories().logEnd() == 0)) {
+    if (revisions.isEmpty() && !holdsOnlyIds(place)) {
       throw new RefusedException(
           Code.DATA_DIR_OF_OTHER_CLUSTER,
           "%s does not belong to the running cluster %s but to %s; it cannot be read, and may have writes of its own"
@@ -414,15 +496,22 @@ public record JoinCheck(Node node, ClientProbe.Responder serving) {
     return revisions.orElse(Revisions.EMPTY);
   }
 
-  /// A member that was forced keeps its ids, and would start as a cluster of one again.
+  /// A directory that `node join` has prepared has neither a db nor log entries until its member
+  /// starts.
+  private boolean holdsOnlyIds(MemberDir place) throws IOException {
+    return Files.notExists(place.db()) && node.directories().logEnd() == 0;
+  }
+
+  private boolean isOnlyVoterInDirectory(long member) throws IOException {
+    Optional<Roster> roster = node.directories().findRoster();
+    return roster.isPresent()
+        && roster.get().voters().stream().map(Peer::id).toList().equals(List.of(member));
+  }
+
+  /// A member that once ran with `--force-new-cluster` cannot simply rejoin: it keeps its ids, but
+  /// would start as a cluster of one again.
   private void requireNotForced(WalMetadata own) throws IOException {
-    if (node.directories()
-            .findRoster()
-            .filter(
-                roster ->
-                    roster.voters().stream().map(Peer::id).toList().equals(List.of(own.nodeId())))
-            .isPresent()
-        && serving.id() != own.nodeId()) {
+    if (isOnlyVoterInDirectory(own.nodeId()) && serving.id() != own.nodeId()) {
       throw new RefusedException(
           Code.FORCED_MEMBER,
           node.machine().place().dataDir()

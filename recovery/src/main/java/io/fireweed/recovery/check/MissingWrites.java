@@ -9,6 +9,7 @@ import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.fault.UnavailableException;
 import io.fireweed.format.text.ShellWord;
+import io.fireweed.format.wal.WalMetadata;
 import io.fireweed.recovery.context.DbOperations;
 import io.fireweed.recovery.context.Node;
 import io.fireweed.recovery.context.NodeOptions;
@@ -28,6 +29,7 @@ import io.fireweed.restore.plan.Plan;
 import io.fireweed.restore.plan.Report;
 import io.fireweed.restore.plan.Step;
 import io.fireweed.restore.plan.StoredSentences;
+import io.fireweed.restore.plan.Traits;
 import io.fireweed.restore.plan.Verdict;
 import io.fireweed.restore.salvage.LogPosition;
 import io.fireweed.restore.salvage.UncommittedTail;
@@ -42,13 +44,14 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/// Lists the writes that this machine has or knows of, and that the point of a plan lacks.
+/// Lists the writes that this machine has or knows of, and that the restore point of a recovery
+/// plan lacks.
 ///
-/// A disk is compared with the point if it comes late, if it lies beside the reported one, if the
-/// reports do not cover all its new revisions, or if it may have other users. Only its own machine
-/// then exits with 3, as it does if the point can no longer be read. The directory of another
-/// member is ignored if it cannot be read, or if that member or a majority has reported a whole
-/// log.
+/// A directory is compared with the restore point if its machine arrives late, if it lies beside
+/// the reported directory, if the disk reports do not cover all its new revisions, or if it may
+/// have other users. Only the directory's own machine reports the missing writes. That machine also
+/// reports a possible loss if the point can no longer be read. The directory of another member is
+/// ignored if it cannot be read, or if that member or a majority has reported an intact log.
 ///
 /// However many logs are intact, these count as missing: a directory of another cluster, a backup
 /// that this machine remembers and the point lacks, and a disk that is beyond the backup from which
@@ -61,20 +64,22 @@ public final class MissingWrites {
   private final Arrival arrival;
   private final OldDirectory old;
 
-  /// Whether the point was fixed with this machine's report.
+  /// Whether this machine's disk report arrived before the restore point was chosen.
   public enum Arrival {
     IN_TIME,
     LATE
   }
 
-  /// {@return the missing writes on a machine that arrives after the plan has finished}
+  /// Lists the writes that a recovered cluster lacks, on a machine that arrives after the recovery
+  /// plan has finished.
   public static List<String> ofLate(Node node, Plan plan, Optional<MemberDir> place)
       throws IOException {
     Optional<MissingWrites> late = findLate(node, plan);
     return late.isPresent() ? late.get().all(place) : withoutPoint(node, plan, place);
   }
 
-  /// {@return the missing writes in a data directory that has come back, and in moved directories}
+  /// Lists the writes that a recovered cluster lacks, in a data directory that has reappeared after
+  /// the recovery and in directories that the operator has moved aside.
   static List<String> onReturn(Node node, Plan plan) throws IOException {
     Optional<MissingWrites> late = findLate(node, plan);
     Optional<MemberDir> place = Optional.of(node.machine().place());
@@ -90,12 +95,12 @@ public final class MissingWrites {
   }
 
   private static List<String> withoutPoint(Node node, Plan plan, Optional<MemberDir> old) {
-    return old.filter(_ -> node.options().directory() != NodeOptions.Directory.IGNORE).stream()
-        .map(
-            place ->
-                "the old directory may have other writes than the point of plan %s, which was deleted; %s"
-                    .formatted(plan.id(), new LeftoverDirectory(node, place).howToSalvage()))
-        .toList();
+    if (old.isEmpty() || node.options().directory() == NodeOptions.Directory.IGNORE) {
+      return List.of();
+    }
+    return List.of(
+        "the old directory may have other writes than the point of plan %s, which was deleted; %s"
+            .formatted(plan.id(), new LeftoverDirectory(node, old.get()).howToSalvage()));
   }
 
   public MissingWrites(Node node, Plan plan, Verdict verdict, String memberName, Arrival arrival) {
@@ -107,19 +112,23 @@ public final class MissingWrites {
     this.old = new OldDirectory(node, plan, memberName);
   }
 
-  /// @param place what was this machine's data directory
+  /// Describes all writes that the restore point lacks, in this machine's directories and in any
+  /// backups.
+  ///
+  /// @param place the directory that was this machine's data directory before the recovery
   public List<String> all(Optional<MemberDir> place) throws IOException {
     List<String> missing = onDisk(place, _ -> true);
     long reached = verdict.reachedRevision();
     LocalBackups local = new LocalBackups(node, plan);
     Map<Source, Policy.Check> checks = new EnumMap<>(local.checksAt(reached));
     checks.putAll(new RemoteBackups(node.backups(), node.plans()).checksOf(plan, verdict));
-    // Once a directory shows a loss, this machine's backups would only repeat it.
+    // If an old directory already shows missing writes, this machine's local backups would only
+    // report the same loss again.
     Policy policy = arrival == Arrival.LATE && missing.isEmpty() ? Policy.BUILD_LATE : Policy.BUILD;
     Map<Source, Lack> lacks = policy.enforce(checks);
-    if (missing.isEmpty()
-        && !lacks.containsKey(Source.WORK_DIRECTORY)
-        && !lacks.containsKey(Source.STANDBY)) {
+    boolean hasLocalLack =
+        lacks.containsKey(Source.WORK_DIRECTORY) || lacks.containsKey(Source.STANDBY);
+    if (missing.isEmpty() && !hasLocalLack) {
       local.findUsers(verdict).ifPresent(missing::add);
     }
     local.findBeforeBump(verdict).ifPresent(missing::add);
@@ -137,22 +146,27 @@ public final class MissingWrites {
     return missing;
   }
 
-  /// {@return a note about log entries that raft has replaced} Most elections do that, so it is no
-  /// loss. But an election among old copies looks the same.
+  /// Returns a note if this member's log ends with entries that a later leader did not have. Most
+  /// elections discard such entries, so they are no loss. But an election among members that run on
+  /// old copies looks the same.
   public Optional<String> findReplacedEnd(Optional<MemberDir> place) throws IOException {
     Report own = plan.reports().get(memberName);
     Report source = plan.reports().get(verdict.source());
-    return place
-        .filter(_ -> own != null && source != null && own.hasEndBeyond(source))
-        .filter(_ -> verdict.offer().losses().isEmpty() && verdict.droppedRevision() == 0)
-        .map(
-            kept ->
-                "this log ends with writes that a later leader did not have, and they are left out. They were not acknowledged, unless other members ran on old copies; if so, "
-                    + new LeftoverDirectory(node, kept).howToSalvage());
+    if (place.isEmpty() || own == null || source == null) {
+      return Optional.empty();
+    }
+    boolean isPointComplete = verdict.offer().losses().isEmpty() && verdict.droppedRevision() == 0;
+    if (!own.hasEndBeyond(source) || !isPointComplete) {
+      return Optional.empty();
+    }
+    MemberDir kept = place.get();
+    return Optional.of(
+        "this log ends with writes that a later leader did not have, and they are left out. They were not acknowledged, unless other members ran on old copies; if so, "
+            + new LeftoverDirectory(node, kept).howToSalvage());
   }
 
-  /// A plan that goes back in time gives up only the writes that its operator could know of. The
-  /// member of a machine that took no part may have accepted more since.
+  /// A recovery plan that goes back in time gives up only the writes that its operator could know
+  /// of. A member whose machine took no part in the plan may have accepted more writes since.
   private Optional<String> findUnknownToPlan(MemberDir place) throws IOException {
     Optional<Long> cluster =
         old.findCluster(Optional.of(place)).filter(plan.opening().oldClusters()::contains);
@@ -170,27 +184,26 @@ public final class MissingWrites {
             .orElse(verdict.offer().revision());
     long start = node.startOf(cluster.get());
     List<Peer> voters = node.directories().findVoters(place);
-    return old.findRevision(place)
-        .filter(revision -> revision > known && revision != start)
-        .map(
-            revision ->
-                "is at revision %d, and the backups reached %d when the plan went back; its cluster may have run since"
-                    .formatted(revision, known))
-        .or(
-            () ->
-                Optional.of(
-                        "has other members than the plan knew of, as after --force-new-cluster or a recovery that it has missed, and may have writes of its own")
-                    .filter(
-                        _ ->
-                            !voters.isEmpty()
-                                && LeftoverDirectory.mayBeForced(
-                                    plan.opening().oldVoters(), voters)))
-        .map(
-            text ->
-                "the old directory "
-                    + text
-                    + "; "
-                    + new LeftoverDirectory(node, place).howToSalvage());
+    Optional<Long> revision =
+        old.findRevision(place).filter(found -> found > known && found != start);
+    if (revision.isPresent()) {
+      return Optional.of(
+          describeLoss(
+              place,
+              "is at revision %d, and the backups reached %d when the plan went back; its cluster may have run since"
+                  .formatted(revision.get(), known)));
+    }
+    if (!voters.isEmpty() && LeftoverDirectory.mayBeForced(plan.opening().oldVoters(), voters)) {
+      return Optional.of(
+          describeLoss(
+              place,
+              "has other members than the plan knew of, as after --force-new-cluster or a recovery that it has missed, and may have writes of its own"));
+    }
+    return Optional.empty();
+  }
+
+  private String describeLoss(MemberDir place, String text) {
+    return "the old directory " + text + "; " + new LeftoverDirectory(node, place).howToSalvage();
   }
 
   private List<String> onDisk(Optional<MemberDir> place, Predicate<MemberDir> counts)
@@ -204,10 +217,10 @@ public final class MissingWrites {
     List<String> missing = new ArrayList<>();
     if (old.counts(place)) {
       MemberDir own = place.orElseThrow();
-      find(own, isUncompared(own)).ifPresent(missing::add);
+      findLossIn(own, needsComparison(own)).ifPresent(missing::add);
     }
     for (MemberDir other : others) {
-      find(other, node.isRecent(other)).ifPresent(missing::add);
+      findLossIn(other, node.isRecent(other)).ifPresent(missing::add);
     }
     for (MemberDir other : old.isWanted() ? node.nearbyDirectories() : List.<MemberDir>of()) {
       findOfOtherMember(other).ifPresent(missing::add);
@@ -215,33 +228,22 @@ public final class MissingWrites {
     return missing;
   }
 
-  /// A disk that was rescued from another machine may lie here. It matters only if it is ahead of
-  /// the point, because its own machine may have reported the same writes.
+  /// Looks for missing writes in another member's directory, which may have been rescued to this
+  /// machine. Such a directory matters only if it is ahead of the restore point, because its own
+  /// machine may have reported the same writes.
   private Optional<String> findOfOtherMember(MemberDir other) throws IOException {
-    if (NearbyDirectories.findTag(other).isPresent()
-        || Verdict.hasQuorumOfLogs(plan.reports().values(), plan.opening().oldVoters().size())) {
+    if (NearbyDirectories.findTag(other).isPresent() || hasQuorumOfLogs()) {
       return Optional.empty();
     }
-    Optional<Peer> member =
-        node.directories()
-            .findIdentity(other)
-            .filter(identity -> plan.opening().oldClusters().contains(identity.clusterId()))
-            .flatMap(
-                identity ->
-                    plan.opening().oldVoters().stream()
-                        .filter(voter -> voter.id() == identity.nodeId())
-                        .findFirst())
-            .filter(voter -> !voter.name().equals(node.machine().name()));
-    if (member.isEmpty()
-        || node.directories().isInUse(other)
-        || Optional.ofNullable(plan.reports().get(member.get().name()))
-            .flatMap(Report::witness)
-            .isPresent()) {
+    Optional<Peer> member = findOldVoterOf(other);
+    if (member.isEmpty() || member.get().name().equals(node.machine().name())) {
+      return Optional.empty();
+    }
+    if (node.directories().isInUse(other) || hasReportedIntactLog(member.get())) {
       return Optional.empty();
     }
     long reached = verdict.reachedRevision();
-    return old.findRevision(other)
-        .filter(revision -> revision > reached && revision < verdict.startRevision())
+    return findRevisionBetween(other, reached, verdict.startRevision())
         .map(
             revision ->
                 "a directory of %s lies here at revision %d, beyond the point %d; %s"
@@ -252,15 +254,40 @@ public final class MissingWrites {
                         new LeftoverDirectory(node, other).howToSalvage()));
   }
 
-  private static boolean isSame(MemberDir one, MemberDir other) throws IOException {
-    return one.equals(other)
-        || (Files.exists(one.memberDir())
-            && Files.exists(other.memberDir())
-            && Files.isSameFile(one.memberDir(), other.memberDir()));
+  private Optional<Peer> findOldVoterOf(MemberDir place) throws IOException {
+    Optional<WalMetadata> identity = node.directories().findIdentity(place);
+    if (identity.isEmpty() || !plan.opening().oldClusters().contains(identity.get().clusterId())) {
+      return Optional.empty();
+    }
+    return plan.opening().oldVoters().stream()
+        .filter(voter -> voter.id() == identity.get().nodeId())
+        .findFirst();
   }
 
-  private Optional<String> find(MemberDir place, boolean isToCompare) throws IOException {
-    Plan first = successor(place);
+  private boolean hasReportedIntactLog(Peer member) throws IOException {
+    Report report = plan.reports().get(member.name());
+    return report != null && report.witness().isPresent();
+  }
+
+  private boolean hasQuorumOfLogs() throws IOException {
+    return Verdict.hasQuorumOfLogs(plan.reports().values(), plan.opening().oldVoters().size());
+  }
+
+  private Optional<Long> findRevisionBetween(MemberDir place, long after, long before)
+      throws IOException {
+    return old.findRevision(place).filter(revision -> after < revision && revision < before);
+  }
+
+  private static boolean isSame(MemberDir one, MemberDir other) throws IOException {
+    if (one.equals(other)) {
+      return true;
+    }
+    boolean bothExist = Files.exists(one.memberDir()) && Files.exists(other.memberDir());
+    return bothExist && Files.isSameFile(one.memberDir(), other.memberDir());
+  }
+
+  private Optional<String> findLossIn(MemberDir place, boolean isToCompare) throws IOException {
+    Plan first = firstReplacingPlan(place);
     boolean isOfThisPlan = first.id().equals(plan.id());
     Optional<String> found =
         arrival == Arrival.LATE || !isOfThisPlan ? findBeyond(place, first) : Optional.empty();
@@ -276,13 +303,12 @@ public final class MissingWrites {
     if (found.isEmpty() && isToCompare) {
       found = findOtherWrites(place);
     }
-    return found.map(
-        text ->
-            "the old directory " + text + "; " + new LeftoverDirectory(node, place).howToSalvage());
+    return found.map(text -> describeLoss(place, text));
   }
 
-  /// {@return the first plan that has replaced a directory's cluster; else this one}
-  private Plan successor(MemberDir place) throws IOException {
+  /// Returns the first recovery plan that has replaced a directory's cluster, or the current plan
+  /// if no plan has.
+  private Plan firstReplacingPlan(MemberDir place) throws IOException {
     Optional<Long> cluster = old.findCluster(Optional.of(place));
     for (Plan earlier : node.plans().all()) {
       if (earlier.hasReplaced()
@@ -293,13 +319,16 @@ public final class MissingWrites {
     return plan;
   }
 
-  /// @param first the plan at whose point its cluster ended
+  /// Describes a directory that is ahead of the restore point from which its cluster was recovered.
+  ///
+  /// @param first the first recovery plan that has replaced the directory's cluster
   private Optional<String> findBeyond(MemberDir place, Plan first) throws IOException {
     Optional<Verdict> then = first.findVerdict();
     if (then.isEmpty() || first.opening().at().isPresent()) {
       return Optional.empty();
     }
-    // A point beyond the bump is of a later cluster, and says nothing of this one's revisions.
+    // A restore point above the first recovery's revision bump belongs to a later cluster, so its
+    // revision cannot be compared with the old directory's revision.
     long reached =
         Stream.of(then.get(), verdict)
             .mapToLong(Verdict::reachedRevision)
@@ -315,108 +344,135 @@ public final class MissingWrites {
                     .formatted(revision, reached));
   }
 
-  /// An unreadable disk is harmless if a majority has reported whole logs.
+  /// An unreadable directory that arrives late counts as a possible loss, unless a majority of the
+  /// voters has reported intact logs.
   private Optional<String> findUnread(MemberDir place) throws IOException {
-    return arrival == Arrival.LATE
-            && !Verdict.hasQuorumOfLogs(plan.reports().values(), plan.opening().oldVoters().size())
-            && old.findRevision(place).isEmpty()
-        ? Optional.of(
-            "came too late for the point, and cannot be read alone; it may have later writes")
-        : Optional.empty();
+    if (arrival != Arrival.LATE || hasQuorumOfLogs()) {
+      return Optional.empty();
+    }
+    if (old.findRevision(place).isPresent()) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        "came too late for the point, and cannot be read alone; it may have later writes");
   }
 
-  /// {@return the writes of a directory that an earlier restore of the newest backup has missed}
-  /// `fireweed restore` does not read the members' disks.
+  /// Describes a directory's writes that an earlier restore of the newest backup has missed,
+  /// because `fireweed restore` does not read the members' disks.
   private Optional<String> findBeyondRestore(MemberDir place) throws IOException {
     long cluster = old.findCluster(Optional.of(place)).orElse(0L);
     Optional<RestoreRecord> restore =
         node.restores().bumpsFrom(cluster, verdict.offer().revision()).stream()
             .filter(RestoreRecord::isOfNewestPoint)
             .max(Comparator.comparingLong(RestoreRecord::revision));
-    return restore.isEmpty()
-        ? Optional.empty()
-        : old.findRevision(place)
-            .filter(
-                revision ->
-                    revision > restore.get().revision() && revision < restore.get().startRevision())
-            .map(
-                revision ->
-                    "is at revision %d, and the cluster was restored from revision %d"
-                        .formatted(revision, restore.get().revision()));
+    if (restore.isEmpty()) {
+      return Optional.empty();
+    }
+    return findRevisionBetween(place, restore.get().revision(), restore.get().startRevision())
+        .map(
+            revision ->
+                "is at revision %d, and the cluster was restored from revision %d"
+                    .formatted(revision, restore.get().revision()));
   }
 
-  /// {@return the unsaved writes of a directory, if the point's disk was bumped under the same
-  /// cluster id} The bump has compacted the revisions by which the two could be compared.
+  /// Reports a possible loss if a directory is ahead of the backups, and the restore point comes
+  /// from a disk that was restored with a revision bump under the same cluster id. The bump has
+  /// compacted the revisions by which the two disks could be compared.
   private Optional<String> findBelowBump(MemberDir place) throws IOException {
     Report source = plan.reports().get(verdict.source());
-    long bump = source == null ? 0 : source.trace().traits().bumpRevision();
-    if (source == null
-        || bump == 0
+    if (source == null) {
+      return Optional.empty();
+    }
+    long bump = source.trace().traits().bumpRevision();
+    if (bump == 0
         || !old.findCluster(Optional.of(place)).equals(Optional.of(source.trace().cluster()))) {
       return Optional.empty();
     }
-    return old.findRevision(place)
-        .filter(revision -> revision > verdict.offer().last().to() && revision < bump)
+    return findRevisionBetween(place, verdict.offer().last().to(), bump)
         .map(
             revision ->
                 "is at revision %d, and may have writes that the point lacks: that is from %s, which was restored with a bump to %d"
                     .formatted(revision, verdict.source(), bump));
   }
 
-  /// {@return whether the reports cannot prove that the point continues a directory} They have
-  /// digests only of recent revisions that are not compacted.
-  private boolean isUncompared(MemberDir place) throws IOException {
+  /// Returns whether a directory must be compared with the restore point itself, because the disk
+  /// reports cannot prove that the point has its writes. Reports have digests only of recent
+  /// revisions that are not compacted.
+  private boolean needsComparison(MemberDir place) throws IOException {
     Report own = plan.reports().get(memberName);
     Report source = plan.reports().get(verdict.source());
-    if (arrival == Arrival.LATE
-        || own == null
-        || source == null
-        || StoredSentences.isOfKeptDirectory(own)
-        || own.trace().cluster() != old.findCluster(Optional.of(place)).orElse(0L)) {
+    if (arrival == Arrival.LATE || own == null || source == null) {
+      return true;
+    }
+    if (!isReportOf(place, own)) {
       return true;
     }
     if (StoredSentences.hasLossOf(verdict, memberName)) {
       return false;
     }
-    boolean adds = own.committed().revision() > own.committed().last().to();
-    // A disk behind the backups offers those, and may be the source without being in the point.
-    boolean isBehind = own.whole().end().equals(LogPosition.START);
-    // A db without its log, or another log, may have come after the report.
-    return own.trace().cluster() == 0
-        || (isBehind && !own.trace().traits().users().isEmpty())
-        || node.directories().logEnd(place) != own.logEnd()
-        || own.trace().traits().authRevision() > source.trace().traits().loggedAuthRevision()
-        || own.trace().traits().mayHaveOtherUsersThan(source.trace().traits())
-        || (!memberName.equals(verdict.source())
-            && (!own.doubts().isEmpty()
-                || own.trace().traits().isForced()
-                || (adds && !isComparable(own, source))))
-        || mayBeForced(place)
-        || mayPredateRestore(place, own.trace().cluster());
+    // A db without its WAL, or a different WAL, may have appeared after this machine reported.
+    if (own.trace().cluster() == 0 || isBehindWithUsers(own)) {
+      return true;
+    }
+    if (node.directories().logEnd(place) != own.logEnd()) {
+      return true;
+    }
+    if (mayHaveOtherUsers(own.trace().traits(), source.trace().traits())) {
+      return true;
+    }
+    if (!memberName.equals(verdict.source()) && mayHaveDiverged(own, source)) {
+      return true;
+    }
+    return mayBeForced(place) || mayPredateRestore(place, own.trace().cluster());
   }
 
-  /// Disks that have diverged may accept the same write again, so their last revision proves too
-  /// little.
+  private boolean isReportOf(MemberDir place, Report own) throws IOException {
+    return !StoredSentences.isOfKeptDirectory(own)
+        && own.trace().cluster() == old.findCluster(Optional.of(place)).orElse(0L);
+  }
+
+  /// The report of a disk that is behind the backups offers the backups instead. Such a report may
+  /// be chosen as the source of the restore point, although the point has none of the disk's users.
+  private static boolean isBehindWithUsers(Report own) {
+    boolean isBehind = own.whole().end().equals(LogPosition.START);
+    return isBehind && !own.trace().traits().users().isEmpty();
+  }
+
+  private static boolean mayHaveOtherUsers(Traits own, Traits source) {
+    return own.authRevision() > source.loggedAuthRevision() || own.mayHaveOtherUsersThan(source);
+  }
+
+  private boolean mayHaveDiverged(Report own, Report source) throws IOException {
+    if (!own.doubts().isEmpty() || own.trace().traits().isForced()) {
+      return true;
+    }
+    boolean isAheadOfBackups = own.committed().revision() > own.committed().last().to();
+    return isAheadOfBackups && !isComparable(own, source);
+  }
+
+  /// Returns whether two disk reports can be compared at every revision since the backups. The last
+  /// revision alone proves too little, because members that have diverged may accept the same
+  /// write.
   private boolean isComparable(Report own, Report source) throws IOException {
     long saved = EarlierReports.findCompared(plan, memberName).orElse(own.committed().last().to());
     long last = own.committed().revision();
     return own.trace().isComparable(source.trace(), Math.min(saved + 1, last), last);
   }
 
-  /// A report does not compare what lies before a bump.
+  /// Returns whether a directory may date from before an earlier restore. A disk report does not
+  /// compare the writes that lie before a restore's revision bump.
   private boolean mayPredateRestore(MemberDir place, long cluster) throws IOException {
-    return !successor(place).id().equals(plan.id())
+    return !firstReplacingPlan(place).id().equals(plan.id())
         || node.backups().catalog().hasSeveralClusters(cluster)
         || !node.restores().bumpsFrom(cluster, verdict.offer().revision()).isEmpty();
   }
 
-  /// {@return whether the point may come from a member that was forced out of this cluster}
+  /// Returns whether the restore point may come from a member that left the directory's cluster
+  /// through `--force-new-cluster`.
   private boolean mayBeForced(MemberDir place) throws IOException {
-    List<Peer> voters =
-        Optional.ofNullable(plan.reports().get(verdict.source()))
-            .map(report -> report.trace().voters())
-            .filter(some -> !some.isEmpty())
-            .orElse(plan.opening().oldVoters());
+    Report source = plan.reports().get(verdict.source());
+    List<Peer> reported = source == null ? List.of() : source.trace().voters();
+    List<Peer> voters = reported.isEmpty() ? plan.opening().oldVoters() : reported;
     return LeftoverDirectory.mayBeForced(node.directories(), place, voters);
   }
 
@@ -445,8 +501,9 @@ public final class MissingWrites {
     }
   }
 
-  /// Most machines have only the keys for writing, so an encrypted point is no sign of a loss. The
-  /// plan's cluster still has every key and user of the point that nobody has changed since.
+  /// Compares a directory with the recovered cluster when the restore point cannot be decrypted.
+  /// Most machines have no decryption key, so that failure is no sign of a loss. The cluster still
+  /// has every key and user of the point that nobody has changed since.
   private Optional<LeftoverDirectory.Difference> compareWithCluster(
       MemberDir place, RefusedException encrypted) throws IOException {
     Optional<Long> made = plan.findClusterId();
@@ -454,14 +511,15 @@ public final class MissingWrites {
       Optional<ClientProbe.Responder> serving =
           probe.findServing(id -> made.equals(Optional.of(id)));
       if (serving.isEmpty()) {
-        // Waiting does not help if a restore has replaced the plan's cluster in turn.
-        throw probe.findServing(id -> !made.equals(Optional.of(id))).isPresent()
-            ? encrypted
-            : new UnavailableException(
-                Code.NO_QUORUM,
-                "cannot look for missing writes in %s: the restore point is encrypted, and the recovered cluster does not answer; that directory is unchanged"
-                    .formatted(place.dataDir()),
-                "run the command again once the cluster has a quorum, or name the recovery kit with --identity");
+        // Waiting for the recovered cluster does not help if a later restore has replaced it.
+        if (probe.findServing(id -> !made.equals(Optional.of(id))).isPresent()) {
+          throw encrypted;
+        }
+        throw new UnavailableException(
+            Code.NO_QUORUM,
+            "cannot look for missing writes in %s: the restore point is encrypted, and the recovered cluster does not answer; that directory is unchanged"
+                .formatted(place.dataDir()),
+            "run the command again once the cluster has a quorum, or name the recovery kit with --identity");
       }
       try (DbOperations.Later cluster = node.dbOperations().later(plan, verdict, serving.get())) {
         Optional<LeftoverDirectory.Difference> difference = compare(place, cluster);

@@ -13,15 +13,18 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 
-/// Checks directories and running members while their plan is still open.
+/// Checks the directories and running members of a recovered cluster while its recovery plan is
+/// still open.
 ///
 /// A plan may stay open for a day. Meanwhile its cluster accepts writes, and its members may be
-/// forced or rolled back. So the plan alone proves nothing about a member that has run.
+/// rolled back or started with `--force-new-cluster`. So the plan alone proves nothing about a
+/// member that has run.
 ///
 /// @param cluster the id of the cluster that the plan creates
 public record OpenPlanCheck(Node node, long cluster) {
 
-  /// Refuses a directory that has run in this cluster, and must not run again.
+  /// Refuses to restart a member that has already run in the recovered cluster, if the restart
+  /// could lose writes.
   public void requireResumable() throws IOException {
     try (ClientProbe probe = node.probeClients(List.of(), ClientProbe.Wait.BRIEFLY)) {
       Optional<ClientProbe.Responder> serving = probe.findServing(one -> one == cluster);
@@ -44,7 +47,8 @@ public record OpenPlanCheck(Node node, long cluster) {
     }
   }
 
-  /// Refuses to start a directory of this cluster that could serve without its later writes.
+  /// Refuses to start an old copy of a recovered member's directory, which could serve without the
+  /// cluster's later writes.
   public void requireNoOldCopy() throws IOException {
     if (!isOfTheBackups()) {
       return;
@@ -56,13 +60,13 @@ public record OpenPlanCheck(Node node, long cluster) {
     }
   }
 
-  /// Refuses to join members that lack writes of the plan's cluster.
+  /// Refuses to join running members that lack writes which the recovered cluster has accepted.
   public void requireJoinable(ClientProbe probe, ClientProbe.Responder serving) throws IOException {
     requireAsSaved(serving);
     requireWhole(probe, serving);
   }
 
-  /// Refuses if the cluster serves, and contradicts its backups.
+  /// Refuses to go on if the recovered cluster is serving, but contradicts its own backups.
   public void requireAsSaved() throws IOException {
     if (isSaved()) {
       try (ClientProbe probe = node.probeClients(List.of(), ClientProbe.Wait.BRIEFLY)) {
@@ -82,7 +86,7 @@ public record OpenPlanCheck(Node node, long cluster) {
     }
   }
 
-  /// Refuses if the cluster serves, and is not fit to be joined.
+  /// Refuses to go on if the recovered cluster is serving, but is split or may lack writes.
   public void requireJoinable() throws IOException {
     try (ClientProbe probe = node.probeClients(List.of(), ClientProbe.Wait.BRIEFLY)) {
       Optional<ClientProbe.Responder> serving = probe.findServing(one -> one == cluster);

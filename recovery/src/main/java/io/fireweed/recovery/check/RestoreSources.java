@@ -23,9 +23,10 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/// Reads the places of a configuration that may hold later writes than the point of a restore.
+/// Reads the work directory, the standby and the other repository, which may hold later writes than
+/// the point that is being restored.
 ///
-/// @param location the repository of the point; empty for that of the configuration
+/// @param location the repository to restore from; empty for the configured repository
 /// @param namedCluster the value of `--cluster`, which may be empty
 /// @param say gets a line for each place that cannot be read
 public record RestoreSources(
@@ -45,8 +46,8 @@ public record RestoreSources(
         findOther(catalog, cluster));
   }
 
-  /// {@return the name of a catalog's cluster} A copy of less than a cluster's folder has none, so
-  /// the configuration supplies it.
+  /// Returns the name of the cluster whose backups a catalog lists. A copy of only a part of the
+  /// cluster's folder does not include the name, so the configuration supplies it.
   public String clusterOf(Catalog catalog) {
     String listed = catalog.clusters().getFirst();
     String configured =
@@ -54,8 +55,8 @@ public record RestoreSources(
     return listed.isEmpty() ? configured : listed;
   }
 
-  /// {@return the settings with the point's repository as their first} Nothing if the point is from
-  /// a place that they do not name, such as a copy.
+  /// Returns the settings, arranged so that the repository to restore from is the first repository.
+  /// The result is empty if the settings do not name that location, as with a copy.
   public static Optional<Settings> findConfigured(Settings settings, Optional<String> location) {
     return Stream.concat(Stream.of(settings), settings.findSwapped().stream())
         .filter(one -> Locations.isSame(location.orElse(one.repository()), one.repository()))
@@ -75,7 +76,8 @@ public record RestoreSources(
           "the work directory cannot be read in full, so later writes in it would not show: "
               + String.join("; ", causes));
     }
-    // The machine may have had another id.
+    // A status file in the work directory also counts if its backup history is in the repository,
+    // because this machine may have had another id when it wrote the file.
     return all.stream()
         .filter(kept -> kept.isOf(cluster, machine) || hasHistory(catalog, kept.head().history()))
         .toList();
@@ -92,24 +94,32 @@ public record RestoreSources(
         : Optional.empty();
   }
 
-  /// {@return the furthest configured repository, if the point is from a folder or copy of one}
+  /// Finds the configured repository with the highest revision, if the restore reads from a
+  /// subfolder or a copy of a configured repository.
   private Optional<OtherBackups> findOriginal(Catalog copy, String cluster) throws IOException {
     List<OtherBackups> all = new ArrayList<>();
     for (String repository : settings.repositories()) {
       findAt(repository, settings, copy, cluster).ifPresent(all::add);
     }
-    boolean isRelated =
-        settings.repositories().stream()
-                .anyMatch(one -> Locations.isWithin(location.orElseThrow(), one))
-            || all.stream()
-                .flatMap(one -> one.folders().stream())
-                .anyMatch(folder -> hasHistory(copy, folder.history()));
+    if (!isWithinConfiguredRepository() && !sharesHistory(copy, all)) {
+      return Optional.empty();
+    }
     return all.stream()
-        .filter(_ -> isRelated)
         .max(
             Comparator.comparingLong(
                 one -> one.folders().stream().mapToLong(Folder::lastRevision).max().orElse(0)))
         .map(OtherBackups::onlyFolders);
+  }
+
+  private boolean isWithinConfiguredRepository() {
+    return settings.repositories().stream()
+        .anyMatch(repository -> Locations.isWithin(location.orElseThrow(), repository));
+  }
+
+  private static boolean sharesHistory(Catalog copy, List<OtherBackups> repositories) {
+    return repositories.stream()
+        .flatMap(repository -> repository.folders().stream())
+        .anyMatch(folder -> hasHistory(copy, folder.history()));
   }
 
   private Optional<OtherBackups> findAt(

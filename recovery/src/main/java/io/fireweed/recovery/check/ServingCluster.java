@@ -10,7 +10,8 @@ import java.io.IOException;
 
 /// Tells an operator who wants to recover what to do about a cluster that still serves.
 public record ServingCluster(Node node) implements OldQuorum.Advisor {
-  /// Only the cluster of the backups is worth healing.
+  /// The operator is advised to repair the running cluster, instead of recovering, only if that
+  /// cluster continues the backups.
   @Override
   public OldQuorum.Status.Alive explain(ClientProbe probe, ClientProbe.Responder serving)
       throws IOException {

@@ -48,7 +48,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -90,7 +89,7 @@ public final class StartCheck {
     this.node = node;
   }
 
-  /// Runs all checks, and fails if one cannot read its evidence.
+  /// Runs all checks before a member's start, and fails if any check cannot read its evidence.
   public void requireContained() throws IOException {
     run(CheckRunner.STRICT);
   }
@@ -106,14 +105,16 @@ public final class StartCheck {
     }
   }
 
-  /// Runs only the checks for old copies, when the cluster is down but known to be the right one.
+  /// Checks only that the data directory is not an old copy. This is enough when the cluster is
+  /// down, but is known to be the intended cluster.
   void requireCurrent(long cluster) throws IOException {
     requireVotersOfPlan(cluster);
     requireVotersOfBackups(cluster);
     checkForOldCopy(CheckRunner.STRICT, cluster);
   }
 
-  /// The order matters, because the first refusal chooses the hint.
+  /// The order of the start checks matters, because the operator sees only the hint of the first
+  /// check that refuses.
   private void run(CheckRunner checks) throws IOException {
     Optional<WalMetadata> own = node.directories().findWholeIdentity();
     if (own.isEmpty() || node.directories().isInUse()) {
@@ -147,7 +148,8 @@ public final class StartCheck {
     }
   }
 
-  /// Without a running cluster, this directory may become the state that all members follow.
+  /// A start needs more checks while the cluster is down, because this data directory may then
+  /// become the state that all members follow.
   private void checkWithoutQuorum(CheckRunner checks, long cluster, ClientProbe probe)
       throws IOException {
     checks.run("voters lost since the last backup", () -> requireVotersOfBackups(cluster));
@@ -170,12 +172,14 @@ public final class StartCheck {
     checks.run("an outdated log", () -> requireNoQuorumOfItsOwn(cluster, voters()));
   }
 
-  /// {@return false with `--accept-other-history`}
+  /// The data directory must continue the backups unless the operator has passed
+  /// `--accept-other-history`.
   private boolean mustMatchBackups() {
     return node.options().clusterChoice() == NodeOptions.ClusterChoice.OF_THE_BACKUPS;
   }
 
-  /// Only the checks that need the directory's voters are skipped if those cannot be read.
+  /// The directory's voters are read on first use, so that a failure to read them skips only the
+  /// checks that need them.
   private List<Peer> voters() throws IOException {
     if (knownVoters.isEmpty()) {
       knownVoters = Optional.of(node.directories().findVoters(node.machine().place()));
@@ -183,7 +187,9 @@ public final class StartCheck {
     return knownVoters.get();
   }
 
-  /// A directory that etcd's own tool has restored has an id that the backups do not know yet.
+  /// Links the data directory's cluster to the backups, if etcd's own tool has restored the
+  /// directory from a snapshot that `fireweed extract` wrote. The backups do not know that cluster
+  /// id yet.
   public void claimExtract() throws IOException {
     Catalog catalog = node.backups().catalog();
     Path db = node.machine().place().db();
@@ -208,8 +214,9 @@ public final class StartCheck {
     }
   }
 
-  /// A minority with other certificates may have been forced. A majority is the cluster itself,
-  /// whose certificates are being replaced.
+  /// Refuses to start if the TLS handshake fails with a minority of the servers, which may have
+  /// been started with `--force-new-cluster`. If it fails with a majority, those servers are the
+  /// cluster itself, whose certificates are being replaced.
   private void requireNoTlsMinority(ClientProbe probe, List<Peer> voters) {
     List<Endpoint> running =
         probe.tlsFailures().stream()
@@ -238,12 +245,13 @@ public final class StartCheck {
     }
   }
 
-  /// A repeated restore has the same ids as the first, and its members would outvote a survivor of
-  /// the first. A restored member that has never run has one log entry for each voter, and has not
-  /// published its client URLs.
+  /// Refuses to start a freshly restored member while a member from an earlier restore has later
+  /// writes. A repeated restore yields the same ids, so its members would outvote that survivor. A
+  /// restored member that has never run has one log entry for each voter, and has not published its
+  /// client URLs.
   private void requireNotRestoredAgain(ClientProbe probe, List<Peer> voters) throws IOException {
-    // After a power cut the other members are starting too. Their silence matters only to a
-    // directory that was restored, and has not run yet.
+    // After a power cut the other members are starting too, so their silence causes a warning only
+    // if this directory was restored and has not run yet.
     boolean isFresh = node.directories().logEnd() <= voters.size();
     PeerProbe peers =
         probe.peers(isFresh ? node.waiter()::warnSkipped : _ -> {}).with(Peer.peerUrls(voters));
@@ -252,24 +260,10 @@ public final class StartCheck {
     if (here.isEmpty() || !isFresh) {
       return;
     }
-    Predicate<Peer> hasRun = one -> one.id() == own.nodeId() && !one.clientUrls().isEmpty();
-    Optional<PeerProbe.MemberRevision> survivor =
-        probe.responders().stream()
-            .filter(responder -> responder.clusterId() == own.clusterId())
-            .filter(responder -> responder.voters().stream().anyMatch(hasRun))
-            .map(responder -> PeerProbe.MemberRevision.of(responder.endpoint(), responder.status()))
-            .filter(one -> one.revision() > here.get())
-            .findFirst()
-            .or(
-                () ->
-                    peers
-                        .peerOnlyBeyond(
-                            here.get(),
-                            cluster ->
-                                cluster.id().value() == own.clusterId()
-                                    && cluster.members().stream().map(Peer::of).anyMatch(hasRun))
-                        .stream()
-                        .findFirst());
+    Optional<PeerProbe.MemberRevision> survivor = findSurvivorAtClientPort(probe, own, here.get());
+    if (survivor.isEmpty()) {
+      survivor = findSurvivorAtPeerPort(peers, own, here.get());
+    }
     if (survivor.isPresent()) {
       throw new Finding(
               Code.DATA_DIR_OUTDATED,
@@ -285,7 +279,35 @@ public final class StartCheck {
     }
   }
 
-  /// `MemberSwitch` checks this too, but only at the configured endpoints.
+  private static Optional<PeerProbe.MemberRevision> findSurvivorAtClientPort(
+      ClientProbe probe, WalMetadata own, long revision) {
+    return probe.responders().stream()
+        .filter(responder -> responder.clusterId() == own.clusterId())
+        .filter(responder -> listsAsStarted(responder.voters().stream(), own))
+        .map(responder -> PeerProbe.MemberRevision.of(responder.endpoint(), responder.status()))
+        .filter(member -> member.revision() > revision)
+        .findFirst();
+  }
+
+  private static Optional<PeerProbe.MemberRevision> findSurvivorAtPeerPort(
+      PeerProbe peers, WalMetadata own, long revision) {
+    return peers
+        .peerOnlyBeyond(
+            revision,
+            cluster ->
+                cluster.id().value() == own.clusterId()
+                    && listsAsStarted(cluster.members().stream().map(Peer::of), own))
+        .stream()
+        .findFirst();
+  }
+
+  private static boolean listsAsStarted(Stream<Peer> members, WalMetadata own) {
+    return members.anyMatch(
+        member -> member.id() == own.nodeId() && !member.clientUrls().isEmpty());
+  }
+
+  /// Refuses to start a member that already runs on another directory. `MemberSwitch` makes the
+  /// same check, but only at the configured endpoints.
   private void requireNotRunningElsewhere(ClientProbe probe) throws IOException {
     WalMetadata own = node.directories().findWholeIdentity().orElseThrow();
     if (mustMatchBackups()) {
@@ -293,7 +315,8 @@ public final class StartCheck {
     }
   }
 
-  /// All that is checked here is worth nothing if etcd starts on another directory.
+  /// Refuses if etcd would start on another directory than the configured data directory, because
+  /// all start checks would then have examined the wrong directory.
   private void requireStartedHere() throws IOException {
     Optional<Finding> elsewhere =
         new IdentityCheck(node)
@@ -309,7 +332,8 @@ public final class StartCheck {
     }
   }
 
-  /// Probes former addresses too, because a forced member makes the others exit wherever they run.
+  /// The probe includes the addresses that members had earlier. A member started with
+  /// `--force-new-cluster` makes the other members exit, wherever they run.
   private ClientProbe probeAllKnownAddresses(long cluster) throws IOException {
     FormerAddresses former = ClusterCheck.of(node).former();
     Stream<Head> heads =
@@ -320,23 +344,19 @@ public final class StartCheck {
         urls -> node.probeClients(urls, ClientProbe.Wait.BRIEFLY));
   }
 
-  /// The guard only reads plans, and `fireweed restore` writes none.
+  /// Refuses to start a member of a cluster that a restored cluster has replaced. The start guard
+  /// misses this case, because it reads only recovery plans, and `fireweed restore` writes no plan.
   private void requireNotReplaced(long cluster) throws IOException {
     Catalog catalog = node.backups().catalog();
     OtherRepository other = node.backups().other();
-    Optional<String> named =
-        node.options().history().map(id -> id.strip().toLowerCase(Locale.ROOT));
     List<Folder> own = foldersOf(catalog, cluster);
-    if (Plans.isGivenBack(node.plans().all(), cluster)
-        || named
-            .filter(id -> own.stream().anyMatch(folder -> folder.id().startsWith(id)))
-            .isPresent()) {
+    if (Plans.isGivenBack(node.plans().all(), cluster) || isNamedByOperator(own)) {
       return;
     }
-    if (!other
-        .listFromBoth(
-            catalog, node.plans().all(), (listed, plans) -> replaced(listed, plans, cluster))
-        .isEmpty()) {
+    List<Folder> replaced =
+        other.listFromBoth(
+            catalog, node.plans().all(), (listed, plans) -> replaced(listed, plans, cluster));
+    if (!replaced.isEmpty()) {
       throw new Finding(
               Code.DATA_DIR_OUTDATED,
               "%s belongs to cluster %s, whose place a restored cluster has taken"
@@ -349,14 +369,23 @@ public final class StartCheck {
     }
   }
 
-  /// {@return the folders of a cluster, if another has taken the place of all}
+  private boolean isNamedByOperator(List<Folder> folders) {
+    Optional<String> named =
+        node.options().history().map(id -> id.strip().toLowerCase(Locale.ROOT));
+    return named.isPresent()
+        && folders.stream().anyMatch(folder -> folder.id().startsWith(named.get()));
+  }
+
+  /// Returns the backup folders of a cluster if another cluster has replaced all of them, and
+  /// otherwise an empty list.
   private static List<Folder> replaced(Catalog catalog, List<Plan> plans, long cluster)
       throws IOException {
     List<Folder> own = foldersOf(catalog, cluster);
-    return own.stream().allMatch(new ClusterGenerations(catalog)::isReplaced)
-            && !Plans.isGivenBack(plans, cluster)
-        ? own
-        : List.of();
+    boolean areAllReplaced = own.stream().allMatch(new ClusterGenerations(catalog)::isReplaced);
+    if (areAllReplaced && !Plans.isGivenBack(plans, cluster)) {
+      return own;
+    }
+    return List.of();
   }
 
   private static List<Folder> foldersOf(Catalog catalog, long cluster) {
@@ -365,10 +394,10 @@ public final class StartCheck {
         .toList();
   }
 
-  /// The wait after the start would never accept this cluster, but clients could write to it
-  /// meanwhile.
+  /// Refuses to start a cluster that does not continue the backups. The check after the start would
+  /// reject the cluster too, but clients could write to it in the meantime.
   private void requireOfTheBackups(long cluster) throws IOException {
-    Optional<String> against = BackupLineage.of(node).findAgainst(cluster);
+    Optional<String> against = BackupLineage.of(node).findObjectionById(cluster);
     if (against.isEmpty()) {
       against = findTooLow(cluster);
     } else if (BackupLineage.of(node).isRestoredElsewhere(cluster)) {
@@ -394,7 +423,9 @@ public final class StartCheck {
     }
   }
 
-  /// One of several members may be behind, and one that has just joined has an empty db.
+  /// Objects to a db from before the cluster's recovery, and to a lone member that is behind the
+  /// backups. A member of a larger cluster may be behind, and a member that has just joined has an
+  /// empty db.
   private Optional<String> findTooLow(long cluster) throws IOException {
     Optional<Roster> db = node.directories().findRoster().filter(own -> own.revision() > 1);
     if (db.isEmpty()) {
@@ -402,14 +433,16 @@ public final class StartCheck {
     }
     BackupLineage lineage = BackupLineage.of(node);
     Optional<String> early = lineage.findBelowStart(cluster, db.get().revision());
-    if (early.isPresent()
-        || db.get().voters().size() != 1
-        || lineage.findBeyond(cluster, db.get().revision()).isEmpty()) {
+    if (early.isPresent()) {
       return early;
+    }
+    boolean isAlone = db.get().voters().size() == 1;
+    if (!isAlone || lineage.findSavedBeyond(cluster, db.get().revision()).isEmpty()) {
+      return Optional.empty();
     }
     Optional<Long> withLog =
         node.dbOperations().findRevision(node.machine().place(), UncommittedTail.KEEP);
-    return withLog.isEmpty() ? Optional.empty() : lineage.findBeyond(cluster, withLog.get());
+    return withLog.isEmpty() ? Optional.empty() : lineage.findSavedBeyond(cluster, withLog.get());
   }
 
   private void requireNotAlone(Optional<Finding> lone) {
@@ -475,8 +508,9 @@ public final class StartCheck {
     }
   }
 
-  /// A member may be behind its cluster, but never behind itself. Old copies that hold an election
-  /// outvote the true directories, so they are refused before they run.
+  /// Refuses a directory that is below the revision at which a backup saw the same member, because
+  /// it must be an old copy or damaged. Members on old copies could hold an election and outvote
+  /// the up-to-date members.
   private void requireNoOldCopy(long cluster) throws IOException {
     long member = node.directories().findWholeIdentity().orElseThrow().nodeId();
     long seen =
@@ -501,8 +535,8 @@ public final class StartCheck {
   }
 
   /// A log that is behind the backups is harmless if every quorum of its voters overlaps every
-  /// later quorum. Otherwise it must not run at all: each start adds entries, until its index
-  /// proves nothing.
+  /// quorum of the later voters. Otherwise the member must not run at all: each start adds log
+  /// entries, until the log's index no longer shows that it is behind.
   private void requireNoQuorumOfItsOwn(long cluster, List<Peer> voters) throws IOException {
     Optional<Head> last =
         BackupLineage.of(node).heads(cluster).stream()
@@ -510,12 +544,10 @@ public final class StartCheck {
     if (last.isEmpty() || voters.isEmpty()) {
       return;
     }
-    List<String> later = last.get().notes(Head.VOTER);
-    long all = Stream.concat(later.stream(), Peer.names(voters).stream()).distinct().count();
-    boolean canPart =
-        voters.size() == 1
-            || (!later.isEmpty() && (voters.size() / 2 + 1) + (later.size() / 2 + 1) <= all);
-    long end = canPart ? node.directories().logEnd() : Long.MAX_VALUE;
+    if (!canFormSeparateQuorum(voters, last.get().notes(Head.VOTER))) {
+      return;
+    }
+    long end = node.directories().logEnd();
     if (end < last.get().appliedIndex()) {
       throw new Finding(
               Code.DATA_DIR_OUTDATED,
@@ -530,9 +562,20 @@ public final class StartCheck {
     }
   }
 
-  /// Members that a forced member has removed do not know that, and form a quorum of their own. A
-  /// member that was added since the last backup is not listed either, but no backup has seen its
-  /// address.
+  private static boolean canFormSeparateQuorum(List<Peer> voters, List<String> later) {
+    if (voters.size() == 1) {
+      return true;
+    }
+    long all = Stream.concat(later.stream(), Peer.names(voters).stream()).distinct().count();
+    int ownQuorum = voters.size() / 2 + 1;
+    int laterQuorum = later.size() / 2 + 1;
+    return !later.isEmpty() && ownQuorum + laterQuorum <= all;
+  }
+
+  /// Refuses to start a member that the last backup no longer lists. Members that
+  /// `--force-new-cluster` has removed do not know of their removal, and would form a quorum of
+  /// their own. A member that was added since the last backup may start, because no backup has seen
+  /// its address.
   private void requireNotRemoved(long cluster, List<Peer> voters) throws IOException {
     String name = node.machine().name();
     List<Head> heads =
@@ -556,8 +599,9 @@ public final class StartCheck {
     }
   }
 
-  /// etcd mistakes a gap in its log for a torn tail. It would also apply an old log to a restored
-  /// db again, with different results.
+  /// Refuses a WAL that is damaged or does not belong to the db. etcd would mistake a gap in the
+  /// WAL for its end, and drop the rest. etcd would also apply an old WAL to a restored db again,
+  /// with different results.
   private void requireOwnLog() throws IOException {
     MemberDir place = node.machine().place();
     DbOperations.Misfit misfit = node.dbOperations().findMisfit(place).orElse(null);

@@ -23,117 +23,109 @@ import java.util.OptionalLong;
 
 /// The work on dbs and logs that the decisions of a recovery ask for.
 public interface DbOperations {
-  /// A member that is built, and not in its place yet.
+  /// A newly built member whose files have not been moved into the data directory yet.
   ///
-  /// @param content the hash of the point
-  /// @param hash its HashKV when it starts
+  /// @param content the hash of the restore point
+  /// @param hash the HashKV that the member has when it starts
   /// @param usersAndLeases the checksum of what HashKV does not cover
   record Staged(MemberDir place, long content, long hash, long usersAndLeases) {}
 
-  /// A state that is to have all writes of this machine's directories.
+  /// A restore point or running cluster that should have all writes of this machine's directories.
   interface Later extends Closeable {
-    /// {@return nothing if the directory cannot be read}
+    /// Checks whether the restore point or cluster has all writes of a directory. The result is
+    /// empty if the directory cannot be read.
     Optional<Ancestry> of(MemberDir place, UncommittedTail tail) throws IOException;
 
     @Override
-    default void close() throws IOException {}
+    void close() throws IOException;
   }
 
   /// Refuses disks on which a new member does not fit beside the old one.
   void requireRoom(long dbBytes) throws IOException;
 
-  /// Copies into the store what this machine's agent has spooled.
-  default void uploadSpool(Plan plan) throws IOException {}
+  /// Uploads to the repository the backups that wait in this machine's spool.
+  void uploadSpool(Plan plan) throws IOException;
 
   /// Warns of the locks that a plan for an earlier point would give back to former holders.
-  default void warnOfStaleLocks(Plan plan) throws IOException {}
+  void warnOfStaleLocks(Plan plan) throws IOException;
 
-  /// Salvages a stopped member's directory, and stores what it has beyond the repository.
+  /// Salvages a stopped member's directory, and uploads the writes that the backups lack.
   ///
-  /// @param stopped the old voter that this machine had
+  /// @param stopped the name of the old cluster's voter that ran on this machine
   Report report(Plan plan, Optional<MemberDir> place, Optional<String> stopped) throws IOException;
 
-  /// {@return how far a directory is; nothing if that cannot be read}
+  /// Finds the revision that a directory reaches when its log is replayed. The result is empty if
+  /// the directory cannot be read.
   Optional<Long> findRevision(MemberDir place, UncommittedTail tail) throws IOException;
 
   /// {@return whether a directory has a sound db and all of its log}
-  default boolean isWhole(MemberDir place) throws IOException {
-    return true;
-  }
+  boolean isWhole(MemberDir place) throws IOException;
 
-  /// {@return the ids that vote at the end of a directory's log; none unless that is whole}
-  default List<Long> findVoting(MemberDir place) throws IOException {
-    return List.of();
-  }
+  /// Returns the ids of the voters at the end of a directory's log, or an empty list if the log is
+  /// not intact.
+  List<Long> findVoting(MemberDir place) throws IOException;
 
   /// Why etcd must not start on a directory.
   sealed interface Misfit {
-    /// Its log has not led to its db.
+    /// The directory's db is not the result of the directory's log.
     record OtherDb(String reason) implements Misfit {}
 
     record DamagedLog(String reason) implements Misfit {}
   }
 
-  default Optional<Misfit> findMisfit(MemberDir place) throws IOException {
-    return Optional.empty();
-  }
+  Optional<Misfit> findMisfit(MemberDir place) throws IOException;
 
-  /// {@return the fixed point}
+  /// Prepares to compare directories with the restore point that a plan has chosen.
   Later later(Plan plan, Verdict verdict);
 
-  /// {@return what is left of the fixed point in the cluster that was built from it}
+  /// Prepares to compare directories with a plan's restore point, by reading what is left of the
+  /// point in the running cluster that was built from it.
   Later later(Plan plan, Verdict verdict, ClientProbe.Responder serving);
 
-  /// {@return the cluster of a member that serves}
+  /// Prepares to compare directories with a running cluster.
   ///
-  /// @param saved the backups that it goes on from, which may spare it a snapshot
-  /// @param isSuspect whether it may lack users where it has the keys
+  /// @param saved the backups that the cluster continues, which may make a snapshot unnecessary
+  /// @param isSuspect whether the cluster may lack changes of users even if its keys match
   Later later(ClientProbe.Responder serving, Optional<ClusterGeneration> saved, boolean isSuspect);
 
-  /// Stores for a plan what a disk has added to an earlier one.
-  default void carryOver(Plan earlier, Plan plan, ObjectName tail) throws IOException {}
+  /// Copies the writes that a machine uploaded for an earlier recovery plan to the current plan.
+  void carryOver(Plan earlier, Plan plan, ObjectName tail) throws IOException;
 
-  /// Builds the fixed point. {@return the size of its db}
+  /// Builds the restore point that a plan has chosen, and returns the size of its db in bytes.
   long prepare(Plan plan, Verdict verdict) throws IOException;
 
-  /// {@return the directories as the cluster's first members have them, for any member}
+  /// Builds a member's directories from the restore point, in a staging folder. Every member gets
+  /// the state with which the new cluster's first members start.
   Staged stage(Plan plan, Verdict verdict, NewCluster cluster, NewMember member) throws IOException;
 
   /// Checks the pages, keys, users and leases of a member that was built, and has not run yet.
   ///
   /// @param usersAndLeases nothing if 0.3.0 or an earlier release has built the member
-  default void requireUnchanged(Verdict verdict, long hash, OptionalLong usersAndLeases)
-      throws IOException {}
+  void requireUnchanged(Verdict verdict, long hash, OptionalLong usersAndLeases) throws IOException;
 
-  /// {@return directories with nothing but a member's ids}
+  /// Builds directories that hold only a member id and a cluster id, in a staging folder.
   MemberDir stageEmpty(WalMetadata identity) throws IOException;
 
   /// Looks at the restored point as this machine's clients will, and refuses if they cannot work.
   ///
   /// @param late an old directory with writes beyond the point
-  default ClientNotes review(Plan plan, Verdict verdict, Optional<MemberDir> late)
-      throws IOException {
-    return ClientNotes.NONE;
-  }
+  ClientNotes review(Plan plan, Verdict verdict, Optional<MemberDir> late) throws IOException;
 
-  /// Records the new cluster once, so that its backups continue this history.
+  /// Records the recovered cluster in the repository, once, so that its backups continue the
+  /// history from which it was restored.
   void recordRestore(Plan plan, Verdict verdict, ClusterId made) throws IOException;
 
   /// {@return whether a directory that a plan has built has changed users or roles since}
-  default boolean hasLaterUsers(MemberDir built, Plan plan, Verdict verdict) throws IOException {
-    return false;
-  }
+  boolean hasLaterUsers(MemberDir built, Plan plan, Verdict verdict) throws IOException;
 
-  /// {@return how what one directory has committed stands to all that another has}
-  default Ancestry compare(MemberDir earlier, MemberDir later) throws IOException {
-    return Ancestry.UNSHOWN;
-  }
+  /// Checks whether the later directory, including its uncommitted log entries, has all committed
+  /// writes of the earlier directory.
+  Ancestry compare(MemberDir earlier, MemberDir later) throws IOException;
 
-  /// {@return as [#findRevision], with the changes of users}
-  default Optional<Revisions> findExtent(MemberDir place, UncommittedTail tail) throws IOException {
-    return findRevision(place, tail).map(revision -> new Revisions(revision, 1));
-  }
+  /// Finds the revision and auth revision that a directory reaches when its log is replayed. The
+  /// result is empty if the directory cannot be read.
+  Optional<Revisions> findExtent(MemberDir place, UncommittedTail tail) throws IOException;
 
-  /// {@return the users and roles of a plan's point}
+  /// Returns the users and roles in a plan's restore point.
   Users users(Plan plan, Verdict verdict) throws IOException;
 }

@@ -17,11 +17,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/// What the work directory remembers of the cluster, for when its backups cannot be found.
+/// What this machine's work directory remembers about the cluster. A running cluster is compared
+/// with this state when the backups cannot be found.
 ///
-/// @param saved the last head that this machine wrote for its member's cluster
+/// @param saved the last backup status that this machine wrote for its member's cluster
 /// @param replaced the clusters that a plan is known to have replaced
-/// @param keys the keys of the configuration
+/// @param keys the repository keys from the configuration
 public record CachedClusterState(Optional<KeptHead> saved, Set<Long> replaced, Keys keys) {
 
   public CachedClusterState {
@@ -35,7 +36,7 @@ public record CachedClusterState(Optional<KeptHead> saved, Set<Long> replaced, K
         keys);
   }
 
-  /// {@return why a running cluster is not the remembered one}
+  /// Finds a reason why a running cluster is not the cluster that this machine remembers.
   public Optional<String> findObjection(ClientProbe.Responder serving) throws IOException {
     if (replaced.contains(serving.clusterId())) {
       return Optional.of("a recovery has replaced it");
@@ -55,27 +56,34 @@ public record CachedClusterState(Optional<KeptHead> saved, Set<Long> replaced, K
       return Optional.of(
           "its last backup contradicted the histories " + String.join(", ", head.rivals()));
     }
-    // Only a restore gets so far beyond the old revisions.
+    // Only the revision bump of a restore takes a cluster so far beyond the remembered revision.
     if (RestoreGraph.isBumpBetween(seen, revision)) {
       return Optional.empty();
     }
     if (head.clusterId() != serving.clusterId()) {
       return Optional.of("this machine has saved cluster " + new ClusterId(head.clusterId()));
     }
-    if (serving.hasCompacted(head.revision())
-        && serving.connection().survivorsOf(new CompactedEnd(Optional.empty(), Optional.of(kept)))
-            == SurvivingRowCheck.Finding.DIFFERS) {
-      return Optional.of(
-          "this machine has saved another cluster: " + BackupLineage.OTHER_SURVIVORS);
+    return findContradiction(kept, serving)
+        .map(why -> "this machine has saved another cluster: " + why);
+  }
+
+  private Optional<String> findContradiction(KeptHead kept, ClientProbe.Responder serving)
+      throws IOException {
+    if (serving.hasCompacted(kept.head().revision()) && hasOtherSurvivingRows(kept, serving)) {
+      return Optional.of(BackupEndCheck.OTHER_SURVIVORS);
     }
     boolean canCompare =
         kept.keyId().equals(keys.hasLinkKey() ? Optional.of(keys.id()) : Optional.empty());
-    return canCompare
-        ? serving
-            .connection()
-            .findContradiction(
-                head, new SavedUsers(Optional.empty(), Optional.of(kept.folder())), keys)
-            .map(why -> "this machine has saved another cluster: " + why)
-        : Optional.empty();
+    if (!canCompare) {
+      return Optional.empty();
+    }
+    SavedUsers users = new SavedUsers(Optional.empty(), Optional.of(kept.folder()));
+    return serving.connection().findContradiction(kept.head(), users, keys);
+  }
+
+  private static boolean hasOtherSurvivingRows(KeptHead kept, ClientProbe.Responder serving)
+      throws IOException {
+    CompactedEnd end = new CompactedEnd(Optional.empty(), Optional.of(kept));
+    return serving.connection().survivorsOf(end) == SurvivingRowCheck.Finding.DIFFERS;
   }
 }

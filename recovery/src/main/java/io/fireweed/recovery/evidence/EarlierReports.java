@@ -17,34 +17,30 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/// Reuses the writes that disks have uploaded for earlier plans that created no cluster, or reports
-/// those writes as missing.
+/// Handles the writes that machines uploaded from their disks for earlier recovery plans which
+/// never created a cluster. The current plan reuses those writes, or reports them as missing.
 public record EarlierReports(Node node, Plan plan) {
-  /// The field of a report with the revision of the backups with which its disk was compared.
+  /// Names the field in which a disk report records how far the backups reached when the disk was
+  /// compared with them.
   public static final String SAVED = "saved";
 
-  /// {@return a machine's report, or an earlier report if that has more writes}
+  /// Returns a machine's disk report, extended by the writes of an earlier plan's report if the
+  /// earlier report reaches a higher revision.
   ///
-  /// A machine that adds nothing also uses the reports of machines that are left out. A forced
-  /// member may be why the earlier plan was cancelled, so its report needs `--directory use`.
+  /// A machine without an intact log also considers the earlier reports of machines that the
+  /// current plan leaves out.
   Report orBest(Report now, String seat) throws IOException {
     long revision = now.whole().revision();
-    OperatorDecisions decisions = node.options().decisions();
     Optional<UnusedReport> best =
-        ofThisLine().stream()
-            .filter(one -> isBeyond(one, revision))
-            .filter(
-                one ->
-                    one.seat().equals(seat)
-                        || (now.witness().isEmpty() && isLeftOut(one.seat(), decisions)))
+        reportsOfThisGeneration().stream()
+            .filter(earlier -> isBeyond(earlier, revision))
+            .filter(earlier -> speaksFor(earlier.seat(), seat, now))
             .max(Comparator.comparingLong(UnusedReport::revision));
     if (best.isEmpty()) {
       return now;
     }
     Report then = best.get().report();
-    if (!now.whole().end().equals(LogPosition.START)
-        || !then.whole().last().equals(now.whole().last())
-        || (best.get().isForced() && node.options().directory() != NodeOptions.Directory.USE)) {
+    if (!canCarryOver(best.get(), now)) {
       return best.get().seat().equals(seat)
           ? now.withUnsaved(best.get().revision(), describe(best.get(), revision))
           : now;
@@ -59,19 +55,39 @@ public record EarlierReports(Node node, Plan plan) {
                 .formatted(best.get().seat(), best.get().plan().id()));
   }
 
-  private boolean isLeftOut(String seat, OperatorDecisions decisions) {
-    return !plan.opening().names().contains(seat)
-        || plan.has(Step.WITHOUT, seat)
-        || plan.isLost(seat)
-        || decisions.without().contains(seat)
-        || decisions.lost().contains(seat);
+  private boolean speaksFor(String earlierSeat, String seat, Report now) {
+    if (earlierSeat.equals(seat)) {
+      return true;
+    }
+    return now.witness().isEmpty() && isLeftOut(earlierSeat, node.options().decisions());
   }
 
-  /// {@return the reported writes that a point at this revision lacks} Either their machine has not
-  /// reported again, or the cluster has continued without them.
+  private boolean canCarryOver(UnusedReport earlier, Report now) throws IOException {
+    boolean offersOnlyBackups = now.whole().end().equals(LogPosition.START);
+    boolean followsSameBackup = earlier.report().whole().last().equals(now.whole().last());
+    if (!offersOnlyBackups || !followsSameBackup) {
+      return false;
+    }
+    // A member started with `--force-new-cluster` may be the reason why the earlier plan was
+    // cancelled, so that member's writes are reused only with `--directory use`.
+    return !earlier.isForced() || node.options().directory() == NodeOptions.Directory.USE;
+  }
+
+  private boolean isLeftOut(String seat, OperatorDecisions decisions) {
+    if (!plan.opening().names().contains(seat)) {
+      return true;
+    }
+    if (plan.has(Step.WITHOUT, seat) || plan.isLost(seat)) {
+      return true;
+    }
+    return decisions.without().contains(seat) || decisions.lost().contains(seat);
+  }
+
+  /// Describes the writes that were reported to earlier plans and are missing from a restore point.
+  /// Either their machine has not reported again, or the cluster has continued without them.
   public List<String> losses(long revision) throws IOException {
     List<String> losses = new ArrayList<>();
-    for (UnusedReport one : ofThisLine()) {
+    for (UnusedReport one : reportsOfThisGeneration()) {
       if (isBeyond(one, revision) && !plan.has(Step.REPORT, one.seat())) {
         losses.add(describe(one, revision));
       } else if (!one.isForced()
@@ -90,7 +106,7 @@ public record EarlierReports(Node node, Plan plan) {
     return one.revision() > revision && !RestoreGraph.isBumpBetween(revision, one.revision());
   }
 
-  private List<UnusedReport> ofThisLine() throws IOException {
+  private List<UnusedReport> reportsOfThisGeneration() throws IOException {
     List<Plan> earlier =
         node.plans().all().stream()
             .filter(
@@ -107,7 +123,7 @@ public record EarlierReports(Node node, Plan plan) {
     return found;
   }
 
-  /// {@return the revision of the backups against which a member's disk was held}
+  /// Finds the revision that the backups had reached when a member's disk was compared with them.
   public static Optional<Long> findCompared(Plan plan, String member) throws IOException {
     return plan.find(Step.REPORT, member)
         .filter(label -> label.find(SAVED).isPresent())

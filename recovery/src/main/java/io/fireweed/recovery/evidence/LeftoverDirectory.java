@@ -3,6 +3,7 @@ package io.fireweed.recovery.evidence;
 import io.fireweed.archive.rows.Ancestry;
 import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.text.ShellWord;
+import io.fireweed.format.wal.WalMetadata;
 import io.fireweed.recovery.context.DbOperations;
 import io.fireweed.recovery.context.Node;
 import io.fireweed.recovery.directory.Directories;
@@ -13,50 +14,56 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/// Finds the writes in an old directory of this member that a later state lacks.
+/// Finds writes in an old data directory that a running cluster or a restore point lacks.
 ///
 /// If a member was down for long, compactions leave nothing to compare. That is normal, unless the
 /// later cluster may have been started with `--force-new-cluster`.
 ///
-/// In that case, writes that cannot be shown to be present count as missing. That includes those of
-/// a damaged directory, the uncommitted end of its log, and its users if they were changed since.
+/// After a possible forced start, writes count as missing unless they are shown to be present. This
+/// applies to a damaged directory, to the uncommitted end of the directory's log, and to the
+/// directory's users if the cluster has changed users since.
 public record LeftoverDirectory(Node node, MemberDir place) {
-  /// Why a later state may not have all the writes of the directory.
+  /// The reason why a cluster or restore point may lack writes of an old data directory.
   public enum Difference {
     AHEAD,
     DIFFERS,
 
     USERS,
     USERS_CHANGED,
-    /// Its log ends with writes that it had not noted as committed.
+    /// The directory's log ends with writes that are not marked as committed, and that the cluster
+    /// or restore point lacks.
     LOGGED,
     COMPACTED,
     DAMAGED
   }
 
-  /// {@return whether a cluster with these voters may come from `--force-new-cluster`} That removes
-  /// all members but one, and their ids never come back.
+  /// Returns whether a cluster may have been started with `--force-new-cluster` since a directory
+  /// was last used. That flag removes all members but one, and their ids never come back.
   public static boolean mayBeForced(Directories directories, MemberDir place, List<Peer> others)
       throws IOException {
-    List<Long> voters = others.stream().map(Peer::id).toList();
     List<Peer> known = directories.findVoters(place);
-    return known.isEmpty()
-        ? voters.size() == 1
-            && directories
-                .findIdentity(place)
-                .filter(own -> voters.contains(own.nodeId()))
-                .isEmpty()
-        : mayBeForced(known, others);
+    if (!known.isEmpty()) {
+      return mayBeForced(known, others);
+    }
+    if (others.size() != 1) {
+      return false;
+    }
+    Optional<WalMetadata> own = directories.findIdentity(place);
+    return own.isEmpty() || own.get().nodeId() != others.getFirst().id();
   }
 
-  /// {@return whether at most one of several voters is left, as after `--force-new-cluster`}
+  /// Returns whether a cluster has kept at most one of its several earlier voters, as happens with
+  /// `--force-new-cluster`.
   public static boolean mayBeForced(List<Peer> before, List<Peer> after) {
     List<Long> ids = after.stream().map(Peer::id).toList();
     return Set.copyOf(Peer.names(before)).size() > 1
         && before.stream().filter(one -> ids.contains(one.id())).count() < 2;
   }
 
-  /// @param tail whether uncommitted entries count, if the cluster may have been forced
+  /// Finds a reason why a cluster or restore point may lack writes of the old directory.
+  ///
+  /// @param tail whether the directory's uncommitted log entries count after a possible
+  ///     `--force-new-cluster`
   public Optional<Difference> findLack(
       DbOperations.Later later, boolean mayBeForced, UncommittedTail tail) throws IOException {
     Optional<Ancestry> all =
@@ -79,16 +86,19 @@ public record LeftoverDirectory(Node node, MemberDir place) {
 
       case HAS_OTHER_USERS -> Optional.of(Difference.USERS);
       case CONTAINED, USERS_UNSHOWN, UNSHOWN, KEYS_GONE ->
-          Optional.of(all.map(LeftoverDirectory::doubtOf).orElse(Difference.DAMAGED))
-              .filter(_ -> mayBeForced);
+          mayBeForced ? Optional.of(doubtOf(all)) : Optional.empty();
     };
   }
 
-  /// @param all the result of the comparison that includes uncommitted entries
-  private static Difference doubtOf(Ancestry all) {
-    return all == Ancestry.UNSHOWN || all == Ancestry.KEYS_GONE
-        ? Difference.COMPACTED
-        : all == Ancestry.USERS_UNSHOWN ? Difference.USERS_CHANGED : Difference.LOGGED;
+  private static Difference doubtOf(Optional<Ancestry> withUncommitted) {
+    if (withUncommitted.isEmpty()) {
+      return Difference.DAMAGED;
+    }
+    return switch (withUncommitted.get()) {
+      case UNSHOWN, KEYS_GONE -> Difference.COMPACTED;
+      case USERS_UNSHOWN -> Difference.USERS_CHANGED;
+      case CONTAINED, AHEAD, DIFFERS, HAS_OTHER_USERS -> Difference.LOGGED;
+    };
   }
 
   public String howToSalvage() {
@@ -97,15 +107,16 @@ public record LeftoverDirectory(Node node, MemberDir place) {
 
   static String howToSalvage(MemberDir place) {
     String word = ShellWord.of(place.dataDir());
-    return place.dataDir().equals(place.memberDir())
-        ? "move "
-            + word
-            + " into a new folder as member, and get its writes from that with fireweed salvage"
-        : "get its writes with: fireweed salvage "
-            + word
-            + (place.equals(MemberDir.of(place.dataDir()))
-                ? ""
-                : " --wal-dir " + ShellWord.of(place.walDir()))
-            + " --uncommitted keep --output FILE";
+    if (place.dataDir().equals(place.memberDir())) {
+      return "move "
+          + word
+          + " into a new folder as member, and get its writes from that with fireweed salvage";
+    }
+    boolean hasDefaultWalDir = place.equals(MemberDir.of(place.dataDir()));
+    String walFlag = hasDefaultWalDir ? "" : " --wal-dir " + ShellWord.of(place.walDir());
+    return "get its writes with: fireweed salvage "
+        + word
+        + walFlag
+        + " --uncommitted keep --output FILE";
   }
 }

@@ -27,23 +27,26 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// Compares the point of a recovery with this machine's work directory and standby.
+/// Compares the restore point of a recovery with this machine's work directory and standby.
 ///
-/// They have more if the storage was unreachable, or if the repository is an old copy or is not
-/// mounted.
+/// The work directory and the standby are ahead of the repository if the storage was unreachable,
+/// or if the repository is an old copy or is not mounted.
 public record LocalBackups(Node node, Plan plan) {
 
-  /// {@return the checks of a point at this revision} A plan that goes back in time lacks nothing.
+  /// Returns the checks that look for writes beyond a revision in the work directory and the
+  /// standby. They find nothing for a plan with `--at`, which leaves later writes out on purpose.
   public Map<Source, Policy.Check> checksAt(long revision) {
     boolean isNewest = plan.opening().at().isEmpty();
     return Map.of(
-        Source.WORK_DIRECTORY, () -> isNewest ? findKept(revision) : Optional.empty(),
+        Source.WORK_DIRECTORY, () -> isNewest ? findInWorkDirectory(revision) : Optional.empty(),
         Source.STANDBY, () -> isNewest ? findInStandby(revision) : Optional.empty());
   }
 
-  /// {@return what this machine must add to its report, because the repository lacks it}
+  /// Finds writes that this machine has backed up and the repository lacks, so that the machine's
+  /// disk report can mention them.
   ///
-  /// Without a disk that may have those writes, this refuses instead.
+  /// The recovery is refused instead if the machine has no data directory that may hold those
+  /// writes, unless the operator has passed `--directory`.
   public Optional<Lack> findForReport(BackupView.Saved saved) throws IOException {
     if (StoredSentences.mayConcernRevisions(saved.losses())
         || node.options().access() != NodeOptions.Access.SHARED) {
@@ -71,24 +74,28 @@ public record LocalBackups(Node node, Plan plan) {
         + (lack.advice().isEmpty() ? "" : ". Or, " + lack.advice());
   }
 
-  /// The standby is only mentioned if the work directory does not show the loss already.
+  /// Later writes in the standby are reported only if the work directory does not show missing
+  /// writes already.
   private Optional<Lack> findInStandby(long revision) throws IOException {
     Optional<StandbyPoint> standby =
         node.backups()
             .findStandby()
             .filter(one -> !RestoreGraph.isBumpBetween(revision, one.revision()));
-    return standby.isEmpty() || findKept(revision).isPresent()
-        ? Optional.empty()
-        : PointCheck.findInStandby(
-            standby.get(),
-            new Comparison(node.backups().catalog(), node.generationOf(plan), revision));
+    if (standby.isEmpty() || findInWorkDirectory(revision).isPresent()) {
+      return Optional.empty();
+    }
+    return PointCheck.findInStandby(
+        standby.get(), new Comparison(node.backups().catalog(), node.generationOf(plan), revision));
   }
 
-  /// {@return the changes of users and roles that the point lacks} This waits until the point is
-  /// chosen, because a disk may supply them.
+  /// Describes changes of users or roles that this machine has backed up and the restore point
+  /// lacks. This check runs after the point is chosen, because a member's disk may supply the
+  /// changes.
   public Optional<String> findUsers(Verdict verdict) throws IOException {
     Optional<Head> kept =
-        plan.opening().at().isPresent() ? Optional.empty() : findLast().map(KeptHead::head);
+        plan.opening().at().isPresent()
+            ? Optional.empty()
+            : findLastOwnBackup().map(KeptHead::head);
     long known = kept.flatMap(Head::findKnownAuthRevision).orElse(0L);
     if (known <= 1) {
       return Optional.empty();
@@ -102,21 +109,21 @@ public record LocalBackups(Node node, Plan plan) {
     if (stored.isEmpty()) {
       return Optional.empty();
     }
-    // `auth enable` is the only change that does not raise the revision.
+    // `auth enable` is the only change of authentication that does not raise the auth revision.
     boolean wasEnabled =
         stored.get().findKnownAuthRevision().equals(Optional.of(known))
             && last.accountsSeen().equals(last.accounts());
     Users point = node.dbOperations().users(plan, verdict);
-    return Optional.of(
-            "this machine has backed up changes of users or roles that the point lacks; the storage was unreachable then, or the repository is an old copy")
-        .filter(
-            _ ->
-                point.revision() < known
-                    || (point.revision() == known && wasEnabled && !point.isEnabled()));
+    boolean lacksEnabling = point.revision() == known && wasEnabled && !point.isEnabled();
+    if (point.revision() < known || lacksEnabling) {
+      return Optional.of(
+          "this machine has backed up changes of users or roles that the point lacks; the storage was unreachable then, or the repository is an old copy");
+    }
+    return Optional.empty();
   }
 
-  /// {@return the writes of an earlier cluster that this machine saved and a restore missed} The
-  /// bump of that restore hides them from a comparison of revisions.
+  /// Describes writes of an earlier cluster that this machine backed up and an earlier restore
+  /// missed. The revision bump of that restore hides the loss from a comparison of revisions.
   public Optional<String> findBeforeBump(Verdict verdict) throws IOException {
     if (plan.opening().at().isPresent()
         || node.options().directory() == NodeOptions.Directory.IGNORE) {
@@ -125,11 +132,11 @@ public record LocalBackups(Node node, Plan plan) {
     Optional<KeptHead> last = node.files().findLastHead();
     for (KeptHead kept : node.files().keptHeads()) {
       boolean counts = kept.spooled().isPresent() || last.equals(Optional.of(kept));
-      Optional<RestoreRecord> heir =
-          counts && kept.head().rivals().isEmpty()
-              ? findRestoreOf(kept, verdict)
-              : Optional.empty();
-      if (heir.filter(restore -> lacks(restore, kept)).isPresent()) {
+      if (!counts || !kept.head().rivals().isEmpty()) {
+        continue;
+      }
+      Optional<RestoreRecord> heir = findRestoreOf(kept, verdict);
+      if (heir.isPresent() && lacks(heir.get(), kept)) {
         return Optional.of(
             "this machine has saved revision %d of history %s, with keys or users that the cluster lacks since it was restored from revision %d; they are in that history, or in the spool in %s"
                 .formatted(
@@ -142,55 +149,71 @@ public record LocalBackups(Node node, Plan plan) {
     return Optional.empty();
   }
 
-  /// {@return the last restore that leads from a head's cluster to the point} Nothing if this
-  /// machine took part in it, because the loss was reported then.
+  /// Finds the last restore that leads from a cluster which this machine has backed up to the
+  /// current restore point. A recovery in which this machine took part is ignored, because any loss
+  /// was reported at that time.
   private Optional<RestoreRecord> findRestoreOf(KeptHead kept, Verdict verdict) throws IOException {
-    Optional<RestoreRecord> heir =
-        node.restores().from(kept.head().clusterId()).reversed().stream()
-            .filter(one -> plan.opening().oldClusters().contains(one.clusterId()))
-            .filter(one -> !RestoreGraph.isBumpBetween(kept.revision(), one.revision()))
-            .filter(
-                one ->
-                    kept.revision() < one.startRevision()
-                        && one.startRevision() <= verdict.offer().revision())
-            .findFirst();
-    return heir.isPresent()
-            && node.plans()
-                .findMaker(heir.get().clusterId())
-                .filter(maker -> maker.has(Step.IN, node.machine().name()))
-                .isPresent()
-        ? Optional.empty()
-        : heir;
+    for (RestoreRecord restore : node.restores().from(kept.head().clusterId()).reversed()) {
+      if (leadsToPoint(restore, kept, verdict)) {
+        return hasTakenPartIn(restore) ? Optional.empty() : Optional.of(restore);
+      }
+    }
+    return Optional.empty();
   }
 
-  /// A restore of an earlier point leaves later writes behind on purpose.
+  private boolean leadsToPoint(RestoreRecord restore, KeptHead kept, Verdict verdict) {
+    if (!plan.opening().oldClusters().contains(restore.clusterId())) {
+      return false;
+    }
+    if (RestoreGraph.isBumpBetween(kept.revision(), restore.revision())) {
+      return false;
+    }
+    return kept.revision() < restore.startRevision()
+        && restore.startRevision() <= verdict.offer().revision();
+  }
+
+  private boolean hasTakenPartIn(RestoreRecord restore) throws IOException {
+    Optional<Plan> maker = node.plans().findMaker(restore.clusterId());
+    return maker.isPresent() && maker.get().has(Step.IN, node.machine().name());
+  }
+
   private static boolean lacks(RestoreRecord restore, KeptHead kept) {
-    return restore.lacks(kept.revision())
-        || (restore.isOfNewestPoint()
-            && kept.head().findKnownAuthRevision().orElse(0L) > restore.reachedAuth());
+    if (restore.lacks(kept.revision())) {
+      return true;
+    }
+    // A restore of an earlier point leaves later changes of users out on purpose.
+    return restore.isOfNewestPoint()
+        && kept.head().findKnownAuthRevision().orElse(0L) > restore.reachedAuth();
   }
 
-  private Optional<Lack> findKept(long revision) throws IOException {
-    return findLast()
-        .filter(kept -> kept.revision() > revision)
-        .map(
-            kept ->
-                new Lack(
-                    kept.revision(),
-                    "this machine has backed up revision %d, and the repository ends at %d"
-                        .formatted(kept.revision(), revision),
-                    ""));
+  private Optional<Lack> findInWorkDirectory(long revision) throws IOException {
+    Optional<KeptHead> last = findLastOwnBackup();
+    if (last.isEmpty() || last.get().revision() <= revision) {
+      return Optional.empty();
+    }
+    KeptHead kept = last.get();
+    return Optional.of(
+        new Lack(
+            kept.revision(),
+            "this machine has backed up revision %d, and the repository ends at %d"
+                .formatted(kept.revision(), revision),
+            ""));
   }
 
-  private Optional<KeptHead> findLast() throws IOException {
-    List<String> line = node.generationOf(plan).folders().stream().map(Folder::history).toList();
+  private Optional<KeptHead> findLastOwnBackup() throws IOException {
+    List<String> ofGeneration =
+        node.generationOf(plan).folders().stream().map(Folder::history).toList();
     List<String> known = node.backups().catalog().folders().stream().map(Folder::history).toList();
     Optional<Long> made = plan.findClusterId();
-    return node.files().keptHeads().stream()
-        .filter(kept -> !made.equals(Optional.of(kept.head().clusterId())))
-        .max(KeptHead.ORDER)
-        .filter(kept -> kept.head().rivals().isEmpty())
-        .filter(
-            kept -> line.contains(kept.head().history()) || !known.contains(kept.head().history()));
+    Optional<KeptHead> last =
+        node.files().keptHeads().stream()
+            .filter(kept -> !made.equals(Optional.of(kept.head().clusterId())))
+            .max(KeptHead.ORDER);
+    if (last.isEmpty() || !last.get().head().rivals().isEmpty()) {
+      return Optional.empty();
+    }
+    String history = last.get().head().history();
+    boolean isOfOtherGeneration = known.contains(history) && !ofGeneration.contains(history);
+    return isOfOtherGeneration ? Optional.empty() : last;
   }
 }

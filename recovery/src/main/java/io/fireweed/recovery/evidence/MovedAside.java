@@ -24,13 +24,15 @@ import java.util.Optional;
 /// Compares the data directory with directories that the operator has moved out of the way. While
 /// the cluster is down, nothing else would show that the data directory is an old copy.
 ///
-/// A moved directory counts until the backups have gone on for a week after its last write. For a
-/// recovery, one with a higher revision counts at any age.
+/// A moved directory is compared until the backups have gone on for a week after its last write. In
+/// a recovery, a moved directory with a higher revision counts at any age.
 public record MovedAside(Node node) {
-  /// The ending of the work file with the id of the member that a join has made.
+  /// The suffix of the file in the work directory that holds the id of the member which `node join`
+  /// has created.
   private static final String JOINED = ".joined";
 
-  /// Records that a join has compared this member's earlier directories, or has given them up.
+  /// Records that `node join` has compared this member's earlier directories or has given them up,
+  /// so that `node start` need not compare them again.
   public void noteJoined(long member) {
     try {
       node.files().write(JOINED, Bytes.ofUtf8(Long.toHexString(member)));
@@ -47,20 +49,26 @@ public record MovedAside(Node node) {
   /// replaced without `node join`}
   public boolean isReplacedByHand(MemberDir other) throws IOException {
     Optional<WalMetadata> own = node.directories().findIdentity();
-    Optional<WalMetadata> then = findIdentity(other);
-    return own.isPresent()
-        && then.isPresent()
-        && then.get().clusterId() == own.get().clusterId()
-        && then.get().nodeId() != own.get().nodeId()
-        && findOwnVoter(other, then.get()).isPresent()
-        && !node.files()
-            .find(JOINED)
-            .equals(Optional.of(Bytes.ofUtf8(Long.toHexString(own.get().nodeId()))));
+    Optional<WalMetadata> then = findIdentityIfMoved(other);
+    if (own.isEmpty() || then.isEmpty()) {
+      return false;
+    }
+    boolean isSameCluster = then.get().clusterId() == own.get().clusterId();
+    boolean isSameId = then.get().nodeId() == own.get().nodeId();
+    if (!isSameCluster || isSameId) {
+      return false;
+    }
+    return findOwnVoter(other, then.get()).isPresent() && !wasCreatedByJoin(own.get().nodeId());
   }
 
-  /// Refuses to start a stopped member beside a directory of its own that has more.
+  private boolean wasCreatedByJoin(long member) throws IOException {
+    return node.files().find(JOINED).equals(Optional.of(Bytes.ofUtf8(Long.toHexString(member))));
+  }
+
+  /// Refuses to start a stopped member if a nearby directory of the same member has writes that the
+  /// data directory lacks.
   ///
-  /// @param overruling how to start it all the same
+  /// @param overruling the hint that tells the operator how to start the member anyway
   public void requireNoneNewer(String overruling) throws IOException {
     Directories directories = node.directories();
     Optional<WalMetadata> own = directories.findWholeIdentity();
@@ -68,7 +76,7 @@ public record MovedAside(Node node) {
       return;
     }
     for (MemberDir other : node.nearbyDirectories()) {
-      Optional<String> more = findMore(other, own.get());
+      Optional<String> more = findExtraWrites(other, own.get());
       if (more.isPresent()) {
         throw new Finding(
                 Code.NEWER_DATA_DIR_NEARBY,
@@ -89,8 +97,11 @@ public record MovedAside(Node node) {
   private void requireNoLaterDb(String overruling) throws IOException {
     MemberDir place = node.directories().place();
     Optional<StrayDb> stray = node.directories().findStray(node.directories().findVoters(place));
-    if (stray.isPresent()
-        && findRevision(place).filter(here -> here < stray.get().revision()).isPresent()) {
+    if (stray.isEmpty()) {
+      return;
+    }
+    Optional<Long> revision = findRevision(place);
+    if (revision.isPresent() && revision.get() < stray.get().revision()) {
       throw new Finding(
               Code.NEWER_DATA_DIR_NEARBY,
               "%s does not have the newest db of this member: %s is further, at revision %d"
@@ -101,54 +112,76 @@ public record MovedAside(Node node) {
     }
   }
 
-  /// {@return the unsaved writes in a directory that this member had in an unrelated cluster}
+  /// Describes writes that no backup has, in a directory from the time when this member belonged to
+  /// an unrelated cluster.
   ///
-  /// Related clusters are left out: a plan has compared the cluster that it replaced, and a restore
-  /// may go back on purpose.
+  /// Related clusters are ignored: a recovery plan has already compared the cluster that it
+  /// replaced, and a restore may go back in time on purpose.
   ///
-  /// @param voters those of the cluster that is to run; another cluster on this machine has other
-  ///     ports
+  /// @param voters the voters of the cluster that is to run; their peer URLs tell this member from
+  ///     a member of a second cluster on the same machine
   public Optional<String> findOfOtherCluster(MemberDir other, long own, List<Peer> voters)
       throws IOException {
-    Optional<WalMetadata> identity = findIdentity(other).filter(one -> one.clusterId() != own);
-    if (identity.isEmpty()
-        || findOwnVoter(other, identity.get())
-            .filter(then -> voters.stream().anyMatch(now -> now.peerUrls().equals(then.peerUrls())))
-            .isEmpty()) {
+    Optional<WalMetadata> identity =
+        findIdentityIfMoved(other).filter(one -> one.clusterId() != own);
+    if (identity.isEmpty() || !hasPeerUrlsOfAny(voters, other, identity.get())) {
       return Optional.empty();
     }
     long cluster = identity.get().clusterId();
-    if (node.plans().replaced().containsKey(cluster)
-        || node.plans().findAbandoned(Optional.of(cluster)).isPresent()
-        || !node.restores().between(cluster, own).isEmpty()) {
+    if (isRelated(cluster, own)) {
       return Optional.empty();
     }
-    Catalog catalog = node.backups().catalog();
-    Optional<Revisions> saved =
-        catalog.folders().isEmpty()
-            ? node.files()
-                .findLastHead()
-                .filter(kept -> kept.head().clusterId() == cluster)
-                .map(Revisions::savedBy)
-            : Optional.of(Revisions.savedOf(cluster, catalog));
-    return saved.isEmpty()
-        ? Optional.empty()
-        : node.dbOperations()
-            .findExtent(other, UncommittedTail.KEEP)
-            .filter(there -> there.isBeyond(saved.get()))
-            .map(
-                there ->
-                    "belongs to cluster %s, at revision %d, with keys or users that no backup has"
-                        .formatted(new ClusterId(cluster), there.revision()));
+    Optional<Revisions> saved = findSavedOf(cluster);
+    if (saved.isEmpty()) {
+      return Optional.empty();
+    }
+    Optional<Revisions> there = node.dbOperations().findExtent(other, UncommittedTail.KEEP);
+    if (there.isEmpty() || !there.get().isBeyond(saved.get())) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        "belongs to cluster %s, at revision %d, with keys or users that no backup has"
+            .formatted(new ClusterId(cluster), there.get().revision()));
   }
 
-  /// {@return the ids of a directory, if the operator has moved it recently and it is not in use}
-  private Optional<WalMetadata> findIdentity(MemberDir other) throws IOException {
-    return NearbyDirectories.findTag(other).isEmpty()
-            && node.isRecent(other)
-            && !node.directories().isInUse(other)
-        ? node.directories().findIdentity(other)
-        : Optional.empty();
+  private boolean hasPeerUrlsOfAny(List<Peer> voters, MemberDir other, WalMetadata identity)
+      throws IOException {
+    Optional<Peer> then = findOwnVoter(other, identity);
+    return then.isPresent()
+        && voters.stream().anyMatch(now -> now.peerUrls().equals(then.get().peerUrls()));
+  }
+
+  private boolean isRelated(long cluster, long own) throws IOException {
+    if (node.plans().replaced().containsKey(cluster)) {
+      return true;
+    }
+    return node.plans().findAbandoned(Optional.of(cluster)).isPresent()
+        || isRestoredInto(cluster, own);
+  }
+
+  private boolean isRestoredInto(long source, long restored) throws IOException {
+    return !node.restores().between(source, restored).isEmpty();
+  }
+
+  private Optional<Revisions> findSavedOf(long cluster) throws IOException {
+    Catalog catalog = node.backups().catalog();
+    if (!catalog.folders().isEmpty()) {
+      return Optional.of(Revisions.savedOf(cluster, catalog));
+    }
+    return node.files()
+        .findLastHead()
+        .filter(kept -> kept.head().clusterId() == cluster)
+        .map(Revisions::savedBy);
+  }
+
+  /// Finds the member id and cluster id of a directory that the operator has moved aside. Old
+  /// directories and directories in use are ignored.
+  private Optional<WalMetadata> findIdentityIfMoved(MemberDir other) throws IOException {
+    boolean isMovedByCommand = NearbyDirectories.findTag(other).isPresent();
+    if (isMovedByCommand || !node.isRecent(other) || node.directories().isInUse(other)) {
+      return Optional.empty();
+    }
+    return node.directories().findIdentity(other);
   }
 
   private Optional<Peer> findOwnVoter(MemberDir other, WalMetadata identity) throws IOException {
@@ -158,40 +191,54 @@ public record MovedAside(Node node) {
         .findFirst();
   }
 
-  private Optional<String> findMore(MemberDir other, WalMetadata own) throws IOException {
-    Optional<WalMetadata> identity = findIdentity(other);
-    if (identity.isEmpty()
-        || (!identity.get().equals(own)
-            && (identity.get().clusterId() == own.clusterId()
-                ? !isReplacedByHand(other)
-                : findOwnVoter(other, identity.get()).isEmpty()
-                    && node.restores()
-                        .between(identity.get().clusterId(), own.clusterId())
-                        .isEmpty()))) {
+  private Optional<String> findExtraWrites(MemberDir other, WalMetadata own) throws IOException {
+    Optional<WalMetadata> identity = findIdentityIfMoved(other);
+    if (identity.isEmpty() || !isOfThisMember(other, identity.get(), own)) {
       return Optional.empty();
     }
     long cluster = identity.get().clusterId();
     List<RestoreRecord> restores = node.restores().between(cluster, own.clusterId());
-    return cluster != own.clusterId()
-            && (restores.isEmpty() || node.plans().findMaker(own.clusterId()).isPresent())
-        ? findOfOtherCluster(
-            other, own.clusterId(), node.directories().findVoters(node.machine().place()))
-        : findInAncestor(other, cluster == own.clusterId(), restores);
+    if (cluster == own.clusterId()) {
+      return findInAncestor(other, true, restores);
+    }
+    boolean isRestoredByHand =
+        !restores.isEmpty() && node.plans().findMaker(own.clusterId()).isEmpty();
+    if (isRestoredByHand) {
+      return findInAncestor(other, false, restores);
+    }
+    return findOfOtherCluster(
+        other, own.clusterId(), node.directories().findVoters(node.machine().place()));
   }
 
-  /// @param restores those that lead from the other directory's cluster to the data directory's
+  private boolean isOfThisMember(MemberDir other, WalMetadata identity, WalMetadata own)
+      throws IOException {
+    if (identity.equals(own)) {
+      return true;
+    }
+    if (identity.clusterId() == own.clusterId()) {
+      return isReplacedByHand(other);
+    }
+    return findOwnVoter(other, identity).isPresent()
+        || isRestoredInto(identity.clusterId(), own.clusterId());
+  }
+
+  /// Describes the writes of a moved directory that the data directory should have, but lacks.
+  ///
+  /// @param restores the restores that lead from the moved directory's cluster to the data
+  ///     directory's cluster
   private Optional<String> findInAncestor(
       MemberDir other, boolean hasSameId, List<RestoreRecord> restores) throws IOException {
     MemberDir place = node.machine().place();
     long there = findRevision(other).orElse(0L);
     long here = findRevision(place).orElse(there);
-    // Under the old token, only the bump tells the directories of the two clusters apart.
+    // If a restore kept the cluster id, only its revision bump tells the directories of the old and
+    // the new cluster apart.
     Optional<RestoreRecord> restore =
         restores.reversed().stream()
             .filter(
                 one -> one.startRevision() <= here && (!hasSameId || there < one.startRevision()))
             .findFirst();
-    if (restore.filter(one -> !one.isOfNewestPoint()).isPresent()) {
+    if (restore.isPresent() && !restore.get().isOfNewestPoint()) {
       return Optional.empty();
     }
     if (there > restore.map(RestoreRecord::revision).orElse(here)) {

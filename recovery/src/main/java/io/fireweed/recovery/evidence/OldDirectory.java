@@ -31,11 +31,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// Finds this machine's old directory for a plan, and refuses to ignore one that has more writes.
+/// Finds the data directory whose writes this machine contributes to a recovery plan, and refuses
+/// to ignore another directory that has more writes.
 ///
-/// A directory that `node join` or a plan without a cluster has moved aside is used if it is ahead
-/// of the data directory. If any other directory of this member is ahead of it, the recovery
-/// refuses. These places are searched:
+/// A directory that `node join` or an unsuccessful plan has moved aside is used if it is ahead of
+/// the data directory. If any other directory of this member is ahead of the data directory, the
+/// recovery is refused. These places are searched:
 ///
 /// - a renamed folder `member`, and a parent or log with a suffix, such as `etcd.bak/default` or
 ///   `wal.lost`;
@@ -48,12 +49,14 @@ public final class OldDirectory {
   private final Plan plan;
   private final String memberName;
 
-  /// Cached, because each entry takes a replay of a log.
+  /// The revisions of stopped directories are cached, because reading them takes a replay of the
+  /// WAL.
   private final Map<Stopped, Optional<Revisions>> extents;
 
   private final Map<Stopped, Boolean> changedUsers;
 
-  /// The key of the caches. If a member runs on the directory, its log grows and the key changes.
+  /// Identifies a directory's state in the caches. If a member runs on the directory, the log
+  /// grows, so the cached answers are no longer used.
   private record Stopped(MemberDir place, Optional<Long> cluster, long logEnd) {}
 
   public OldDirectory(Node node, Plan plan, String memberName) {
@@ -73,12 +76,12 @@ public final class OldDirectory {
     this.changedUsers = changedUsers;
   }
 
-  /// {@return the same search under another member name, with the same caches}
+  /// Returns a copy of this directory search that uses another member name and shares the caches.
   public OldDirectory as(String other) {
     return new OldDirectory(node, plan, other, extents, changedUsers);
   }
 
-  /// {@return the directory that this machine reports}
+  /// Finds the data directory whose writes this machine reports to the recovery plan.
   ///
   /// A member that an earlier plan built but never used has a high revision and no writes of its
   /// own. The directory that the earlier plan set aside is reported instead.
@@ -91,35 +94,46 @@ public final class OldDirectory {
             .filter(note -> !note.unstarted().isEmpty())
             .map(Directories.Note::plan);
     for (Plan earlier : node.plans().all().reversed()) {
-      Optional<Long> cluster = findCluster(place);
-      if (cluster.isEmpty()
-          ? (interrupted.equals(Optional.of(earlier.id()))
-              || (place.isEmpty() && isCancelledRewind(earlier)))
-          : (cluster.equals(earlier.findClusterId())
-              && wasNeverUsed(earlier, place.orElseThrow()))) {
+      if (isLeftUnusedBy(earlier, place, interrupted)) {
         place = directories.findMovedAside(earlier.id());
       }
     }
     return place;
   }
 
-  /// {@return whether a plan went back in time, and was cancelled before its cluster had backups}
-  /// Such a plan has not read the directory that it set aside.
+  /// Returns whether an earlier recovery plan has set the real data directory aside, and has left
+  /// nothing, or only a member without writes, in its place.
+  private boolean isLeftUnusedBy(
+      Plan earlier, Optional<MemberDir> place, Optional<String> interruptedPlan)
+      throws IOException {
+    Optional<Long> cluster = findCluster(place);
+    if (cluster.isPresent()) {
+      return cluster.equals(earlier.findClusterId()) && wasNeverUsed(earlier, place.orElseThrow());
+    }
+    if (interruptedPlan.equals(Optional.of(earlier.id()))) {
+      return true;
+    }
+    return place.isEmpty() && isCancelledRewind(earlier);
+  }
+
+  /// Returns whether a recovery plan with `--at` was cancelled before its cluster had backups. Such
+  /// a plan has not read the data directory that it set aside.
   private boolean isCancelledRewind(Plan earlier) throws IOException {
     return earlier.opening().at().isPresent()
         && earlier.has(Step.CANCELLED, "")
         && node.findUnsaved().map(Plan::id).equals(Optional.of(earlier.id()));
   }
 
-  /// Refuses a report that was made before a plan with `--at` was cancelled.
+  /// Refuses the recovery plan if this machine has reported no data, although an earlier plan has
+  /// set its data directory aside. This happens if a plan with `--at` is cancelled after the
+  /// report.
   public void requireNoneUnread() throws IOException {
     Report report = plan.reports().get(memberName);
-    Optional<MemberDir> kept =
-        report != null
-                && report.trace().cluster() == 0
-                && node.directories().findRemains().isEmpty()
-            ? find()
-            : Optional.empty();
+    boolean hasReportedNoData = report != null && report.trace().cluster() == 0;
+    if (!hasReportedNoData || node.directories().findRemains().isPresent()) {
+      return;
+    }
+    Optional<MemberDir> kept = find();
     if (isWanted() && findCluster(kept).isPresent()) {
       throw new RefusedException(
           Code.PLAN_OUTDATED,
@@ -133,15 +147,18 @@ public final class OldDirectory {
     if (earlier.hasReplaced() && !earlier.has(Step.CANCELLED, "")) {
       return false;
     }
-    // A member without a quorum takes writes too, once it is forced.
+    // A member that never had a quorum may still have accepted writes, if it was started with
+    // `--force-new-cluster`.
     Optional<Long> revision = findRevision(built);
-    return revision.isEmpty()
-        ? !earlier.hasReplaced()
-        : revision.equals(earlier.findVerdict().map(Verdict::startRevision))
-            && !hasChangedUsers(earlier, built);
+    if (revision.isEmpty()) {
+      return !earlier.hasReplaced();
+    }
+    return revision.equals(earlier.findVerdict().map(Verdict::startRevision))
+        && !hasChangedUsers(earlier, built);
   }
 
-  /// Changes of users and roles do not raise the revision.
+  /// Users and roles need a comparison of their own, because changing them does not raise the
+  /// revision.
   private boolean hasChangedUsers(Plan earlier, MemberDir built) throws IOException {
     Stopped stopped = new Stopped(built, earlier.findClusterId(), node.directories().logEnd(built));
     if (!changedUsers.containsKey(stopped)) {
@@ -152,15 +169,18 @@ public final class OldDirectory {
     return changedUsers.getOrDefault(stopped, false);
   }
 
-  /// Refuses the directory of a new cluster without backups, if the cluster that it has replaced
-  /// was backed up since: its higher revisions do not make it the later one.
+  /// Refuses the directory of a recovered cluster without backups, if the replaced cluster was
+  /// backed up after that recovery. The recovered cluster has the higher revisions, but may not
+  /// have the later writes.
   public void requireNotOutlived() throws IOException {
     Optional<Plan> maker = node.findUnsaved();
-    if (maker.isEmpty()
-        || plan.opening().at().isPresent()
-        || node.options().directory() != NodeOptions.Directory.ASK
-        || !findCluster(find()).equals(maker.get().findClusterId())
-        || new RestartedMembers(node, maker.get()).findBackedUp().isEmpty()) {
+    if (maker.isEmpty() || !mustAskOperator()) {
+      return;
+    }
+    if (!findCluster(find()).equals(maker.get().findClusterId())) {
+      return;
+    }
+    if (new RestartedMembers(node, maker.get()).findBackedUp().isEmpty()) {
       return;
     }
     throw new RefusedException(
@@ -172,24 +192,24 @@ public final class OldDirectory {
         "for the cluster of the backups, run the command again with --directory ignore, which leaves this directory's writes out; for this directory's, with --directory use, which loses the other's");
   }
 
-  /// {@return the plan with which a directory's cluster was abandoned} Nothing if the current plan
-  /// restores that cluster's backups.
+  /// Finds the abandoned recovery plan that created a directory's cluster. The result is empty if
+  /// the current plan restores that cluster's backups.
   private Optional<Plan> findGivenUp(Optional<MemberDir> place) throws IOException {
     Optional<Long> cluster = findCluster(place);
     Optional<Plan> maker = node.plans().findAbandoned(cluster);
-    return maker.isPresent()
-            && node.generationOf(plan).folders().stream()
-                .noneMatch(folder -> folder.findClusterId().equals(cluster))
-        ? maker
-        : Optional.empty();
+    if (maker.isEmpty()) {
+      return Optional.empty();
+    }
+    boolean isBeingRestored =
+        node.generationOf(plan).folders().stream()
+            .anyMatch(folder -> folder.findClusterId().equals(cluster));
+    return isBeingRestored ? Optional.empty() : maker;
   }
 
-  /// Refuses the directory of a cluster that was given up with its writes.
+  /// Refuses to recover from the directory of a cluster that the operator has abandoned.
   public void requireNotGivenUp() throws IOException {
     Optional<Plan> maker = findGivenUp(find());
-    if (maker.isPresent()
-        && plan.opening().at().isEmpty()
-        && node.options().directory() == NodeOptions.Directory.ASK) {
+    if (maker.isPresent() && mustAskOperator()) {
       throw new RefusedException(
           Code.DATA_DIR_OF_OTHER_CLUSTER,
           node.machine().place().dataDir()
@@ -203,7 +223,8 @@ public final class OldDirectory {
     }
   }
 
-  /// Refuses a directory that has more than this machine has reported.
+  /// Refuses to go on if the data directory has writes that this machine's report to the recovery
+  /// plan does not include.
   public void requireAsReported() throws IOException {
     Report report = plan.reports().get(memberName);
     requireNoUnreportedCluster(report == null ? 0 : report.trace().cluster());
@@ -228,18 +249,16 @@ public final class OldDirectory {
     }
   }
 
-  /// A temporary cluster may have run here during the outage, or while the plan was waiting.
+  /// Refuses a data directory with writes of a cluster that the plan does not know. A temporary
+  /// cluster may have run on this machine during the outage, or while the plan was waiting.
   private void requireNoUnreportedCluster(long reported) throws IOException {
     MemberDir place = node.machine().place();
     Optional<Long> own = plan.findClusterId();
-    Optional<Long> unknown =
-        findCluster(Optional.of(place))
-            .filter(
-                id ->
-                    id != reported
-                        && !plan.opening().oldClusters().contains(id)
-                        && !own.equals(Optional.of(id)));
-    if (unknown.isPresent() && isWanted() && hasOwnWrites(place)) {
+    Optional<Long> unknown = findCluster(Optional.of(place)).filter(id -> !isOldCluster(id));
+    if (unknown.isEmpty() || unknown.get() == reported || unknown.equals(own)) {
+      return;
+    }
+    if (isWanted() && hasOwnWrites(place)) {
       throw new RefusedException(
           Code.DATA_DIR_OF_OTHER_CLUSTER,
           "%s is unknown to plan %s: it belongs to cluster %s, and has writes of its own"
@@ -250,7 +269,8 @@ public final class OldDirectory {
     }
   }
 
-  /// Refuses an empty directory beside one of this member that has more than the backups.
+  /// Refuses to report an empty data directory if a nearby directory or WAL of this member may have
+  /// more writes than the backups.
   public void requireNoneElsewhere(long savedRevision) throws IOException {
     if (findCluster(find()).isEmpty()) {
       for (MemberDir other : neighbours()) {
@@ -259,10 +279,10 @@ public final class OldDirectory {
         }
       }
     }
-    Optional<Path> log =
-        isWanted() && node.options().directory() == NodeOptions.Directory.ASK && find().isEmpty()
-            ? node.directories().findStrayLog()
-            : Optional.empty();
+    if (!mustAskOperator() || find().isPresent()) {
+      return;
+    }
+    Optional<Path> log = node.directories().findStrayLog();
     if (log.isPresent()) {
       throw misplacedLog(log.get());
     }
@@ -303,36 +323,17 @@ public final class OldDirectory {
     }
   }
 
-  /// {@return the report on this machine's best directory}
+  /// Returns this machine's disk report, made from the usable directory with the most writes.
   ///
-  /// A join may have put the member aside for a cluster that had started empty.
+  /// Nearby directories are considered too, because `node join` may have set the real data aside to
+  /// join a cluster that had started empty.
   public Report report(Optional<String> stopped, long savedRevision) throws IOException {
     Optional<MemberDir> place = find();
     Report own = node.dbOperations().report(plan, place, stopped);
     Report best = own;
     for (MemberDir other : neighbours()) {
-      if (place.equals(Optional.of(other))
-          || (own.witness().isPresent()
-              && findCluster(place).equals(findCluster(Optional.of(other)))
-              && node.directories().logEnd(other) <= own.logEnd())) {
-        continue;
-      }
-      long reached = best.whole().revision();
-      if (node.options().directory() == NodeOptions.Directory.ASK
-          && node.isRecent(other)
-          && findRevision(other).isEmpty()) {
-        best =
-            best.told(
-                best.disk(),
-                List.of(other.dataDir() + " cannot be read, and may have later revisions"));
-      } else if (!isPutAside(other)) {
-        requireNotFurther(other, reached);
-      } else if (findRevision(other).orElse(0L) > reached) {
-        Report kept = node.dbOperations().report(plan, Optional.of(other), stopped);
-        best =
-            kept.whole().revision() > reached
-                ? kept.told(StoredSentences.keptAs(other.dataDir(), kept.disk()), own.doubts())
-                : best.told(best.disk(), List.of(other.dataDir() + " " + StoredSentences.UNUSED));
+      if (!isCoveredBy(own, place, other)) {
+        best = withNeighbour(best, other, own, stopped);
       }
     }
     requireNoUnknownClusterAhead(
@@ -341,14 +342,51 @@ public final class OldDirectory {
     return isWanted() ? new EarlierReports(node, plan).orBest(best, memberName) : best;
   }
 
+  /// Returns whether a nearby directory can add nothing to a disk report, because it is the
+  /// reported directory, or its log ends within the reported log of the same cluster.
+  private boolean isCoveredBy(Report own, Optional<MemberDir> reported, MemberDir other)
+      throws IOException {
+    if (reported.equals(Optional.of(other))) {
+      return true;
+    }
+    if (own.witness().isEmpty()) {
+      return false;
+    }
+    return findCluster(reported).equals(findCluster(Optional.of(other)))
+        && node.directories().logEnd(other) <= own.logEnd();
+  }
+
+  private Report withNeighbour(Report best, MemberDir other, Report own, Optional<String> stopped)
+      throws IOException {
+    long reached = best.whole().revision();
+    if (node.options().directory() == NodeOptions.Directory.ASK && isRecentButUnreadable(other)) {
+      return best.told(
+          best.disk(), List.of(other.dataDir() + " cannot be read, and may have later revisions"));
+    }
+    if (!isPutAside(other)) {
+      requireNotFurther(other, reached);
+      return best;
+    }
+    if (findRevision(other).orElse(0L) <= reached) {
+      return best;
+    }
+    Report kept = node.dbOperations().report(plan, Optional.of(other), stopped);
+    if (kept.whole().revision() > reached) {
+      return kept.told(StoredSentences.keptAs(other.dataDir(), kept.disk()), own.doubts());
+    }
+    return best.told(best.disk(), List.of(other.dataDir() + " " + StoredSentences.UNUSED));
+  }
+
+  private boolean isRecentButUnreadable(MemberDir other) throws IOException {
+    return node.isRecent(other) && findRevision(other).isEmpty();
+  }
+
   private void requireNoStray(long reached) throws IOException {
-    Optional<StrayDb> stray =
-        isWanted() && node.options().directory() == NodeOptions.Directory.ASK
-            ? node.directories()
-                .findStray(plan.opening().oldVoters())
-                .filter(db -> db.revision() > reached)
-            : Optional.empty();
-    if (stray.isPresent()) {
+    if (!mustAskOperator()) {
+      return;
+    }
+    Optional<StrayDb> stray = node.directories().findStray(plan.opening().oldVoters());
+    if (stray.isPresent() && stray.get().revision() > reached) {
       throw new RefusedException(
           Code.NEWER_DATA_DIR_NEARBY,
           "%s is a db at revision %d, but the data directory and the backups reach only %d"
@@ -358,29 +396,29 @@ public final class OldDirectory {
     }
   }
 
-  /// {@return where a voter's whole log ends, if it has all of the segments and not all of the
-  /// ticks}
+  /// Finds the last revision of a voter's undamaged directory, if the directory has all writes of
+  /// the incremental backups but lacks some writes of the later temporary increments.
   public Optional<Long> findEndBeforeTicks(Report report, Peer voter, BackupView.Saved saved)
       throws IOException {
-    if (saved.revision() == saved.membersRevision()
-        || report.witness().isPresent()
-        || !report.doubts().isEmpty()
-        || plan.opening().at().isPresent()
-        || node.options().directory() == NodeOptions.Directory.IGNORE) {
+    boolean endsWithTicks = saved.revision() != saved.membersRevision();
+    boolean isOnlyBehind = report.witness().isEmpty() && report.doubts().isEmpty();
+    if (!endsWithTicks || !isOnlyBehind || !isWanted()) {
       return Optional.empty();
     }
     Optional<MemberDir> place = find();
-    return place.isPresent()
-            && node.directories()
-                .findIdentity(place.get())
-                .filter(
-                    identity ->
-                        identity.nodeId() == voter.id()
-                            && plan.opening().oldClusters().contains(identity.clusterId()))
-                .isPresent()
-        ? findRevision(place.get())
-            .filter(end -> end >= saved.membersRevision() && end < saved.revision())
-        : Optional.empty();
+    if (place.isEmpty() || !belongsTo(place.get(), voter)) {
+      return Optional.empty();
+    }
+    return findRevision(place.get())
+        .filter(end -> end >= saved.membersRevision() && end < saved.revision());
+  }
+
+  private boolean belongsTo(MemberDir place, Peer oldVoter) throws IOException {
+    Optional<WalMetadata> identity = node.directories().findIdentity(place);
+    if (identity.isEmpty()) {
+      return false;
+    }
+    return identity.get().nodeId() == oldVoter.id() && isOldCluster(identity.get().clusterId());
   }
 
   /// {@return whether a Fireweed command has set a directory aside for a known reason}
@@ -389,108 +427,144 @@ public final class OldDirectory {
   /// directory is ahead of both the backups and the data directory.
   private boolean isPutAside(MemberDir other) throws IOException {
     Optional<String> tag = NearbyDirectories.findTag(other);
-    if (tag.isEmpty()
-        || tag.get().equals(Directories.JOIN_TAG)
-        || node.plans().all().stream().map(Plan::id).anyMatch(tag.get()::equals)
-        || findCluster(Optional.of(other))
-            .map(plan.opening().oldClusters()::contains)
-            .orElse(true)) {
-      return tag.isPresent();
+    if (tag.isEmpty()) {
+      return false;
     }
-    long there = findRevision(other).orElse(0L);
-    Optional<MemberDir> own = node.directories().findRemains();
-    return there <= node.generationOf(plan).lastRevision()
-        || (own.isPresent() && there <= findRevision(own.get()).orElse(0L));
+    if (tag.get().equals(Directories.JOIN_TAG) || isKnownPlan(tag.get())) {
+      return true;
+    }
+    Optional<Long> cluster = findCluster(Optional.of(other));
+    if (cluster.isEmpty() || isOldCluster(cluster.get())) {
+      return true;
+    }
+    return !isAheadOfBackupsAndDataDirectory(other);
   }
 
-  /// {@return the other directories here that may be this member's}
+  private boolean isKnownPlan(String id) {
+    return node.plans().all().stream().map(Plan::id).anyMatch(id::equals);
+  }
+
+  private boolean isAheadOfBackupsAndDataDirectory(MemberDir other) throws IOException {
+    long there = findRevision(other).orElse(0L);
+    Optional<MemberDir> own = node.directories().findRemains();
+    if (there <= node.generationOf(plan).lastRevision()) {
+      return false;
+    }
+    return own.isEmpty() || there > findRevision(own.get()).orElse(0L);
+  }
+
+  /// Returns the directories near the data directory that may hold writes of this member which the
+  /// recovery should keep.
   public List<MemberDir> neighbours() throws IOException {
     List<MemberDir> found = new ArrayList<>();
     if (plan.opening().at().isPresent()) {
       return found;
     }
     for (MemberDir other : node.nearbyDirectories()) {
-      if (!isSettled(other)
-          && findGivenUp(Optional.of(other)).isEmpty()
-          && isOwn(other)
-          && !node.directories().isInUse(other)) {
+      if (isSettled(other) || findGivenUp(Optional.of(other)).isPresent()) {
+        continue;
+      }
+      if (isOwn(other) && !node.directories().isInUse(other)) {
         found.add(other);
       }
     }
     return found;
   }
 
-  /// {@return whether a directory was set aside for a cluster that has run in its place}
+  /// Returns whether a directory no longer matters, because an earlier recovery has set it aside
+  /// and has started a new cluster in its place.
   private boolean isSettled(MemberDir other) throws IOException {
     for (Plan earlier : node.plans().all()) {
       if (NearbyDirectories.findTag(other).equals(Optional.of(earlier.id()))) {
         return earlier.hasReplaced() && !earlier.id().equals(plan.id());
       }
     }
-    // A repository that does not know its plan may be an old copy, or the other of two.
-    return NearbyDirectories.findTag(other)
-            .filter(tag -> !tag.equals(Directories.JOIN_TAG))
-            .isPresent()
-        && (!node.isRecent(other) || hasReportedUnknownCluster());
-  }
-
-  /// {@return whether `--directory use` has brought in a cluster that the repository does not know}
-  private boolean hasReportedUnknownCluster() throws IOException {
-    return node.options().directory() == NodeOptions.Directory.USE
-        && Optional.ofNullable(plan.reports().get(memberName))
-            .map(report -> report.trace().cluster())
-            .filter(id -> id != 0 && !plan.opening().oldClusters().contains(id))
-            .isPresent();
-  }
-
-  private boolean isOwn(MemberDir other) throws IOException {
-    Directories directories = node.directories();
-    Optional<WalMetadata> identity = directories.findIdentity(other);
-    List<Peer> voters = plan.opening().oldVoters();
-    String name = node.machine().name();
-    if (identity
-        .filter(found -> plan.opening().oldClusters().contains(found.clusterId()))
-        .isPresent()) {
-      return node.plans()
-              .replaced()
-              .getOrDefault(identity.get().clusterId(), plan)
-              .id()
-              .equals(plan.id())
-          && voters.stream()
-              .noneMatch(
-                  voter -> voter.id() == identity.get().nodeId() && !voter.name().equals(name));
+    Optional<String> tag = NearbyDirectories.findTag(other);
+    if (tag.isEmpty() || tag.get().equals(Directories.JOIN_TAG)) {
+      return false;
     }
-    // A db without its log, or another cluster in which this member has taken writes.
-    return !isPutAside(other)
-        && node.isRecent(other)
-        && !findCluster(Optional.of(other)).equals(plan.findClusterId().or(() -> Optional.of(0L)))
-        && directories.findVoters(other).stream()
-            .anyMatch(
-                one ->
-                    voters.stream()
-                        .anyMatch(
-                            voter ->
-                                voter.name().equals(name)
-                                    && voter.peerUrls().equals(one.peerUrls())))
-        && hasOwnWrites(other);
+    // The repository does not know the plan that set this directory aside. A recent directory still
+    // matters, because the repository may be an old copy, or the plan may be in a second
+    // repository.
+    return !node.isRecent(other) || hasReportedUnknownCluster();
+  }
+
+  /// Returns whether `--directory use` has made this machine report the directory of a cluster that
+  /// the recovery plan does not know.
+  private boolean hasReportedUnknownCluster() throws IOException {
+    if (node.options().directory() != NodeOptions.Directory.USE) {
+      return false;
+    }
+    Report report = plan.reports().get(memberName);
+    if (report == null) {
+      return false;
+    }
+    long cluster = report.trace().cluster();
+    return cluster != 0 && !isOldCluster(cluster);
+  }
+
+  /// Returns whether a nearby directory holds data of this machine's member.
+  private boolean isOwn(MemberDir other) throws IOException {
+    Optional<WalMetadata> identity = node.directories().findIdentity(other);
+    if (identity.isPresent() && isOldCluster(identity.get().clusterId())) {
+      return !isReplacedByOtherPlan(identity.get().clusterId())
+          && !isOtherVoter(identity.get().nodeId());
+    }
+    // The directory is a db without its WAL, or belongs to a cluster that the plan does not
+    // replace. It matters only if this member has accepted writes in it.
+    if (isPutAside(other) || !node.isRecent(other)) {
+      return false;
+    }
+    if (isOfNewCluster(other)) {
+      return false;
+    }
+    return listsThisMember(other) && hasOwnWrites(other);
+  }
+
+  private boolean isOldCluster(long cluster) {
+    return plan.opening().oldClusters().contains(cluster);
+  }
+
+  private boolean isReplacedByOtherPlan(long cluster) throws IOException {
+    Plan replacing = node.plans().replaced().get(cluster);
+    return replacing != null && !replacing.id().equals(plan.id());
+  }
+
+  private boolean isOtherVoter(long member) {
+    return plan.opening().oldVoters().stream()
+        .anyMatch(voter -> voter.id() == member && !isThisMember(voter));
+  }
+
+  private boolean isThisMember(Peer voter) {
+    return voter.name().equals(node.machine().name());
+  }
+
+  private boolean isOfNewCluster(MemberDir other) throws IOException {
+    Optional<Long> cluster = findCluster(Optional.of(other));
+    long newCluster = plan.findClusterId().orElse(0L);
+    return cluster.equals(Optional.of(newCluster));
+  }
+
+  private boolean listsThisMember(MemberDir other) throws IOException {
+    return node.directories().findVoters(other).stream().anyMatch(this::hasOwnPeerUrls);
+  }
+
+  private boolean hasOwnPeerUrls(Peer listed) {
+    return plan.opening().oldVoters().stream()
+        .anyMatch(voter -> isThisMember(voter) && voter.peerUrls().equals(listed.peerUrls()));
   }
 
   private boolean hasOwnWrites(MemberDir place) throws IOException {
-    return findExtent(place)
-        .orElse(Revisions.EMPTY)
-        .isBeyond(
-            Revisions.atStartOf(
-                findCluster(Optional.of(place)).orElse(0L), node.backups().catalog()));
+    Revisions reached = findExtent(place).orElse(Revisions.EMPTY);
+    long cluster = findCluster(Optional.of(place)).orElse(0L);
+    return reached.isBeyond(Revisions.atStartOf(cluster, node.backups().catalog()));
   }
 
   /// Refuses to ignore the directory of an unknown cluster that is ahead of the backups.
   private void requireNoUnknownClusterAhead(Optional<MemberDir> place, long savedRevision)
       throws IOException {
-    Optional<Long> unknown =
-        findCluster(place).filter(id -> !plan.opening().oldClusters().contains(id));
-    if (unknown.isEmpty()
-        || plan.opening().at().isPresent()
-        || node.options().directory() != NodeOptions.Directory.ASK) {
+    Optional<Long> unknown = findCluster(place).filter(id -> !isOldCluster(id));
+    if (unknown.isEmpty() || !mustAskOperator()) {
       return;
     }
     long revision = findRevision(place.orElseThrow()).orElse(0L);
@@ -522,19 +596,22 @@ public final class OldDirectory {
     }
   }
 
-  /// {@return whether a directory may belong to a cluster that the plan replaces} A db without its
-  /// log has no cluster id.
+  /// Returns whether the recovery wants a directory's writes, because the directory may belong to a
+  /// cluster that the plan replaces. A db without its WAL has no cluster id, so it may belong to
+  /// any cluster.
   public boolean counts(Optional<MemberDir> place) throws IOException {
     Optional<Long> cluster = findCluster(place);
-    return isWanted()
-        && place.isPresent()
-        && (cluster.isPresent()
-            ? plan.opening().oldClusters().contains(cluster.get())
-            : node.directories().hasRemains(place.get()));
+    if (!isWanted() || place.isEmpty()) {
+      return false;
+    }
+    if (cluster.isPresent()) {
+      return isOldCluster(cluster.get());
+    }
+    return node.directories().hasRemains(place.get());
   }
 
-  /// {@return whether the data directory is a new cluster's by now, has taken writes, and is
-  /// stopped}
+  /// Returns whether the data directory holds a stopped member of the recovered cluster that has
+  /// accepted writes since the recovery.
   public boolean hasRunIn(long cluster, long startRevision) throws IOException {
     MemberDir place = node.machine().place();
     return findCluster(Optional.of(place)).equals(Optional.of(cluster))
@@ -548,7 +625,14 @@ public final class OldDirectory {
         && node.options().directory() != NodeOptions.Directory.IGNORE;
   }
 
-  /// {@return how far a directory is with all of its log; nothing if that cannot be read}
+  /// A doubtful directory stops a recovery only if the newest writes are wanted, and the operator
+  /// has not decided with `--directory`.
+  private boolean mustAskOperator() {
+    return isWanted() && node.options().directory() == NodeOptions.Directory.ASK;
+  }
+
+  /// Finds the revision that a directory reaches with its whole log, including uncommitted entries.
+  /// The result is empty if the directory cannot be read.
   public Optional<Long> findRevision(MemberDir place) throws IOException {
     return findExtent(place).map(Revisions::revision);
   }

@@ -19,8 +19,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// Compares a running cluster with the other repository. That repository may be behind, so only
-/// evidence of later writes or of a later cluster counts.
+/// Compares a running cluster with the other of two configured repositories. The other repository
+/// may be behind, so only evidence of later writes or of a later cluster counts.
 ///
 /// @param known the clusters that the command's own repository knows
 /// @param restored the clusters that were restored from the command's repository
@@ -41,7 +41,8 @@ public record OtherRepositoryCheck(
     return new OtherRepositoryCheck(other, known, Set.of(), Optional.empty(), Optional.empty(), 0);
   }
 
-  /// {@return nothing if the other repository has no objection, or cannot be read}
+  /// Finds the other repository's objection to a running cluster. The result is empty if that
+  /// repository has no objection or cannot be read.
   public Optional<BackupLineage.Result> of(ClientProbe.Responder serving) throws IOException {
     return other.findObjection((catalog, plans) -> of(serving, catalog, plans));
   }
@@ -59,19 +60,7 @@ public record OtherRepositoryCheck(
           "plan " + replacing.get().id() + " of the other repository has replaced " + found,
           "stop its members, and run the command " + other.switching());
     }
-    long revision = serving.findRevision().orElse(Long.MAX_VALUE);
-    Optional<Long> later =
-        new ClusterGenerations(catalog)
-            .current().stream()
-                .flatMap(generation -> generation.folders().stream())
-                .filter(
-                    folder ->
-                        folder.lastRevision() > revision
-                            || (restored.contains(id)
-                                && isOfSameBump(folder.lastRevision(), revision)))
-                .flatMap(folder -> folder.findClusterId().stream())
-                .filter(one -> one != id && !known.contains(one))
-                .findFirst();
+    Optional<Long> later = findLaterCluster(serving, catalog);
     if (later.isPresent()) {
       return breaks(
           Code.NEWER_WRITES_ELSEWHERE,
@@ -82,13 +71,7 @@ public record OtherRepositoryCheck(
           there);
     }
     if (unsaved.isPresent()) {
-      long last =
-          catalog.wanted().stream()
-              .filter(
-                  folder -> folder.findClusterId().equals(Optional.of(unsaved.get().originId())))
-              .mapToLong(Folder::lastRevision)
-              .max()
-              .orElse(0);
+      long last = BackupLineage.lastRevisionOf(catalog, unsaved.get().originId());
       boolean hasOldId = unsaved.get().originId() == id;
       boolean isSavedThere = hasOldId && last >= unsaved.get().record().startRevision();
       if (!isSavedThere && unsaved.get().record().lacks(last)) {
@@ -102,15 +85,47 @@ public record OtherRepositoryCheck(
         return Optional.empty();
       }
     }
-    // Without the record of the restore, the other repository would reject the restored cluster.
-    boolean isUnknownThere =
-        restored.contains(id)
-            && !RestoreGraph.of(catalog).restoredClusters().contains(id)
-            && catalog.folders().stream()
-                .anyMatch(folder -> !folder.findClusterId().equals(Optional.of(id)));
-    if (isUnknownThere || !(known.isEmpty() || BackupLineage.isSaved(catalog, id))) {
+    if (hasMissedRestore(catalog, id)) {
       return Optional.empty();
     }
+    if (!known.isEmpty() && !BackupLineage.isSaved(catalog, id)) {
+      return Optional.empty();
+    }
+    return compareWithBackups(serving, catalog, plans, there);
+  }
+
+  private Optional<Long> findLaterCluster(ClientProbe.Responder serving, Catalog catalog)
+      throws IOException {
+    long id = serving.clusterId();
+    long revision = serving.findRevision().orElse(Long.MAX_VALUE);
+    return new ClusterGenerations(catalog)
+        .current().stream()
+            .flatMap(generation -> generation.folders().stream())
+            .filter(folder -> isLaterThan(folder, id, revision))
+            .flatMap(folder -> folder.findClusterId().stream())
+            .filter(cluster -> cluster != id && !known.contains(cluster))
+            .findFirst();
+  }
+
+  private boolean isLaterThan(Folder folder, long cluster, long revision) {
+    if (folder.lastRevision() > revision) {
+      return true;
+    }
+    return restored.contains(cluster) && isOfSameBump(folder.lastRevision(), revision);
+  }
+
+  /// A repository that lacks the record of a cluster's restore cannot judge that cluster, because
+  /// its backups of the earlier cluster would wrongly reject the restored cluster.
+  private boolean hasMissedRestore(Catalog catalog, long cluster) throws IOException {
+    if (!restored.contains(cluster) || BackupLineage.hasRestoreOf(catalog, cluster)) {
+      return false;
+    }
+    return catalog.folders().stream().anyMatch(folder -> !BackupLineage.isOf(folder, cluster));
+  }
+
+  private Optional<BackupLineage.Result> compareWithBackups(
+      ClientProbe.Responder serving, Catalog catalog, List<Plan> plans, String there)
+      throws IOException {
     return switch (new BackupLineage(
             catalog,
             Stream.concat(plans.stream(), maker.stream()).toList(),
@@ -131,7 +146,9 @@ public record OtherRepositoryCheck(
     };
   }
 
-  /// A restore that has seen another cluster's backups starts a whole bump beyond them.
+  /// Returns whether a running cluster is less than a revision bump ahead of the backups of another
+  /// restored cluster. If its restore had seen those backups, the running cluster would have
+  /// started a whole bump beyond them.
   private static boolean isOfSameBump(long there, long revision) {
     return RestoreGraph.isBumpBetween(1, there) && !RestoreGraph.isBumpBetween(there, revision);
   }

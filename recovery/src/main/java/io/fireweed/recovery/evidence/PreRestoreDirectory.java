@@ -17,17 +17,19 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 
-/// Compares a directory from before a bump with the restored cluster. A restore can only have given
-/// up the writes that the backups or a plan knew of, and the old members may have run since.
+/// Looks for lost writes in a data directory that dates from before a restore with a revision bump.
+/// A restore can deliberately give up only the writes that the backups or a plan knew of, and the
+/// old members may have accepted more writes since.
 ///
-/// Such writes are shown if no history has the directory's last rows and one has others there, or
-/// if the directory is beyond all that backups and plans knew of. Unless a restore went back in
-/// time, they are also shown by a row of the point from up to then that did not live in the
-/// directory.
+/// Writes count as lost if no backup history has the directory's last key changes and some history
+/// has different changes at that revision. They also count as lost if the directory is ahead of all
+/// backups and plans. Unless a restore went back in time, a key version in the restore point that
+/// the directory should have had, but never had, shows a loss too.
 public record PreRestoreDirectory(Catalog catalog, List<Plan> plans) {
-  /// {@return `CONTAINED` unless something shows writes that nobody knew of}
+  /// Compares a directory from before a restore with a later restore point. The result is
+  /// `CONTAINED` unless the directory has writes that no backup or plan knew of.
   ///
-  /// @param point of the later cluster
+  /// @param point the db of the later cluster's restore point
   public Ancestry of(ReadTx directory, ReadTx point) throws IOException {
     long revision = HashKv.currentRevision(directory);
     if (hasUnknownUsers(Revisions.of(directory))) {
@@ -44,14 +46,17 @@ public record PreRestoreDirectory(Catalog catalog, List<Plan> plans) {
     if (isBeyondAll(revision)) {
       return Ancestry.AHEAD;
     }
-    // After a step back, the point has other rows by right.
-    return !RestoreGraph.of(catalog).hasUndone(revision)
-            && Ancestry.of(directory, point, Agreement.UNKNOWN) == Ancestry.DIFFERS
-        ? Ancestry.DIFFERS
-        : Ancestry.CONTAINED;
+    // After a restore that went back in time, the restore point is expected to differ from the
+    // directory.
+    if (RestoreGraph.of(catalog).hasUndone(revision)) {
+      return Ancestry.CONTAINED;
+    }
+    boolean differs = Ancestry.of(directory, point, Agreement.UNKNOWN) == Ancestry.DIFFERS;
+    return differs ? Ancestry.DIFFERS : Ancestry.CONTAINED;
   }
 
-  /// {@return whether no cluster is known to have reached a revision, other than by a bump}
+  /// Returns whether no backup, restore or recovery plan has reached a revision. Jumping over the
+  /// revision with a revision bump does not count as reaching it.
   public boolean isBeyondAll(long revision) throws IOException {
     List<Long> ends = new ArrayList<>();
     catalog.folders().forEach(folder -> ends.add(folder.lastRevision()));

@@ -22,9 +22,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/// Compares the point of a recovery with the other repository, and with other `cluster.name`s.
+/// Looks for writes that a recovery's restore point lacks, in the other repository and in backups
+/// that are stored under another `cluster.name`.
 ///
-/// The bump of the new cluster goes beyond the revisions of both repositories.
+/// The revision bump takes the recovered cluster beyond the revisions of both repositories.
 public final class RemoteBackups {
   private final BackupView backups;
   private final Plans plans;
@@ -36,7 +37,8 @@ public final class RemoteBackups {
     this.other = backups.other();
   }
 
-  /// {@return the checks of the newest backups, for which no plan is open yet}
+  /// Returns the checks that run before a recovery plan is opened. They look for later backups in
+  /// the other repository and under other cluster names.
   Map<Source, Policy.Check> checksBeforePlan() {
     return Map.of(
         Source.OTHER_REPOSITORY,
@@ -45,20 +47,24 @@ public final class RemoteBackups {
         () -> findRenamed(0, "unless that is a clone, set cluster.name to that on every machine"));
   }
 
-  /// {@return the checks of the point that a plan has chosen}
+  /// Returns the checks that compare a plan's restore point with the other repository, and with the
+  /// backups under other cluster names.
   public Map<Source, Policy.Check> checksOf(Plan plan, Verdict verdict) throws IOException {
     long revision = verdict.reachedRevision();
     Set<Long> ignored = ignoredClusters(plan);
-    // If the plan's own repository has more, that is intended or is reported already.
-    boolean isNewest =
-        plan.opening().at().isEmpty()
-            && backups.catalog().wanted().stream()
-                .filter(folder -> folder.findClusterId().filter(ignored::contains).isEmpty())
-                .noneMatch(folder -> folder.lastRevision() > revision);
+    // The checks are skipped if the plan's own repository is ahead of the restore point, because
+    // that loss is either intended or reported already.
+    boolean isNewest = plan.opening().at().isEmpty() && !hasBackupsBeyond(revision, ignored);
     return Map.of(
         Source.OTHER_REPOSITORY,
             () -> isNewest ? findBeyondPoint(plan, verdict, ignored) : Optional.empty(),
         Source.OTHER_CLUSTER_NAME, () -> isNewest ? findRenamed(revision, "") : Optional.empty());
+  }
+
+  private boolean hasBackupsBeyond(long revision, Set<Long> ignored) {
+    return backups.catalog().wanted().stream()
+        .filter(folder -> folder.findClusterId().filter(ignored::contains).isEmpty())
+        .anyMatch(folder -> folder.lastRevision() > revision);
   }
 
   /// {@return the highest revision that a repository has saved or seen}
@@ -66,7 +72,8 @@ public final class RemoteBackups {
     return catalog.wanted().stream().mapToLong(Folder::lastRevision).max().orElse(0);
   }
 
-  /// {@return the clusters that were given up, or were created by this plan or a later one}
+  /// Returns the clusters whose backups do not count as missing writes: abandoned clusters, and
+  /// clusters that the given plan or a later plan has created.
   private Set<Long> ignoredClusters(Plan plan) throws IOException {
     Set<Long> ignored = new HashSet<>(Plans.abandoned(plans.all()).keySet());
     ignored.addAll(Plans.abandoned(other.plans()).keySet());
@@ -98,16 +105,14 @@ public final class RemoteBackups {
     List<Folder> folders = plan.generationIn(catalog).folders();
     Map<Long, Long> users = OtherRepository.authRevisionsOf(folders);
     users.keySet().removeAll(ignored);
-    Optional.ofNullable(plan.reports().get(verdict.source()))
-        .map(Report::trace)
-        .filter(trace -> trace.traits().loggedAuthRevision() > 0)
-        .ifPresent(
-            trace -> users.merge(trace.cluster(), trace.traits().loggedAuthRevision(), Math::max));
+    Report source = plan.reports().get(verdict.source());
+    if (source != null && source.trace().traits().loggedAuthRevision() > 0) {
+      users.merge(
+          source.trace().cluster(), source.trace().traits().loggedAuthRevision(), Math::max);
+    }
     OtherRepository.Contents there = other.contents();
     Optional<Lack> lack = findIn(there, folders, verdict.reachedRevision(), users, ignored);
-    if (lack.isEmpty()
-        && plan.opening().oldClusters().stream().anyMatch(there.contested()::contains)
-        && catalog.folders().stream().noneMatch(catalog::isContradicted)) {
+    if (lack.isEmpty() && isContestedOnlyIn(there, plan, catalog)) {
       return Optional.of(
           new Lack(
               0,
@@ -117,9 +122,15 @@ public final class RemoteBackups {
     return lack;
   }
 
-  /// Revisions are compared across cluster ids, because every recovery bumps them.
+  private static boolean isContestedOnlyIn(OtherRepository.Contents there, Plan plan, Catalog own) {
+    return plan.opening().oldClusters().stream().anyMatch(there.contested()::contains)
+        && own.folders().stream().noneMatch(own::isContradicted);
+  }
+
+  /// Finds writes in the other repository that a restore point lacks. Revisions can be compared
+  /// across cluster ids, because every recovery starts its cluster above the earlier revisions.
   ///
-  /// @param users the auth revision that the point has of each cluster
+  /// @param users the auth revision that the restore point includes, by cluster id
   private Optional<Lack> findIn(
       OtherRepository.Contents there,
       List<Folder> folders,

@@ -9,7 +9,6 @@ import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.recovery.context.Node;
 import io.fireweed.recovery.probe.ClientProbe;
-import io.fireweed.restore.plan.Offer;
 import io.fireweed.restore.plan.Peer;
 import io.fireweed.restore.plan.Plan;
 import io.fireweed.restore.plan.ReplacedBackups;
@@ -29,21 +28,24 @@ import java.util.stream.Stream;
 /// A report never expires, so that machines can arrive hours apart, and the guard keeps the member
 /// down. Without a guard, only the member's answer or a new backup shows that it has started.
 ///
-/// The plan is refused if a reported member answers with later revisions, if a backup has read from
-/// the old cluster after a report, or if the backups have passed its point.
+/// The recovery plan is refused if a reported member answers with later revisions, if a backup has
+/// read from the old cluster after a report, or if the backups have passed the plan's restore
+/// point.
 public record RestartedMembers(Node node, Plan plan) {
 
   private static final String TIME = "time";
   private static final String READ = "read";
 
-  /// {@return a report with its time, and with the backup runs that had happened by then}
+  /// Adds the current time and the latest backup runs to a disk report, so that later backups of
+  /// the old cluster can be recognized.
   public Label stamped(Label report) throws IOException {
     return report
         .with(TIME, node.now())
         .withAll(READ, heads().stream().map(ReplacedBackups::readOf).toList());
   }
 
-  /// {@return the heads of the old clusters, in both repositories}
+  /// Returns the backup status files of the clusters that the plan replaces, from both
+  /// repositories.
   private List<Head> heads() throws IOException {
     return Stream.concat(
             ofOldClusters(node.backups().heads()).stream(),
@@ -57,16 +59,19 @@ public record RestartedMembers(Node node, Plan plan) {
         .toList();
   }
 
-  /// Refuses a plan whose reports no longer hold.
+  /// Refuses a recovery plan if old members have run again since their machines reported.
   ///
-  /// @param probe has asked the old members
+  /// @param probe the current answers of the old members
   public void requireNone(ClientProbe probe) throws IOException {
-    // Once a member is in, clients may depend on its cluster; `MissingWrites` tells instead.
+    // Once a member has joined the new cluster, clients may depend on that cluster. The plan then
+    // goes on, and `MissingWrites` reports any later writes of the old cluster.
     if (plan.having(Step.REPORT).isEmpty() || !plan.having(Step.IN).isEmpty()) {
       return;
     }
     Optional<String> found = findAnswering(probe);
-    found = found.isPresent() ? found : findBackedUp();
+    if (found.isEmpty()) {
+      found = findBackedUp();
+    }
     if (found.isEmpty()) {
       found = findSavedBeyondPoint().map(revision -> "the backups have gone on to " + revision);
     }
@@ -92,11 +97,10 @@ public record RestartedMembers(Node node, Plan plan) {
               .find(voter.id())
               .filter(one -> plan.opening().oldClusters().contains(one.clusterId()));
       Report report = reports.get(voter.name());
-      if (stopped.contains(voter.name())
-          && report != null
-          && responder
-              .filter(one -> one.status().getHeader().getRevision() > report.whole().revision())
-              .isPresent()) {
+      if (!stopped.contains(voter.name()) || report == null || responder.isEmpty()) {
+        continue;
+      }
+      if (responder.get().status().getHeader().getRevision() > report.whole().revision()) {
         return Optional.of(
             voter.name()
                 + " answers at "
@@ -107,61 +111,84 @@ public record RestartedMembers(Node node, Plan plan) {
     return Optional.empty();
   }
 
-  /// {@return what shows that the old cluster was backed up after the reports}
+  /// Finds evidence that the old cluster was backed up after its members were reported as stopped.
   Optional<String> findBackedUp() throws IOException {
+    Optional<String> byTime = findBackupAfterReport();
+    return byTime.isPresent() ? byTime : findBackupBeyondLogs();
+  }
+
+  private Optional<String> findBackupAfterReport() throws IOException {
     List<Head> heads = heads();
     for (String name : plan.having(Step.REPORT)) {
       Optional<Label> report =
           plan.find(Step.REPORT, name).filter(label -> label.find(TIME).isPresent());
-      for (Head head : report.isPresent() ? heads : List.<Head>of()) {
-        if (!report.get().all(READ).contains(ReplacedBackups.readOf(head))
-            && head.reached()
-                .isAfter(report.get().time(TIME).plus(GracePeriods.LATE_BACKUP_WHILE_FENCING))
-            && isOfPlan(head)) {
+      if (report.isEmpty()) {
+        continue;
+      }
+      for (Head head : heads) {
+        if (isWrittenAfter(head, report.get()) && isOfPlan(head)) {
           return Optional.of("a backup has read from their quorum after " + name + " reported");
         }
       }
     }
-    // Whatever the clocks say: what a majority's whole logs lack was committed later.
+    return Optional.empty();
+  }
+
+  private static boolean isWrittenAfter(Head head, Label report) {
+    if (report.all(READ).contains(ReplacedBackups.readOf(head))) {
+      return false;
+    }
+    return head.reached().isAfter(report.time(TIME).plus(GracePeriods.LATE_BACKUP_WHILE_FENCING));
+  }
+
+  /// If a majority has reported intact logs, a backed-up write that all those logs lack was
+  /// committed after the reports. This evidence does not depend on any clock.
+  private Optional<String> findBackupBeyondLogs() throws IOException {
     List<Report> whole =
         plan.reports().values().stream().filter(report -> report.witness().isPresent()).toList();
-    for (Head head :
-        whole.size() > plan.opening().oldVoters().size() / 2
-            ? ofOldClusters(node.backups().heads())
-            : List.<Head>of()) {
-      if (whole.stream()
-              .allMatch(
-                  report ->
-                      report.trace().cluster() == head.clusterId()
-                          && report.whole().revision() < head.revision())
-          && isOfPlan(head)) {
+    if (whole.size() <= plan.opening().oldVoters().size() / 2) {
+      return Optional.empty();
+    }
+    for (Head head : ofOldClusters(node.backups().heads())) {
+      if (whole.stream().allMatch(report -> endsBefore(report, head)) && isOfPlan(head)) {
         return Optional.of("the backups have gone on to revision " + head.revision());
       }
     }
     return Optional.empty();
   }
 
-  /// {@return the last revision of the plan's backups, if they have passed its point since}
+  private static boolean endsBefore(Report report, Head head) {
+    return report.trace().cluster() == head.clusterId()
+        && report.whole().revision() < head.revision();
+  }
+
+  /// Finds the last backed-up revision of the old cluster, if the backups have passed the plan's
+  /// restore point since the point was chosen.
   ///
-  /// This needs no clock, head or log. A point that is behind because of damage lists that among
-  /// its losses already.
+  /// This check needs no clock, status file or log. It ignores a restore point that is behind
+  /// because of damaged backups, since such a point lists the loss already.
   public Optional<Long> findSavedBeyondPoint() throws IOException {
     Optional<Verdict> verdict = plan.findVerdict();
     String history = plan.opening().history();
-    if (verdict.isEmpty()
-        || plan.opening().at().isPresent()
-        || node.backups().catalog().folders().stream()
-            .noneMatch(folder -> folder.id().equals(history))) {
+    if (verdict.isEmpty() || plan.opening().at().isPresent()) {
       return Optional.empty();
     }
-    Offer point = verdict.get().offer();
-    return Optional.of(node.generationOf(plan).lastRevision())
-        .filter(saved -> saved > verdict.get().reachedRevision())
-        .filter(_ -> !StoredSentences.mayConcernRevisions(point.losses()));
+    if (node.backups().catalog().folders().stream()
+        .noneMatch(folder -> folder.id().equals(history))) {
+      return Optional.empty();
+    }
+    long saved = node.generationOf(plan).lastRevision();
+    if (saved <= verdict.get().reachedRevision()) {
+      return Optional.empty();
+    }
+    boolean isListedAsLoss = StoredSentences.mayConcernRevisions(verdict.get().offer().losses());
+    return isListedAsLoss ? Optional.empty() : Optional.of(saved);
   }
 
-  /// A clone that the operator has excluded with `--history` may still be backed up. Histories have
-  /// other ids in the other repository, so they count only if there was no such choice.
+  /// Returns whether a backup status file belongs to the cluster that the plan recovers, rather
+  /// than to a clone that the operator has excluded with `--history`. Histories have different ids
+  /// in the other repository, so its status files count only if there is a single generation to
+  /// choose from.
   public boolean isOfPlan(Head head) throws IOException {
     Catalog catalog = node.backups().catalog();
     if (catalog.folders().stream().noneMatch(folder -> folder.history().equals(head.history()))) {

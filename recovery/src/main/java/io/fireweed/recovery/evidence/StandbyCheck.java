@@ -6,7 +6,9 @@ import io.fireweed.api.rpc.RangeRequest;
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.ClusterGenerations;
 import io.fireweed.archive.catalog.Folder;
+import io.fireweed.archive.compare.Agreement;
 import io.fireweed.archive.compare.Budget;
+import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.object.RestoreRecord;
 import io.fireweed.archive.standby.StandbyFolder;
 import io.fireweed.archive.standby.StandbyPoint;
@@ -26,8 +28,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/// Compares a running cluster with this machine's standby. If the members and the repository were
-/// rolled back together, only the standby shows it.
+/// Compares a running cluster with this machine's standby db. If the members and the repository
+/// were rolled back together, only the standby reveals the rollback.
 public record StandbyCheck(Machine machine, BackupLineage lineage, Consumer<String> unchecked) {
 
   public Optional<Finding> findLack(ClientProbe.Responder serving) throws IOException {
@@ -52,37 +54,45 @@ public record StandbyCheck(Machine machine, BackupLineage lineage, Consumer<Stri
 
   private boolean lacks(ClientProbe.Responder serving, StandbyFolder folder, StandbyPoint point)
       throws IOException {
-    Catalog catalog = lineage.catalog();
     long cluster = serving.clusterId();
-    if (lineage.restoresByHand(cluster).stream()
-        .anyMatch(
-            restore ->
-                restore.lacks(point.revision())
-                    && point.revision() < restore.startRevision()
-                    && isAhead(point, restore))) {
+    if (lineage.restoresByHand(cluster).stream().anyMatch(restore -> hasMissed(restore, point))) {
       return true;
     }
-    boolean isOfCluster =
-        point.hasHistoryIn(catalog)
-            ? new ClusterGenerations(catalog)
-                .current().stream()
-                    .anyMatch(
-                        generation ->
-                            point.isOf(generation) && BackupView.isOf(generation, cluster))
-            : point.isAheadOf(catalog);
-    // The cluster is asked last, because the standby may still be following it.
-    return isOfCluster
-        && (serving.findRevision().filter(revision -> revision < point.revision()).isPresent()
-            || !serving
-                .connection()
-                .hasRowsOf(point.end(), catalog.repository().keys())
-                .orElse(true)
-            || folder.newestRows(Budget.SAMPLED_KEYS_OF_DB, unchecked).stream()
-                .anyMatch(row -> lacks(serving, row)));
+    if (!isOfCluster(point, cluster)) {
+      return false;
+    }
+    // The cluster's revision is read after the standby's, because the standby may still be
+    // advancing.
+    Optional<Long> revision = serving.findRevision();
+    if (revision.isPresent() && revision.get() < point.revision()) {
+      return true;
+    }
+    Keys keys = lineage.catalog().repository().keys();
+    if (serving.connection().compareRows(point.end(), keys) == Agreement.DIFFERENT) {
+      return true;
+    }
+    return folder.newestRows(Budget.SAMPLED_KEYS_OF_DB, unchecked).stream()
+        .anyMatch(row -> lacksRow(serving, row));
   }
 
-  /// A revision that is compacted shows nothing.
-  private boolean lacks(ClientProbe.Responder serving, KeyValue row) {
+  private boolean hasMissed(RestoreRecord restore, StandbyPoint point) {
+    boolean isBeforeBump = point.revision() < restore.startRevision();
+    return restore.lacks(point.revision()) && isBeforeBump && isAhead(point, restore);
+  }
+
+  private boolean isOfCluster(StandbyPoint point, long cluster) throws IOException {
+    Catalog catalog = lineage.catalog();
+    if (!point.hasHistoryIn(catalog)) {
+      return point.isAheadOf(catalog);
+    }
+    return new ClusterGenerations(catalog)
+        .current().stream()
+            .anyMatch(generation -> point.isOf(generation) && BackupView.isOf(generation, cluster));
+  }
+
+  /// Returns whether the cluster lacks a value that the standby has. A value at a revision that the
+  /// cluster has compacted cannot be checked, and does not count as missing.
+  private boolean lacksRow(ClientProbe.Responder serving, KeyValue row) {
     RangeRequest then =
         RangeRequest.newBuilder()
             .setKey(ByteString.copyFrom(row.key().toArray()))
@@ -102,7 +112,8 @@ public record StandbyCheck(Machine machine, BackupLineage lineage, Consumer<Stri
     }
   }
 
-  /// Writes that the repository has as well are left to [BackupLineage].
+  /// Returns whether the standby is ahead of the backups from which a cluster was restored.
+  /// [BackupLineage] checks the writes that the repository has as well.
   private boolean isAhead(StandbyPoint point, RestoreRecord restore) {
     List<Folder> origins = lineage.catalog().origins(restore);
     return origins.stream().anyMatch(folder -> folder.id().equals(point.history()))

@@ -44,7 +44,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// Looks for signs that the cluster has continued somewhere else than in the backups of a recovery.
+/// Looks for signs that a newer cluster has succeeded the cluster whose backups a recovery is about
+/// to restore.
 ///
 /// A machine that opens a plan by itself refuses on such a sign. An operator who writes the plan
 /// overrules the sign, and only gets a warning.
@@ -52,23 +53,26 @@ import java.util.stream.Stream;
 /// A plan for a history that a restore has replaced counts the voters of the later plans. No plan
 /// is written for the backups of an abandoned cluster, unless `--history` names them.
 ///
-/// A plan that no member is in yet is refused if another cluster was restored from either
-/// repository since it was opened. Once members are in, it is refused only if the other cluster has
-/// backups, or serves while the plan's cluster does not.
+/// Before any member has joined a plan's cluster, the plan is refused if another cluster was
+/// restored from either repository since the plan was opened. After members have joined, the plan
+/// is refused only if the other cluster has backups, or serves while the plan's cluster does not.
 public record SuccessorSearch(BackupView backups, Plans plans) {
   private static final String REPLACED = "another cluster may have replaced this one: ";
 
+  /// A sign that a recovery is about to restore outdated backups, or those of the wrong cluster.
+  ///
   /// @param advice what to do if the sign matters
-  /// @param unless the condition under which it does not matter
+  /// @param unless the condition under which the operator may ignore the sign
   private record Sign(String message, String advice, String unless) {}
 
   public SuccessorSearch(Node node) {
     this(node.backups(), node.plans());
   }
 
-  /// Refuses to let this machine open a plan by itself.
+  /// Refuses to let this machine open a recovery plan by itself if there is a sign that the backups
+  /// are outdated or belong to another cluster.
   ///
-  /// @param own the cluster of this machine's disk, if that has survived
+  /// @param own the cluster id in this machine's data directory, if the directory has survived
   public void requireNone(Optional<Long> own, Opening opening, Node node) throws IOException {
     Optional<String> history = node.options().history();
     Duration age = Duration.between(node.restores().lastBackup(), node.now());
@@ -92,7 +96,8 @@ public record SuccessorSearch(BackupView backups, Plans plans) {
     refuse(findRunning(own, opening, node.network()), Code.NEWER_WRITES_ELSEWHERE, override);
   }
 
-  /// {@return the warning for an operator who writes a plan}
+  /// Returns a warning for an operator who writes a recovery plan, if newer writes may exist
+  /// outside the chosen backups.
   public Optional<Finding> findWarning(Optional<String> history, Instant now) throws IOException {
     Optional<Sign> sign = findSign(Optional.empty(), history, now);
     if (sign.isPresent()) {
@@ -130,15 +135,14 @@ public record SuccessorSearch(BackupView backups, Plans plans) {
                     "If it is a rehearsal"));
   }
 
-  /// The clusters of one host may have the same member names, and differ only by their ports.
+  /// Detects that the configured endpoints were backed up under another `cluster.name`. Clusters on
+  /// one host may have the same member names, and differ only by their ports.
   private Optional<Sign> findOtherOwner(Node node, Opening opening) throws IOException {
     List<Address> endpoints = OtherClusterNames.endpointsOf(node.machine());
-    if (OtherClusterNames.findSavedAt(endpoints, backups.catalog().folders()).isPresent()
-        || endpoints.stream()
-            .anyMatch(
-                at ->
-                    opening.oldVoters().stream()
-                        .anyMatch(voter -> node.network().isAddressOf(at, voter)))) {
+    if (OtherClusterNames.findSavedAt(endpoints, backups.catalog().folders()).isPresent()) {
+      return Optional.empty();
+    }
+    if (endpoints.stream().anyMatch(endpoint -> isOfOldVoter(endpoint, opening, node.network()))) {
       return Optional.empty();
     }
     return OtherClusterNames.findSavedAt(endpoints, backups.allClusters().folders())
@@ -151,37 +155,69 @@ public record SuccessorSearch(BackupView backups, Plans plans) {
                     "If these are the right backups"));
   }
 
-  /// Clusters with the same flags have the same names, addresses and ids.
+  private static boolean isOfOldVoter(Address endpoint, Opening opening, Network network) {
+    return opening.oldVoters().stream().anyMatch(voter -> network.isAddressOf(endpoint, voter));
+  }
+
+  private static boolean isWrittenBy(Node node, List<KeptHead> kept, Folder folder) {
+    return folder.machine().equals(node.machine().id())
+        || kept.stream().anyMatch(own -> own.head().history().equals(folder.history()));
+  }
+
+  /// Detects that this machine's backups went to a different place than the recovery reads. Names,
+  /// addresses and ids cannot reveal that mistake, because clusters with the same flags share them.
   private Optional<Sign> findSavedElsewhere(Node node) {
     List<Folder> folders = backups.catalog().folders();
     List<KeptHead> kept = node.files().keptHeads();
-    boolean isKnown =
-        folders.stream()
-            .anyMatch(
-                folder ->
-                    folder.machine().equals(node.machine().id())
-                        || kept.stream()
-                            .anyMatch(one -> one.head().history().equals(folder.history())));
-    return node.files()
-        .findLastHead()
-        .filter(last -> !isKnown && last.spooled().isEmpty() && last.revision() > 1)
-        .map(
-            last ->
-                new Sign(
-                    "none of the backups of %s are from this machine; it has saved cluster %s elsewhere, up to revision %d at %s, so these may be another cluster's"
-                        .formatted(
-                            plans.cluster(),
-                            new ClusterId(last.head().clusterId()),
-                            last.revision(),
-                            last.head().reached().truncatedTo(ChronoUnit.SECONDS)),
-                    "correct repository or cluster.name",
-                    "If these are the right backups"));
+    boolean isKnown = folders.stream().anyMatch(folder -> isWrittenBy(node, kept, folder));
+    Optional<KeptHead> lastHead = node.files().findLastHead();
+    if (isKnown || lastHead.isEmpty()) {
+      return Optional.empty();
+    }
+    KeptHead last = lastHead.get();
+    if (last.spooled().isPresent() || last.revision() <= 1) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        new Sign(
+            "none of the backups of %s are from this machine; it has saved cluster %s elsewhere, up to revision %d at %s, so these may be another cluster's"
+                .formatted(
+                    plans.cluster(),
+                    new ClusterId(last.head().clusterId()),
+                    last.revision(),
+                    last.head().reached().truncatedTo(ChronoUnit.SECONDS)),
+            "correct repository or cluster.name",
+            "If these are the right backups"));
   }
 
-  /// @param own the cluster of this machine's disk, if that has survived
-  /// @param history the history that the operator has named
+  /// Searches the records of both repositories for a cluster with newer writes than the backups
+  /// that are to be restored.
+  ///
+  /// @param own the cluster id in this machine's data directory, if the directory has survived
+  /// @param history the backup history that the operator has chosen with `--history`
   private Optional<Sign> findSign(Optional<Long> own, Optional<String> history, Instant now)
       throws IOException {
+    Optional<Sign> sign = findReplacedHistory(history);
+    if (sign.isPresent()) {
+      return sign;
+    }
+    Catalog catalog = backups.catalog();
+    if (history.isEmpty()) {
+      sign = findWritesAfterRestore(catalog);
+    }
+    if (sign.isEmpty()) {
+      sign = findRenamedPlan(catalog, own, now);
+    }
+    if (sign.isPresent()) {
+      return sign;
+    }
+    Set<Long> known = new HashSet<>(clustersOf(catalog, plans.all()));
+    own.ifPresent(known::add);
+    sign = findUnknownInOtherRepository(catalog, known);
+    return sign.isPresent() ? sign : findUnknownRestore(catalog, known);
+  }
+
+  private Optional<Sign> findReplacedHistory(Optional<String> history) throws IOException {
     Optional<String> heir = findHeir(history);
     if (heir.isPresent()) {
       return Optional.of(
@@ -190,11 +226,11 @@ public record SuccessorSearch(BackupView backups, Plans plans) {
               "join that cluster, or recover it: run the command without --history",
               "To lose those writes"));
     }
-    Catalog catalog = backups.catalog();
-    for (ClusterGeneration generation :
-        history.isPresent()
-            ? List.<ClusterGeneration>of()
-            : new ClusterGenerations(catalog).current()) {
+    return Optional.empty();
+  }
+
+  private Optional<Sign> findWritesAfterRestore(Catalog catalog) throws IOException {
+    for (ClusterGeneration generation : new ClusterGenerations(catalog).current()) {
       Optional<Predecessor> old = plans.findOutdated(catalog, generation);
       if (old.isPresent()) {
         return Optional.of(
@@ -205,6 +241,11 @@ public record SuccessorSearch(BackupView backups, Plans plans) {
                 "To go on without them"));
       }
     }
+    return Optional.empty();
+  }
+
+  private Optional<Sign> findRenamedPlan(Catalog catalog, Optional<Long> own, Instant now)
+      throws IOException {
     Optional<RenamedPlan> misnamed = RenamedPlan.find(plans, catalog, own, now);
     if (misnamed.isPresent()) {
       return Optional.of(
@@ -213,8 +254,11 @@ public record SuccessorSearch(BackupView backups, Plans plans) {
               misnamed.get().advice(),
               "If that was for a clone"));
     }
-    Set<Long> known = new HashSet<>(clustersOf(catalog, plans.all()));
-    own.ifPresent(known::add);
+    return Optional.empty();
+  }
+
+  private Optional<Sign> findUnknownInOtherRepository(Catalog catalog, Set<Long> known)
+      throws IOException {
     OtherRepository other = backups.other();
 
     String join = "join that cluster, or recover it: run the command " + other.switching();
@@ -230,19 +274,24 @@ public record SuccessorSearch(BackupView backups, Plans plans) {
     OtherRepository.Contents there = other.contents();
     Map<Long, Long> clusters = new HashMap<>(there.saved());
     there.restored().forEach((id, revision) -> clusters.merge(id, revision, Math::max));
-    for (Map.Entry<Long, Long> one : clusters.entrySet()) {
-      if (one.getKey() != 0
-          && !known.contains(one.getKey())
-          && one.getValue() >= RemoteBackups.revisionOf(catalog)) {
+    for (Map.Entry<Long, Long> entry : clusters.entrySet()) {
+      long cluster = entry.getKey();
+      long revision = entry.getValue();
+      boolean isUnknown = cluster != 0 && !known.contains(cluster);
+      if (isUnknown && revision >= RemoteBackups.revisionOf(catalog)) {
         return Optional.of(
             new Sign(
                 REPLACED
                     + "the other repository knows %s at revision %d, which may run elsewhere"
-                        .formatted(new ClusterId(one.getKey()), one.getValue()),
+                        .formatted(new ClusterId(cluster), revision),
                 join,
                 "If it was a trial, or is gone"));
       }
     }
+    return Optional.empty();
+  }
+
+  private Optional<Sign> findUnknownRestore(Catalog catalog, Set<Long> known) throws IOException {
     for (RestoreRecord restore : RestoreGraph.of(catalog).afterLastWrite()) {
       if (!known.contains(restore.clusterId()) && !RestoreGraph.isPlanned(restore, plans.all())) {
         return Optional.of(
@@ -259,7 +308,8 @@ public record SuccessorSearch(BackupView backups, Plans plans) {
     return Optional.empty();
   }
 
-  /// {@return evidence that the named history was replaced by a cluster that was not abandoned}
+  /// Describes the cluster that has replaced the backup history which `--history` names, unless
+  /// that cluster was abandoned.
   public Optional<String> findHeir(Optional<String> history) throws IOException {
     if (history.isEmpty()) {
       return Optional.empty();
@@ -272,8 +322,8 @@ public record SuccessorSearch(BackupView backups, Plans plans) {
         : heir.map(folder -> Replacements.describeSuccessor(named, folder));
   }
 
-  /// {@return the restores that a plan remembers when it is opened} It remembers several, because
-  /// the last may expire.
+  /// Returns the recent restores, which a new recovery plan records so that it can recognize later
+  /// restores. The plan records several, because the newest record may expire from the repository.
   public SeenRestores seenRestores() throws IOException {
     return SeenRestores.of(
         backups
@@ -282,22 +332,23 @@ public record SuccessorSearch(BackupView backups, Plans plans) {
                 backups.catalog(),
                 plans.all(),
                 (listed, _) ->
-                    lastFirst(RestoreGraph.of(listed).all())
+                    unplannedNewestFirst(RestoreGraph.of(listed).all())
                         .limit(RestoreGraph.MAX_RECENT)
                         .toList()));
   }
 
   /// {@return the restores that created a cluster without a plan of this repository, newest first}
-  private Stream<RestoreRecord> lastFirst(List<RestoreRecord> restores) {
+  private Stream<RestoreRecord> unplannedNewestFirst(List<RestoreRecord> restores) {
     return restores.reversed().stream()
         .filter(
             restore -> restore.clusterId() != 0 && !RestoreGraph.isPlanned(restore, plans.all()));
   }
 
-  /// The other repository may have been unreachable when the plan was opened. So a restore there
-  /// only counts if its cluster may still be running.
+  /// Returns the newest restore in each repository, if a plan did not know of it when the plan was
+  /// opened. The other repository may have been unreachable then, so a restore there counts only if
+  /// its cluster may still be running.
   private List<RestoreRecord> restoredSince(Opening opening, Instant now) throws IOException {
-    Stream<RestoreRecord> own = lastFirst(RestoreGraph.of(backups.catalog()).all());
+    Stream<RestoreRecord> own = unplannedNewestFirst(RestoreGraph.of(backups.catalog()).all());
     if (opening.sawRestores().isEmpty()) {
       return own.filter(one -> one.time().isAfter(opening.time()) && one.time().isBefore(now))
           .limit(1)
@@ -314,7 +365,7 @@ public record SuccessorSearch(BackupView backups, Plans plans) {
             .other()
             .list(
                 (there, _) ->
-                    lastFirst(RestoreGraph.of(there).afterLastWrite())
+                    unplannedNewestFirst(RestoreGraph.of(there).afterLastWrite())
                         .filter(one -> !opening.oldClusters().contains(one.clusterId()))
                         .filter(one -> !RestoreGraph.isPlanned(one, idle))
                         .limit(1)
@@ -324,8 +375,8 @@ public record SuccessorSearch(BackupView backups, Plans plans) {
         .toList();
   }
 
-  /// Refuses a plan if another cluster was restored since the plan was opened.
-  public void requireNotOvertaken(Plan plan, Instant now) throws IOException {
+  /// Finds a cluster that was restored since a recovery plan was opened.
+  private Optional<Long> findRestoredSince(Plan plan, Instant now) throws IOException {
     Set<Long> known = new HashSet<>(plan.opening().oldClusters());
     plan.findClusterId().ifPresent(known::add);
     Optional<Long> later =
@@ -347,8 +398,16 @@ public record SuccessorSearch(BackupView backups, Plans plans) {
     if (misnamed.isPresent() && misnamed.get().plan().hasReplaced()) {
       later = misnamed.get().plan().findClusterId();
     }
-    if (later.isPresent()
-        && (plan.having(Step.IN).isEmpty() || backups.catalog().hasBackupsOf(later.get()))) {
+    return later;
+  }
+
+  /// Refuses a recovery plan if another cluster was restored since the plan was opened.
+  public void requireNotOvertaken(Plan plan, Instant now) throws IOException {
+    Optional<Long> later = findRestoredSince(plan, now);
+    if (later.isEmpty()) {
+      return;
+    }
+    if (plan.having(Step.IN).isEmpty() || backups.catalog().hasBackupsOf(later.get())) {
       throw new RefusedException(
           Code.PLAN_OUTDATED,
           "plan %s would create a second cluster: %s was restored since it was opened"
@@ -359,7 +418,8 @@ public record SuccessorSearch(BackupView backups, Plans plans) {
     }
   }
 
-  /// {@return the clusters that a repository has saved or planned}
+  /// Returns the ids of the clusters that have backups in a repository, or that its recovery plans
+  /// create.
   public static Set<Long> clustersOf(Catalog catalog, List<Plan> plans) throws IOException {
     Set<Long> known = new HashSet<>();
     catalog.folders().forEach(folder -> folder.findClusterId().ifPresent(known::add));

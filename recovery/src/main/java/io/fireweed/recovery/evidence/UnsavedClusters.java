@@ -23,12 +23,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/// Finds clusters that a plan or `fireweed restore` has created, and that have no backups yet. No
-/// head or configuration may list them, so their peer URLs are probed.
+/// Finds clusters that a recovery plan or `fireweed restore` has created, and that have no backups
+/// yet. Such clusters may appear in no status file or configuration, so their peer URLs are probed.
 public record UnsavedClusters(
     Network network, Catalog catalog, Plans plans, OtherRepository other) {
+  /// A cluster that a recovery plan or a restore has created.
+  ///
   /// @param maker the plan or restore, as a message names it
-  /// @param peerUrls one for each member
+  /// @param peerUrls one peer URL for each member
   private record Made(long cluster, String maker, Instant time, List<String> peerUrls) {
     static Made of(RestoreRecord restore) {
       return new Made(
@@ -39,19 +41,24 @@ public record UnsavedClusters(
     }
   }
 
-  /// @param made when the cluster was created, by the clock of the machine that did it
+  /// A restored cluster that has no backups and may be running.
+  ///
+  /// @param told the description of the cluster for a message
+  /// @param made when the cluster was created, by the clock of the machine that created it
   public record Found(String told, Instant made) {}
 
-  /// {@return such a cluster that may have a quorum beside a cluster with these voters}
+  /// Finds a restored cluster without backups that may have a quorum at other addresses than those
+  /// of the given voters.
   ///
   /// @param alive the states of a port that count as a running member
   public Optional<Found> findBeside(long cluster, List<Peer> voters, Set<Network.Port> alive)
       throws IOException {
-    Optional<Found> found = findAmong(last(), cluster, voters, alive);
+    Optional<Found> found = findAmong(recentlyCreated(), cluster, voters, alive);
     return found.isPresent() ? found : findLate(cluster, voters);
   }
 
-  /// {@return a restored cluster that is running although its source has saved later writes}
+  /// Finds a restored cluster that is running, although the cluster from which it was restored has
+  /// backed up writes after the restore.
   Optional<Found> findLate(long cluster, List<Peer> voters) throws IOException {
     return findAmong(
         other
@@ -71,7 +78,10 @@ public record UnsavedClusters(
       List<Made> all, long cluster, List<Peer> voters, Set<Network.Port> alive) throws IOException {
     Map<List<Address>, Collection<Network.Port>> probed = new HashMap<>();
     List<Address> own = Address.all(Peer.peerUrls(voters));
-    for (Made made : own.isEmpty() ? List.<Made>of() : all) {
+    if (own.isEmpty()) {
+      return Optional.empty();
+    }
+    for (Made made : all) {
       if (made.cluster() == cluster || catalog.hasBackupsOf(made.cluster())) {
         continue;
       }
@@ -101,14 +111,19 @@ public record UnsavedClusters(
     return Optional.empty();
   }
 
-  /// A member may listen on all addresses of its machine.
+  /// Two addresses of this machine with the same port count as one address, because a member may
+  /// listen on all addresses of its machine.
   private boolean isSame(Address one, Address another) {
-    return one.port() == another.port()
-        && (network.isSameHost(one.host(), another.host())
-            || (network.isLocal(one) && network.isLocal(another)));
+    if (one.port() != another.port()) {
+      return false;
+    }
+    if (network.isSameHost(one.host(), another.host())) {
+      return true;
+    }
+    return network.isLocal(one) && network.isLocal(another);
   }
 
-  private List<Made> last() throws IOException {
+  private List<Made> recentlyCreated() throws IOException {
     List<Made> all = new ArrayList<>();
     findOfLastPlan().ifPresent(all::add);
     for (RestoreRecord restore :
@@ -119,7 +134,8 @@ public record UnsavedClusters(
     return all;
   }
 
-  /// Each plan has dealt with those before it.
+  /// Only the last recovery plan that created a cluster matters, because each plan has dealt with
+  /// the clusters of the plans before it.
   private Optional<Made> findOfLastPlan() throws IOException {
     for (Plan plan : SavedPlans.inOrder(List.of(plans.all(), other.plans())).reversed()) {
       if (plan.hasReplaced()) {

@@ -1,9 +1,22 @@
-/// Finds the states that may hold writes: backups, spools, standbys, reports and old directories.
+/// Finds out which writes exist in backups, spools, standbys, disk reports and old directories.
 ///
-/// [BackupLineage] tells whether a running cluster continues the backups, and [SuccessorSearch]
-/// whether a cluster has gone on elsewhere. [OldDirectory], [LeftoverDirectory] and [MovedAside]
-/// read this machine's directories, and [LocalBackups] its work directory.
-/// [RemoteBackups] reads the other repository and the other cluster names.
+/// | question | decided by |
+/// |---|---|
+/// | Does a running cluster continue the backups? | [BackupLineage], which asks the next five |
+/// | Which backups must the cluster continue? | [GenerationChoice] |
+/// | Was the cluster restored from an outdated backup? | [OriginCheck] |
+/// | Does the cluster have the last backed-up writes? | [BackupEndCheck] |
+/// | Does a spool or a disk report have more than the cluster? | [WritesOutsideBackups] |
+/// | Does the other repository contradict the cluster? | [OtherRepositoryCheck] |
+/// | Does the standby have more than the cluster? | [StandbyCheck] |
+/// | Without backups, is this the cluster that the machine remembers? | [CachedClusterState] |
+/// | Has a newer cluster succeeded the backups? | [SuccessorSearch], [UnsavedClusters] |
+/// | Which directory does this machine contribute to a recovery? | [OldDirectory] |
+/// | Is a directory that was moved aside newer than the data directory? | [MovedAside] |
+/// | Which writes does only an old directory have? | [LeftoverDirectory], [PreRestoreDirectory] |
+/// | Do other backups have more than the restore point? | [LocalBackups], [RemoteBackups] |
+/// | Did a disk report more writes to an earlier plan? | [EarlierReports] |
+/// | Have old members run again since they were reported as stopped? | [RestartedMembers] |
 @NullMarked
 package io.fireweed.recovery.evidence;
 

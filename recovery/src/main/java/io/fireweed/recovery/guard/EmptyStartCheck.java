@@ -1,5 +1,6 @@
 package io.fireweed.recovery.guard;
 
+import io.fireweed.api.rpc.Member;
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.Repository;
@@ -140,10 +141,10 @@ public record EmptyStartCheck(Machine machine, Consumer<String> skipped) {
   private boolean mayBeNew(LastSeenMember seen, Head last) {
     ClientOptions options = KnownEndpoint.clientOf(machine.cluster(), last);
     try {
-      return listsAsNew(options.withoutLogin(), seen).orElse(false);
+      return listingOf(options.withoutLogin(), seen) == Listing.NEW;
     } catch (RefusedException wantsLogin) {
       try {
-        return listsAsNew(options, seen).orElse(true);
+        return listingOf(options, seen) != Listing.NOT_NEW;
       } catch (Fault | IOException unasked) {
         return false;
       }
@@ -152,22 +153,38 @@ public record EmptyStartCheck(Machine machine, Consumer<String> skipped) {
     }
   }
 
-  /// {@return whether the cluster lists this member as not yet started; nothing if no member gives
-  /// its list}
-  private static Optional<Boolean> listsAsNew(ClientOptions options, LastSeenMember seen)
-      throws IOException {
+  /// Whether the cluster lists this machine's member as added, but not yet started.
+  private enum Listing {
+    NEW,
+    NOT_NEW,
+    /// No member has answered with its member list.
+    UNKNOWN
+  }
+
+  private static Listing listingOf(ClientOptions options, LastSeenMember seen) throws IOException {
     Network network = new SocketNetwork();
     try (ClientProbe probe =
         new ClientProbe(network, options, List.of(), ClientProbe.Wait.BRIEFLY)) {
-      return probe.responders().stream()
-          .flatMap(responder -> responder.members().stream())
-          .map(
-              member ->
-                  member.getName().isEmpty()
-                      && (member.getPeerURLsList().equals(seen.peerUrls())
-                          || network.isLocal(ClientProbe.peerOf(member))))
-          .reduce(Boolean::logicalOr);
+      Listing listing = Listing.UNKNOWN;
+      for (ClientProbe.Responder responder : probe.responders()) {
+        for (Member member : responder.members()) {
+          if (isNewHere(member, seen, network)) {
+            listing = Listing.NEW;
+          } else if (listing == Listing.UNKNOWN) {
+            listing = Listing.NOT_NEW;
+          }
+        }
+      }
+      return listing;
     }
+  }
+
+  private static boolean isNewHere(Member member, LastSeenMember seen, Network network) {
+    if (!member.getName().isEmpty()) {
+      return false;
+    }
+    return member.getPeerURLsList().equals(seen.peerUrls())
+        || network.isLocal(ClientProbe.peerOf(member));
   }
 
   private RefusedException refusal(String evidence, String hint) {

@@ -90,17 +90,28 @@ final class ClusterFlaws {
     if (hasSeenAuthentication || machine.cluster().client().login().isEmpty()) {
       return Optional.empty();
     }
-    Optional<Boolean> isEnabled =
-        ClientProbe.tryCall(
-            () -> own.ask(Rpc.AUTH_STATUS, AuthStatusRequest.getDefaultInstance()).getEnabled());
-    hasSeenAuthentication = isEnabled.orElse(false);
-    return isEnabled
-        .filter(enabled -> !enabled)
-        .map(
-            _ ->
-                new Finding(
-                    Code.WRONG_SETTING,
-                    "a password is configured, but etcd's authentication is off, so clients need none",
-                    "create the user root with that password if it is missing, give your clients their logins, and run: etcdctl auth enable"));
+    Authentication authentication = authenticationOf(own);
+    hasSeenAuthentication = authentication == Authentication.ENABLED;
+    if (authentication != Authentication.DISABLED) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        new Finding(
+            Code.WRONG_SETTING,
+            "a password is configured, but etcd's authentication is off, so clients need none",
+            "create the user root with that password if it is missing, give your clients their logins, and run: etcdctl auth enable"));
+  }
+
+  private enum Authentication {
+    ENABLED,
+    DISABLED,
+    UNKNOWN
+  }
+
+  private static Authentication authenticationOf(ClientProbe.Responder member) {
+    return ClientProbe.tryCall(
+            () -> member.ask(Rpc.AUTH_STATUS, AuthStatusRequest.getDefaultInstance()))
+        .map(status -> status.getEnabled() ? Authentication.ENABLED : Authentication.DISABLED)
+        .orElse(Authentication.UNKNOWN);
   }
 }

@@ -8,6 +8,7 @@ import io.fireweed.api.rpc.RangeRequest;
 import io.fireweed.api.rpc.RangeResponse;
 import io.fireweed.api.rpc.StatusRequest;
 import io.fireweed.api.rpc.StatusResponse;
+import io.fireweed.archive.compare.Agreement;
 import io.fireweed.client.AdvertisedUrls;
 import io.fireweed.client.CallWords;
 import io.fireweed.client.ClientOptions;
@@ -88,13 +89,13 @@ public final class ClientProbe implements AutoCloseable {
                       .getRevision());
     }
 
-    /// {@return whether the member's HashKV matches a db; nothing if that revision is compacted} A
-    /// member that does not answer does not match.
-    public Optional<Boolean> hashesAs(ReadTx db) throws IOException {
+    /// Compares the member's HashKV with a db. The result is `UNKNOWN` if the db's revision is
+    /// compacted, and `DIFFERENT` if the member does not answer.
+    public Agreement compareHash(ReadTx db) throws IOException {
       try {
-        return connection.hashesAs(db);
+        return connection.compareHash(db);
       } catch (Fault silent) {
-        return Optional.of(false);
+        return Agreement.DIFFERENT;
       }
     }
 

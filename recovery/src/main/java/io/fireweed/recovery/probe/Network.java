@@ -1,6 +1,7 @@
 package io.fireweed.recovery.probe;
 
 import io.fireweed.archive.catalog.SurvivingRowCheck;
+import io.fireweed.archive.compare.Agreement;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.object.Position;
@@ -55,14 +56,15 @@ public interface Network {
     /// {@return whether its cluster has other rows than the ticks}
     boolean contradicts(LastTick tick, Keys keys) throws IOException;
 
-    /// {@return whether its cluster has those rows; nothing if it cannot give that revision}
-    default Optional<Boolean> hasRowsOf(Position position, Keys keys) throws IOException {
-      return Optional.empty();
+    /// Compares the cluster's key changes with those at a backed-up position. The result is
+    /// `UNKNOWN` if the member cannot supply that revision.
+    default Agreement compareRows(Position position, Keys keys) throws IOException {
+      return Agreement.UNKNOWN;
     }
 
-    /// {@return whether its cluster had all rows of a db, and no others; nothing if it cannot tell}
-    default Optional<Boolean> hashesAs(ReadTx db) throws IOException {
-      return Optional.empty();
+    /// Checks by HashKV whether the cluster once had exactly the key versions of a db.
+    default Agreement compareHash(ReadTx db) throws IOException {
+      return Agreement.UNKNOWN;
     }
 
     /// {@return how the cluster's keys compare with backups whose last revision it has compacted}

@@ -2,6 +2,7 @@ package io.fireweed.recovery.probe;
 
 import io.fireweed.api.rpc.StatusResponse;
 import io.fireweed.archive.catalog.SurvivingRowCheck;
+import io.fireweed.archive.compare.Agreement;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.object.Position;
@@ -112,13 +113,13 @@ public final class SocketNetwork implements Network {
     }
 
     @Override
-    public Optional<Boolean> hasRowsOf(Position position, Keys keys) throws IOException {
-      return HeadCheck.hasRowsOf(client, endpoint, status, position, keys);
+    public Agreement compareRows(Position position, Keys keys) throws IOException {
+      return Agreement.of(HeadCheck.hasRowsOf(client, endpoint, status, position, keys));
     }
 
     @Override
-    public Optional<Boolean> hashesAs(ReadTx db) throws IOException {
-      return HeadCheck.hashesAs(client, endpoint, status, db);
+    public Agreement compareHash(ReadTx db) throws IOException {
+      return Agreement.of(HeadCheck.hashesAs(client, endpoint, status, db));
     }
 
     @Override

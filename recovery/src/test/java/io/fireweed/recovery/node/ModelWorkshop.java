@@ -1,6 +1,7 @@
 package io.fireweed.recovery.node;
 
 import io.fireweed.archive.catalog.ClusterGeneration;
+import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.point.AutoBump;
 import io.fireweed.archive.rows.Ancestry;
 import io.fireweed.archive.rows.Users;
@@ -11,8 +12,10 @@ import io.fireweed.format.peers.NewMember;
 import io.fireweed.format.schema.ClusterId;
 import io.fireweed.format.schema.EtcdRelease;
 import io.fireweed.format.wal.WalMetadata;
+import io.fireweed.recovery.context.ClientNotes;
 import io.fireweed.recovery.context.DbOperations;
 import io.fireweed.recovery.context.Node;
+import io.fireweed.recovery.directory.Revisions;
 import io.fireweed.recovery.probe.ClientProbe;
 import io.fireweed.restore.plan.Offer;
 import io.fireweed.restore.plan.Peer;
@@ -27,10 +30,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/// Salvage and restore, on holdings.
+/// Salvage and restore, on holdings. The model has no spool, locks, users, damaged files or
+/// Kubernetes, and does not compare two directories with each other.
 record ModelWorkshop(Node node, ModelMachine machine) implements DbOperations {
   private ModelBackups backups() {
     return machine.world.backups;
@@ -116,13 +121,20 @@ record ModelWorkshop(Node node, ModelMachine machine) implements DbOperations {
   }
 
   private Later later(Holding state) {
-    return (place, _) ->
-        findHolding(place)
+    return new Later() {
+      @Override
+      public Optional<Ancestry> of(MemberDir place, UncommittedTail tail) {
+        return findHolding(place)
             .map(
                 disk ->
                     state.continues(disk)
                         ? Ancestry.CONTAINED
                         : disk.continues(state) ? Ancestry.AHEAD : Ancestry.DIFFERS);
+      }
+
+      @Override
+      public void close() {}
+    };
   }
 
   @Override
@@ -175,5 +187,47 @@ record ModelWorkshop(Node node, ModelMachine machine) implements DbOperations {
   @Override
   public Users users(Plan plan, Verdict verdict) {
     return new Users(1, false, Map.of(), Map.of());
+  }
+
+  @Override
+  public void uploadSpool(Plan plan) {}
+
+  @Override
+  public void warnOfStaleLocks(Plan plan) {}
+
+  @Override
+  public boolean isWhole(MemberDir place) {
+    return true;
+  }
+
+  @Override
+  public List<Long> findVoting(MemberDir place) {
+    return List.of();
+  }
+
+  @Override
+  public void carryOver(Plan earlier, Plan plan, ObjectName tail) {}
+
+  @Override
+  public void requireUnchanged(Verdict verdict, long hash, OptionalLong usersAndLeases) {}
+
+  @Override
+  public ClientNotes review(Plan plan, Verdict verdict, Optional<MemberDir> late) {
+    return ClientNotes.NONE;
+  }
+
+  @Override
+  public boolean hasLaterUsers(MemberDir built, Plan plan, Verdict verdict) {
+    return false;
+  }
+
+  @Override
+  public Ancestry compare(MemberDir earlier, MemberDir later) {
+    return Ancestry.UNSHOWN;
+  }
+
+  @Override
+  public Optional<Revisions> findExtent(MemberDir place, UncommittedTail tail) {
+    return findRevision(place, tail).map(revision -> new Revisions(revision, 1));
   }
 }

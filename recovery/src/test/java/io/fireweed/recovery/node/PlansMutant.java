@@ -50,10 +50,10 @@ enum PlansMutant {
           "case ClusterCheck.Counts _ -> healthy;",
           "case ClusterCheck.Counts _ -> healthy; case ClusterCheck.Objection any when any.kind() == ClusterCheck.Kind.NOT_SAVED -> healthy;")),
   THE_CLUSTER_ID_IS_ENOUGH(
-      new Edit(
-          "evidence.BackupLineage",
-          "} else if (revision < generation.lastRevision()) {",
-          "} else if (true) { why = Optional.empty(); } else if (revision < generation.lastRevision()) {")),
+      Edit.returning(
+          "evidence.BackupEndCheck",
+          "findMismatch(ClusterGeneration generation) throws IOException {",
+          "Optional.empty()")),
   A_DOWN_STEP_COUNTS_FOR_EVER(
       Edit.returning("fence.DownSteps", "isFresh(String name, Label step) {", "true")),
   AN_OPEN_PORT_DOES_NOT_COUNT(
