@@ -6,11 +6,11 @@ import io.fireweed.host.Progress;
 import java.io.IOException;
 import java.time.InstantSource;
 
-/// One run of a backup: a [CaptureSession] of one step.
+/// Backs up a cluster once: opens a [CaptureSession], makes one backup run, and closes the session.
 public final class Backup {
   private Backup() {}
 
-  /// {@return what [CaptureSession#step] does}
+  /// Saves what has changed since the previous backup, and returns a report of what was stored.
   public static BackupReport run(BackupJob job, InstantSource clock, Progress progress)
       throws IOException {
     try (CaptureSession session = new CaptureSession(job, clock, progress)) {

@@ -68,20 +68,27 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
-/// One step of a [CaptureSession]: saves what happened since the last, and ends by writing the
-/// head.
+/// Carries out one backup run, which saves what has changed in the cluster since the previous run.
+///
+/// 1. Connect: [LiveCluster] finds the members, and the run chooses one voter.
+/// 2. Check: [ObservedCluster] decides whether this is still the cluster that was saved.
+/// 3. Save: [SaveAttempt] stores the new revisions, and a full snapshot if one is due.
+/// 4. Prove: [HashVerifier] has another member confirm the saved rows.
+///
+/// If the chosen member fails, these steps are repeated with another member. The run then looks for
+/// a split or a second cluster, writes its status file (the head), and deletes expired backups.
 final class BackupRunner implements SlowStoreWork {
-  /// Enough for every member of five, and for an election.
+  /// A run makes enough attempts to try each of five members, and once more after an election.
   private static final int MAX_ATTEMPTS = 6;
 
-  /// After so long only members that were not tried yet get an attempt.
+  /// After a run has been trying for this long, it tries only members that it has not tried yet.
   private static final Duration PATIENCE = Duration.ofSeconds(20);
 
   private static final Duration PAUSE = Duration.ofMillis(500);
   private static final Duration MACHINE_CHECK_LIMIT = Duration.ofSeconds(15);
   private static final int MAX_FAILURE_LENGTH = 300;
 
-  /// How often revisions are saved during slow work, at most.
+  /// During a long upload or deletion, new revisions are saved no more often than at this interval.
   private static final Duration SHORTEST_INTERVAL = Duration.ofSeconds(5);
 
   private final RunState run;
@@ -92,12 +99,34 @@ final class BackupRunner implements SlowStoreWork {
     this.connections = connections;
   }
 
-  /// @param spooled the ticks in the spool
+  /// Makes the backup run, and returns its report.
+  ///
+  /// @param spooled the ticks that wait in the local spool
   BackupReport carryOut(Spool spool, OwnTicks spooled) throws IOException {
+    resumeHistory(spool, spooled);
+    SameNameCheck sameNameCheck = new SameNameCheck(run);
+    try {
+      saveFromAnyMember(sameNameCheck);
+    } catch (Fault failure) {
+      throw reworded(failure, recordFailure(failure));
+    } catch (IOException failure) {
+      throw new IOException(recordFailure(failure), failure);
+    }
+    UpgradeAlarm.review(run);
+    new FileSaver(run).carryOut();
+    reportOtherClusters(sameNameCheck);
+    publishHead();
+    cleanUp();
+    return run.report();
+  }
+
+  /// Uploads the backups that wait in the spool, and loads the head from which this run continues.
+  private void resumeHistory(Spool spool, OwnTicks spooled) throws IOException {
     requireRepository();
     run.workspace().takeNote().ifPresent(run::note);
     boolean hasFoundSpool = adoptSpools();
-    // The head of a spool hides how far behind the store its work directory was.
+    // Uploading the spool replaces the head in the work directory. So whether the work directory
+    // is behind the store has to be checked first.
     boolean isBehind = spool.findHead().isPresent() && run.writer().resume(_ -> {});
     if (new SpoolUpload(run, spool).drain()) {
       run.ticks().forget();
@@ -107,49 +136,47 @@ final class BackupRunner implements SlowStoreWork {
       boolean _ = run.writer().resume(run::note);
     }
     run.findAgentState().ifPresent(_ -> run.writer().watchForClones(run::note));
-    findTicks();
+    listOwnTicks();
     if (hasFoundSpool) {
       SameNameCheck.requestCheck(run);
     }
-    SameNameCheck sameNameCheck = new SameNameCheck(run);
-    try {
-      attempts(sameNameCheck);
-    } catch (Fault failure) {
-      throw reworded(failure, recordFailure(failure));
-    } catch (IOException failure) {
-      throw new IOException(recordFailure(failure), failure);
-    }
-    UpgradeAlarm.review(run);
-    new FileSaver(run).carryOut();
+  }
+
+  private void reportOtherClusters(SameNameCheck sameNameCheck) throws IOException {
     ConflictingHistories.check(run);
     new OtherRepositoryAlarm(run).check();
     sameNameCheck.check();
+  }
+
+  private void publishHead() throws IOException {
     run.writer()
         .publish(
             run.report().problems().stream()
                 .map(Finding::message)
                 .collect(Collectors.joining("; ")));
+  }
+
+  private void cleanUp() throws IOException {
     sweep(
         run.findAgentState().isPresent()
             ? OwnTicks.Haste.AT_THE_NEXT_SWEEP
             : OwnTicks.Haste.AT_ONCE);
-    renew(run.writer().head());
+    renewObjects(run.writer().head());
     if (run.report().base().isPresent() && run.job().keep().isPresent()) {
       expire(run.job().keep().get());
     }
-    return run.report();
   }
 
-  /// Saves what a watch delivers after a head, and a witness that is due. It does not read the
-  /// store's head.
+  /// Makes a reduced backup run, which saves only the revisions that a watch delivers after the
+  /// given head, and a hash check if one is due. The run does not load the head from the store.
   ///
-  /// @return false if it takes a snapshot, or a new history
+  /// @return false if a watch is not enough, because a snapshot or a new history is needed
   boolean carryOutWatchOnly(Head from, OwnTicks.Haste haste) throws IOException {
     run.writer().continueFrom(from);
-    findTicks();
+    listOwnTicks();
     for (int attempt = 0; ; attempt++) {
       try {
-        LiveCluster cluster = reach();
+        LiveCluster cluster = connect();
         List<AnsweringMember> voters = run.voters(cluster);
         ObservedCluster observed =
             new ObservedCluster(run, cluster, voters.get(attempt % voters.size()));
@@ -175,8 +202,10 @@ final class BackupRunner implements SlowStoreWork {
     }
   }
 
-  /// A store that is back under another address has a new folder in the work directory. {@return
-  /// whether writes were waiting in the old one}
+  /// Uploads backups that were spooled while the store had another address. Each address has its
+  /// own folder in the work directory, so these backups would otherwise stay behind.
+  ///
+  /// @return whether anything was uploaded
   private boolean adoptSpools() throws IOException {
     if (run.workspace().find(Head.NAME).isPresent()) {
       return false;
@@ -197,8 +226,9 @@ final class BackupRunner implements SlowStoreWork {
     }
   }
 
-  /// A timer looks for ticks only where an agent has been at work.
-  private void findTicks() throws IOException {
+  /// Lists this machine's ticks in the store. Only agents write ticks, so the listing is skipped
+  /// unless an agent has left its mark in the work directory.
+  private void listOwnTicks() throws IOException {
     if (run.writer().findHead().isPresent()
         && run.workspace()
             .find(ContinuousCapture.TICKED)
@@ -236,22 +266,20 @@ final class BackupRunner implements SlowStoreWork {
     }
   }
 
-  private void attempts(SameNameCheck sameNameCheck) throws IOException {
+  private void saveFromAnyMember(SameNameCheck sameNameCheck) throws IOException {
     long began = System.nanoTime();
     Optional<Head> earlier = run.writer().findHead();
     Map<Long, Integer> tries = new HashMap<>();
     for (int attempt = 1; ; attempt++) {
       boolean hasUntried = false;
       try {
-        LiveCluster cluster = reach();
+        LiveCluster cluster = connect();
         run.job().requireMounted();
-        AnsweringMember member =
-            Collections.min(
-                run.voters(cluster), Comparator.comparing(one -> tries.getOrDefault(one.id(), 0)));
+        AnsweringMember member = leastTriedVoter(cluster, tries);
         tries.merge(member.id(), 1, Integer::sum);
         hasUntried = cluster.voters().stream().anyMatch(one -> !tries.containsKey(one.id()));
         ObservedCluster observed = new ObservedCluster(run, cluster, member);
-        save(observed, earlier);
+        checkSaveAndProve(observed, earlier);
         recordOtherCluster(sameNameCheck.findUnrecorded(observed));
         return;
       } catch (MemberFailure failure) {
@@ -271,7 +299,12 @@ final class BackupRunner implements SlowStoreWork {
     }
   }
 
-  private LiveCluster reach() throws IOException {
+  private AnsweringMember leastTriedVoter(LiveCluster cluster, Map<Long, Integer> tries) {
+    return Collections.min(
+        run.voters(cluster), Comparator.comparing(voter -> tries.getOrDefault(voter.id(), 0)));
+  }
+
+  private LiveCluster connect() throws IOException {
     Optional<Head> head = run.writer().findHead();
     List<String> known =
         head.stream()
@@ -281,43 +314,48 @@ final class BackupRunner implements SlowStoreWork {
     return LiveCluster.reach(connections, run.job().cluster().clientKnowing(known), head);
   }
 
-  /// @param earlier the head before it
-  private void save(ObservedCluster observed, Optional<Head> earlier) throws IOException {
+  /// Saves the cluster from one member, and then checks the other members.
+  ///
+  /// @param earlier the head as it was before this attempt
+  private void checkSaveAndProve(ObservedCluster observed, Optional<Head> earlier)
+      throws IOException {
     try {
       new SaveAttempt(run, observed, this).carryOut();
     } catch (InterruptedIOException interrupted) {
       throw interrupted;
     } catch (Fault | IOException failure) {
-      // A base may fail for weeks, while segments go on and keep the monitoring content.
+      // The members are checked even after a failure. Full snapshots may fail for weeks while
+      // incremental backups succeed, and monitoring would then miss a split.
       try {
         if (observed.continuesHead()) {
-          check(observed, earlier);
+          checkMembers(observed, earlier);
         }
       } catch (MemberFailure | Fault | IOException also) {
         failure.addSuppressed(also);
       }
       throw failure;
     }
-    check(observed, earlier);
+    checkMembers(observed, earlier);
   }
 
-  private void check(ObservedCluster observed, Optional<Head> earlier) throws IOException {
+  private void checkMembers(ObservedCluster observed, Optional<Head> earlier) throws IOException {
     QuotaRecorder.note(run, observed.cluster(), observed.cluster().listOf(observed.now().member()));
     Optional<StoppedMember> stopped = inspect(observed.cluster(), observed.now().member());
     SplitCheck.check(run, observed, earlier, stopped);
     new ClusterBesideRestoreCheck(run).check(observed.cluster().listOf(observed.now().member()));
   }
 
-  /// Begins a new history whose record names the other cluster. An alarm would end with the split,
-  /// while the other cluster's backups stay.
+  /// Begins a new history if another cluster was found under the same name, so that the history's
+  /// record names the conflict permanently. An alarm would end with the split, while the other
+  /// cluster's backups stay.
   private void recordOtherCluster(Optional<String> cause) throws IOException {
     if (cause.isPresent()) {
       Optional<Head> before = run.writer().findHead();
       run.writer().publish("");
-      LiveCluster cluster = reach();
+      LiveCluster cluster = connect();
       ObservedCluster observed = new ObservedCluster(run, cluster, run.voters(cluster).getFirst());
       observed.beginNewHistory(cause.get());
-      save(observed, before);
+      checkSaveAndProve(observed, before);
     }
   }
 
@@ -339,22 +377,23 @@ final class BackupRunner implements SlowStoreWork {
 
   private void keepUp() {
     try {
-      LiveCluster cluster = reach();
+      LiveCluster cluster = connect();
       if (new WatchSaver(run, new ObservedCluster(run, cluster, run.voters(cluster).getFirst()))
               .keepUp()
           && !run.writer().isAwaitingBase()) {
         sweep(OwnTicks.Haste.AT_THE_NEXT_SWEEP);
       }
     } catch (MemberFailure | Fault | IOException failure) {
-      // The slow work is worth finishing, and the next step meets what is wrong.
+      // The long upload or deletion is still worth finishing. If this failure persists, the next
+      // backup run reports it.
       connections.retireAll();
       run.note(
           "while the store was busy, new revisions were not saved: " + FailureText.of(failure));
     }
   }
 
-  /// Runs the machine check with a time limit: a member's disk may hang, and the head must still be
-  /// written.
+  /// Checks this machine's settings, and returns its member if the member is stopped. The check has
+  /// a time limit, because the member's disk may hang and the head must still be written.
   private Optional<StoppedMember> inspect(LiveCluster cluster, AnsweringMember member)
       throws IOException {
     record Found(Head head, Optional<StoppedMember> stopped) {}
@@ -374,30 +413,32 @@ final class BackupRunner implements SlowStoreWork {
       run.writer().change(_ -> found.head());
       return found.stopped();
     } catch (MemberFailure gone) {
-      // A member that has just gone says nothing about this machine.
+      // A member that stops answering during the check is no sign of wrong settings on this
+      // machine.
     } catch (IOException | RuntimeException failure) {
       if (Lookup.isInterruption(failure)) {
         throw failure;
       }
-      unchecked(FailureText.of(failure));
+      reportUncheckedSettings(FailureText.of(failure));
     } catch (VirtualMachineError failure) {
       // A bad sector in the mapped db of the member arrives as an InternalError.
-      unchecked(FailureText.of(failure));
+      reportUncheckedSettings(FailureText.of(failure));
     }
     return Optional.empty();
   }
 
-  private void unchecked(String cause) {
+  private void reportUncheckedSettings(String cause) {
     String text = "the settings of this machine could not be checked: " + cause;
     run.noteSkipped(text);
     run.writer().change(head -> head.withAlarms(Alarm.Kind.SETTING, List.of(text)));
   }
 
-  /// Writes the failure into the head, if the store allows. {@return its message, with the last
-  /// saved revision}
+  /// Records a failed run in the head, if the store can be written. Returns the failure's message,
+  /// extended by the last saved revision.
   private String recordFailure(Exception failure) {
     String message = FailureText.of(failure);
-    // What is wrong with a damaged db may name its keys, and a head is not encrypted.
+    // A message about a damaged db may contain keys. The head is not encrypted, so it gets a
+    // general text instead.
     String stored =
         switch (failure) {
           case CorruptException _ -> "something was damaged; see that machine's log";
@@ -413,8 +454,9 @@ final class BackupRunner implements SlowStoreWork {
     try {
       run.job().requireMounted();
       run.writer().publish(stored.substring(0, Math.min(stored.length(), MAX_FAILURE_LENGTH)));
-      // The bucket's lifecycle rules keep expiring objects while runs fail.
-      run.writer().findHead().ifPresent(this::renew);
+      // Stored objects are renewed even after a failed run, because the bucket's lifecycle rules
+      // keep expiring them.
+      run.writer().findHead().ifPresent(this::renewObjects);
     } catch (Fault | IOException also) {
       failure.addSuppressed(also);
     }
@@ -435,7 +477,8 @@ final class BackupRunner implements SlowStoreWork {
             .orElse("nothing is saved yet");
   }
 
-  /// With etcd 3.4, only the work directory tells whether authentication was on in the base.
+  /// Notes in the head that the cluster now demands a login, and whether authentication was off in
+  /// the last full snapshot. With etcd 3.4, only the work directory records whether it was off.
   private Head lockedOut(Head head) {
     try {
       boolean wasOpen =
@@ -464,7 +507,7 @@ final class BackupRunner implements SlowStoreWork {
     };
   }
 
-  private void renew(Head head) {
+  private void renewObjects(Head head) {
     new Renewal(
             run.job().repository(), run.job().workspace().resolve("records"), run.clock().instant())
         .run(run.job().machinePath() + head.history() + "/")
@@ -497,8 +540,8 @@ final class BackupRunner implements SlowStoreWork {
     }
   }
 
-  /// These credentials may not reach into another machine's folder, so a failure there is only a
-  /// note.
+  /// Deletes the expired backups of retired machines. This machine's credentials may not allow that
+  /// in another machine's folder, so a failure causes only a note.
   private void expireRetired(Expiry expiry, Retirement retirement, Keep keep) throws IOException {
     for (Folder folder : retirement.folders()) {
       String subject = "keep, for the retired " + folder.told();

@@ -18,11 +18,11 @@ import java.io.IOException;
 import java.time.InstantSource;
 import java.util.Optional;
 
-/// Backs up one cluster from this machine, step by step.
+/// Backs up one cluster from this machine. Each call of [#step] is one backup run.
 ///
-/// Between steps it keeps its connections to the members and the lock of the work directory, and
-/// nothing else: each step reads the head again and asks the cluster anew. So a step gives what a
-/// new process would, also after a failed one. It is for one thread at a time.
+/// Between runs, the session keeps its connections to the members and the lock of the work
+/// directory. Each run reads the head again and queries the cluster anew, so it behaves like a new
+/// process even after a failed run. Only one thread may use a session at a time.
 public final class CaptureSession implements AutoCloseable {
   private final BackupJob job;
   private final Workspace workspace;
@@ -33,7 +33,8 @@ public final class CaptureSession implements AutoCloseable {
   private final OwnTicks stored;
   private final OwnTicks spooled;
 
-  /// Waits for another backup of the same job to end, a minute at most.
+  /// Opens the session and locks the work directory. If another backup holds the lock, this waits
+  /// for up to a minute.
   public CaptureSession(BackupJob job, InstantSource clock, Progress progress) throws IOException {
     this.job = job;
     this.clock = clock;
@@ -48,10 +49,11 @@ public final class CaptureSession implements AutoCloseable {
     }
   }
 
-  /// Saves what happened since the last step, and takes the witness and base that are due.
+  /// Makes one backup run: saves the changes since the previous run, and takes a hash check and a
+  /// full snapshot if they are due.
   ///
-  /// @return what was done, once the cluster's present revision is saved
-  /// @throws Fault if that revision was not reached; the message says what is saved
+  /// @return the report, once the cluster's current revision is saved
+  /// @throws Fault if the current revision could not be saved; the message says what is saved
   public BackupReport step() throws IOException {
     return step(run(job.scope(), HistoryWriter.Place.STORE, Optional.empty()));
   }
@@ -74,7 +76,7 @@ public final class CaptureSession implements AutoCloseable {
     }
   }
 
-  /// {@return what [BackupRunner#carryOutWatchOnly] does}
+  /// Saves new revisions from a watch only. Returns false if a snapshot or a new history is needed.
   boolean stepWatchOnly(RunState run, Head from, OwnTicks.Haste haste) throws IOException {
     try (Closeable _ = this::tidy) {
       return new BackupRunner(run, connections).carryOutWatchOnly(from, haste);

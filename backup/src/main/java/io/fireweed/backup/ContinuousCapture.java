@@ -39,13 +39,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Stream;
 
-/// Backs up one cluster into one repository for as long as a process lasts.
+/// Backs up one cluster into one repository for as long as an agent runs.
 ///
-/// One thread takes [#step]s, as a timer would, but with the rows of a [SharedWatch]. Another
-/// stores a [#tick] between them. Both wait when the store hangs, so a third calls [#copyToSpool].
-/// Any may ask for the [#standing].
+/// One thread makes the regular backup runs with [#step], which get their rows from a
+/// [SharedWatch]. A second thread stores temporary increments between the runs with [#tick]. Both
+/// threads block when the store hangs, so a third calls [#copyToSpool]. Any thread may call
+/// [#standing].
 public final class ContinuousCapture implements AutoCloseable {
-  /// A file in the [Workspace].
+  /// The file in the [Workspace] that is not empty while the store may hold ticks of this machine.
   static final String TICKED = "ticked";
 
   private final BackupJob job;
@@ -59,10 +60,10 @@ public final class ContinuousCapture implements AutoCloseable {
   private final String owner;
   private final ReentrantLock ticking = new ReentrantLock();
 
-  /// The last head whose objects the store has.
+  /// The last head that a run has written to the store, as opposed to the local spool.
   private volatile Optional<Head> head = Optional.empty();
 
-  /// What ticks in the store add to an anchor.
+  /// How far the ticks in the store reach beyond the last regular backup.
   private volatile Optional<Ticked> ticked = Optional.empty();
 
   private volatile long spoolBytes;
@@ -71,29 +72,33 @@ public final class ContinuousCapture implements AutoCloseable {
   private long spooledNanos;
   private boolean hasTakenSnapshot;
 
-  /// The tick claim, with the id of the one history for which it is valid.
+  /// The upload lease that decides which agent writes ticks, with the id of the history for which
+  /// the lease is valid.
   private Map.Entry<String, TickClaim> claim;
 
-  /// The `reached` of the last head, and its [System#nanoTime]. Guarded by this.
+  /// The time up to which the last backup has saved all writes, and the same moment as a
+  /// [System#nanoTime]. Access is synchronized on this object.
   private Map.Entry<Instant, Long> reached = Map.entry(Instant.EPOCH, 0L);
 
   private record Ticked(ChangeFeed feed, String history, long revision, boolean isOwn) {}
 
-  /// Whether the last step could write to the store, and where the revisions went if not.
+  /// Whether the last backup run could write to the store, and if not, whether the local spool took
+  /// the revisions.
   public enum Store {
     THERE,
     SPOOLING,
-    /// The spool is full or turned off, or it would take a base.
+    /// The store is unavailable, and the spool cannot stand in: it is full or turned off, or a full
+    /// snapshot is needed.
     AWAY
   }
 
-  /// How much of the cluster is stored.
+  /// How up to date the backups of the cluster are.
   ///
-  /// @param revision the newest that it has, in segments or in any agent's ticks; 0 for none
-  /// @param untilNanos every write that was acknowledged before this [System#nanoTime] is among
-  ///     them
-  /// @param seenRevision the newest that the cluster is known to have
-  /// @param isWatching whether a watch lives that goes on from the saved history
+  /// @param revision the newest revision in the store, in segments or in any agent's ticks; 0 for
+  ///     none
+  /// @param untilNanos every write that was acknowledged before this [System#nanoTime] is stored
+  /// @param seenRevision the newest revision that the cluster is known to have
+  /// @param isWatching whether an open watch continues the saved history
   /// @param isTicking whether this agent writes the ticks
   public record Standing(
       long revision,
@@ -106,9 +111,10 @@ public final class ContinuousCapture implements AutoCloseable {
       Optional<Head> head,
       List<DivergedMember> divergedMembers) {}
 
-  /// Waits for another backup of the same job to end, a minute at most.
+  /// Prepares continuous backups and locks the work directory. If another backup holds the lock,
+  /// this waits for up to a minute.
   ///
-  /// @param progress hears of snapshots, and of each time that a step has read the cluster
+  /// @param progress is updated during snapshots, and whenever a run has read the cluster
   public ContinuousCapture(
       BackupJob job,
       AgentSettings settings,
@@ -150,7 +156,8 @@ public final class ContinuousCapture implements AutoCloseable {
     }
   }
 
-  /// Does what [CaptureSession#step] does. If the store fails, the spool gets the revisions.
+  /// Makes one backup run. If the store fails, the new revisions are saved to the local spool, and
+  /// the failure is still thrown.
   public BackupReport step(BackupJob.Scope scope) throws IOException {
     settleCopies();
     RunState run = session.run(scope, HistoryWriter.Place.STORE, Optional.of(agentState));
@@ -178,7 +185,8 @@ public final class ContinuousCapture implements AutoCloseable {
     }
   }
 
-  /// {@return whether the last step has cost the cluster a snapshot} For the thread that steps.
+  /// {@return whether the last backup run asked a member for a snapshot} Only the thread that makes
+  /// the runs may call this.
   public boolean hasTakenSnapshot() {
     return hasTakenSnapshot;
   }
@@ -196,12 +204,14 @@ public final class ContinuousCapture implements AutoCloseable {
     Optional<Head> last =
         findLastHead().filter(one -> !Continuity.isOfEmptyCluster(one) || one.rivals().isEmpty());
     if (store != Store.SPOOLING) {
-      // Spare ticks may have been added, which segments will replace.
+      // The spool's ticks are listed anew, because copies may have been added while the store hung.
+      // Segments will replace those copies.
       session.spooledTicks().forget();
     }
     store = hasRoomInSpool() && last.isPresent() ? Store.SPOOLING : Store.AWAY;
     if (store == Store.SPOOLING) {
-      // The cluster may be gone too, and then no step saves what the watch has told.
+      // Ticks go to the spool from now on. If the cluster is down too, no backup run can save the
+      // revisions that the watch has already delivered.
       agentState.turnTo(session.spooledTicks());
     }
     if (store == Store.AWAY
@@ -219,10 +229,11 @@ public final class ContinuousCapture implements AutoCloseable {
     return session.spool().sizeBytes() < settings.spoolBytes() && Room.fits(job.workspace(), 0);
   }
 
-  /// Copies the revisions that the store lacks into the spool, without waiting for a step or a
-  /// tick.
+  /// Copies the revisions that the store lacks into the local spool, without waiting for an upload
+  /// that hangs.
   public void copyToSpool() throws IOException {
-    // After a step has turned to the spool, the last tick for the store may still be waiting.
+    // Even after backup runs have switched to the spool, the thread that writes ticks may still
+    // hang in an upload to the store. Its revisions need a copy too.
     Optional<Anchor> anchor =
         isTickingIntoStore && isSpooling()
             ? agentState.findJoined().map(AgentState.Joined::anchor)
@@ -233,9 +244,10 @@ public final class ContinuousCapture implements AutoCloseable {
     }
   }
 
-  /// Deletes those copies once the store has their revisions.
+  /// Deletes the copies that [#copyToSpool] made in the spool, once the store has their revisions.
   public void settleCopies() throws IOException {
-    // In this order: the revision must not come from a later watch, which may follow a hole.
+    // The stored revision is read before the watch is looked up. In the other order, the revision
+    // could belong to a newer watch that began after a gap, and needed copies would be deleted.
     long stored = standing().revision();
     if (agentState
         .spares()
@@ -244,7 +256,8 @@ public final class ContinuousCapture implements AutoCloseable {
     }
   }
 
-  /// Takes the place of [#finish] when the store has failed.
+  /// Saves the last revisions to the local spool before the process ends. It is called instead of
+  /// [#finish] when the store has failed.
   public void finishInSpool() throws IOException {
     copyToSpool();
     if (findUnstored().isPresent() && isWatching()) {
@@ -253,7 +266,8 @@ public final class ContinuousCapture implements AutoCloseable {
     }
   }
 
-  /// {@return the anchor of a watch that has revisions on their way to the store}
+  /// {@return the watch and its starting point, if the watch has delivered revisions that the store
+  /// does not have yet}
   private Optional<Anchor> findUnstored() {
     return agentState
         .findJoined()
@@ -274,8 +288,9 @@ public final class ContinuousCapture implements AutoCloseable {
                     Head.of(Label.decode(bytes, Head.NAME, job.repository().keys(), Head.NAME)));
   }
 
-  /// Stores the revisions that have come since the last tick, unless another agent does or all of
-  /// them may wait.
+  /// Stores the revisions since the last tick as a new tick. Nothing is stored if another agent
+  /// holds the upload lease, or if the settings allow all new writes to wait for the next backup
+  /// run.
   public void tick() throws IOException {
     ticking.lock();
     try {
@@ -306,7 +321,9 @@ public final class ContinuousCapture implements AutoCloseable {
     TickClaim.Cluster cluster = claimed -> feed.lacks(claimed, job.repository().keys());
     long clusterId = anchor.head().clusterId();
     long seen = anchor.journal().newest();
-    // The writer's member may have died first, and a recovery does not wait for its claim to pass.
+    // When the process or its watch ends, unstored revisions are written even without the upload
+    // lease. The lease holder's member may have died first, and a recovery does not wait for the
+    // lease to expire.
     boolean isUrgent = isLast || (!feed.isAlive() && seen > current.claimed());
     try {
       long stored = writer.reached(anchor).revision();
@@ -348,8 +365,8 @@ public final class ContinuousCapture implements AutoCloseable {
     return anchor.ticks().repository().equals(job.repository());
   }
 
-  /// Stores what it has before the process ends: at once as a tick, then as a segment if the
-  /// cluster answers. For the thread that steps, after its last step.
+  /// Saves the remaining revisions as a segment before the process ends, if the watch is still
+  /// open. The thread that makes the backup runs calls this after its last run.
   public void finish() throws IOException {
     Optional<Anchor> anchor = agentState.findJoined().map(AgentState.Joined::anchor);
     Optional<Head> last = findLastHead();
@@ -367,7 +384,8 @@ public final class ContinuousCapture implements AutoCloseable {
     }
   }
 
-  /// Stores a last tick, whoever has the claim, and gives that up. For the thread that ticks.
+  /// Stores a last tick, even if another agent holds the upload lease, and gives up this agent's
+  /// lease. The thread that writes ticks calls this before it ends.
   public void tickForTheLastTime() throws IOException {
     ticking.lock();
     try {
@@ -397,13 +415,7 @@ public final class ContinuousCapture implements AutoCloseable {
             .map(AgentState.Joined::anchor)
             .filter(this::isInStore)
             .map(Anchor::head)
-            .filter(
-                anchored ->
-                    head.filter(
-                            last ->
-                                last.history().equals(anchored.history())
-                                    && last.revision() >= anchored.revision())
-                        .isEmpty())
+            .filter(anchored -> !isCoveredByPublishedHead(anchored))
             .or(() -> head);
     Optional<Ticked> ticks =
         ticked.filter(
@@ -441,7 +453,15 @@ public final class ContinuousCapture implements AutoCloseable {
         agentState.divergedMembers());
   }
 
-  /// The time of a head is converted once, so that later steps of the clock do not change its age.
+  private boolean isCoveredByPublishedHead(Head anchored) {
+    return head.filter(
+            last ->
+                last.history().equals(anchored.history()) && last.revision() >= anchored.revision())
+        .isPresent();
+  }
+
+  /// Converts the time of a backup to a [System#nanoTime]. The result is cached, so that later
+  /// changes of the system clock do not change the backup's age.
   private synchronized long nanosOf(Instant time) {
     if (!reached.getKey().equals(time)) {
       long ageMillis = Math.max(0, Duration.between(time, clock.instant()).toMillis());
@@ -450,12 +470,14 @@ public final class ContinuousCapture implements AutoCloseable {
     return reached.getValue();
   }
 
-  /// {@return the bursts that steps have found since the last call} For the thread that steps.
+  /// {@return the mass deletions that were detected since the last call} Only the thread that makes
+  /// the backup runs may call this.
   public List<DeletionBurst> takeBursts() {
     return agentState.deletions().take();
   }
 
-  /// {@return a problem for each spool that was put aside}
+  /// {@return a problem for each spool that was set aside instead of uploaded, because its cluster
+  /// had been restored}
   public List<Finding> asides() throws IOException {
     return session.spool().asides();
   }

@@ -26,16 +26,19 @@ import java.util.Optional;
 public final class SnapshotToFile {
   private SnapshotToFile() {}
 
-  /// @param problems if members disagree with the one that gave it
+  /// A snapshot that was saved to a file.
+  ///
+  /// @param problems the disagreements between the snapshot's member and other members
   public record Saved(DownloadedSnapshot snapshot, List<Finding> problems) {
     public Saved {
       problems = List.copyOf(problems);
     }
   }
 
-  /// Saves a sound snapshot of a follower that has every acknowledged write, else of the leader.
+  /// Saves a verified snapshot that has every acknowledged write. Followers are tried before the
+  /// leader.
   ///
-  /// @param target must not exist; appears whole or not at all
+  /// @param target the file, which must not exist, and appears whole or not at all
   public static Saved save(ClientOptions options, Disk disk, Path target, Progress progress)
       throws IOException {
     Path part = target.resolveSibling(target.getFileName() + AtomicFile.PART);

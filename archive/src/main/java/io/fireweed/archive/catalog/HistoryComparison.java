@@ -1,5 +1,6 @@
 package io.fireweed.archive.catalog;
 
+import io.fireweed.archive.compare.Agreement;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.ObjectKind;
 import io.fireweed.archive.object.ObjectName;
@@ -299,10 +300,10 @@ final class HistoryComparison {
 
   private static Rows compare(Reading one, Reading other) {
     return one.positions().stream()
-        .flatMap(
-            mine -> other.positions().stream().flatMap(theirs -> mine.hasRowsOf(theirs).stream()))
+        .flatMap(mine -> other.positions().stream().map(mine::compareRows))
+        .filter(rows -> rows != Agreement.UNKNOWN)
         .findFirst()
-        .map(isSame -> isSame ? Rows.EQUAL : Rows.DIFFERENT)
+        .map(rows -> rows == Agreement.SAME ? Rows.EQUAL : Rows.DIFFERENT)
         .orElse(Collections.max(List.of(one.otherwise(), other.otherwise())));
   }
 

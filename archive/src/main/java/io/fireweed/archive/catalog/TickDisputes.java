@@ -223,7 +223,8 @@ public final class TickDisputes {
     if (other.isEmpty()) {
       return Optional.empty();
     }
-    Agreement rows = Agreement.of(findPosition(run, revision).flatMap(other.get()::hasRowsOf));
+    Agreement rows =
+        findPosition(run, revision).map(other.get()::compareRows).orElse(Agreement.UNKNOWN);
     return rows == Agreement.DIFFERENT ? Optional.of(revision) : Optional.empty();
   }
 

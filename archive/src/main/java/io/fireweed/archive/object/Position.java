@@ -1,7 +1,7 @@
 package io.fireweed.archive.object;
 
+import io.fireweed.archive.compare.Agreement;
 import io.fireweed.format.wire.Bytes;
-import java.util.Optional;
 
 /// Where a chain of revisions ends, and what its last revision is known again by.
 ///
@@ -30,14 +30,14 @@ public record Position(long revision, Bytes link, Bytes tip, Bytes tipPuts) {
     return new Position(revision, other, tip, tipPuts);
   }
 
-  /// {@return whether two readings of one revision show the same rows; nothing if they cannot tell}
-  public Optional<Boolean> hasRowsOf(Position other) {
+  /// Compares two readings of the same revision. The result is unknown if either has no digest.
+  public Agreement compareRows(Position other) {
     if (!tip.isEmpty() && !other.tip.isEmpty()) {
-      return Optional.of(tip.equals(other.tip));
+      return Agreement.sameIf(tip.equals(other.tip));
     }
     return isBlank() || other.isBlank()
-        ? Optional.empty()
-        : Optional.of(tipPuts.equals(other.tipPuts));
+        ? Agreement.UNKNOWN
+        : Agreement.sameIf(tipPuts.equals(other.tipPuts));
   }
 
   private boolean isBlank() {

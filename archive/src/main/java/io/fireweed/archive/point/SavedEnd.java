@@ -47,7 +47,7 @@ public record SavedEnd(ReadTx db, Catalog catalog) {
     Position own =
         Chain.tip(catalog.repository().keys(), new DbRows(db), revision, this::compactRevision);
     Agreement lastRows =
-        Agreement.of(catalog.findPosition(folder, revision).flatMap(own::hasRowsOf));
+        catalog.findPosition(folder, revision).map(own::compareRows).orElse(Agreement.UNKNOWN);
     try {
       return lastRows == Agreement.SAME && hasOtherLink(folder, revision)
           ? Agreement.DIFFERENT

@@ -162,7 +162,7 @@ public final class Tail implements AutoCloseable {
       return false;
     }
     Position own = Chain.tip(secrets, new DbRows(tx), head.revision(), () -> compactRevision);
-    return Agreement.of(own.hasRowsOf(head.position())) == Agreement.DIFFERENT;
+    return own.compareRows(head.position()) == Agreement.DIFFERENT;
   }
 
   private boolean hasRowsOfPoint() {

@@ -1,5 +1,6 @@
 package io.fireweed.archive.rows;
 
+import io.fireweed.archive.compare.Agreement;
 import io.fireweed.archive.object.Witness;
 import io.fireweed.format.bbolt.Cursor;
 import io.fireweed.format.bbolt.DbFile;
@@ -224,16 +225,16 @@ public final class RowLedger implements AutoCloseable {
     return crc;
   }
 
-  /// {@return whether a member has these rows; nothing if its hash cannot tell}
-  public Optional<Boolean> agreesWith(Witness witness) {
+  /// Compares a member's HashKV with the hash of the rows in this ledger.
+  public Agreement compareHash(Witness witness) {
     OptionalInt hash = hash(witness.revision(), witness.compactRevision());
     if (hash.isPresent() && hash.getAsInt() == witness.hash()) {
-      return Optional.of(true);
+      return Agreement.SAME;
     }
     // While no key lives, etcd hashes whatever a compaction has not removed yet.
     boolean isOpen =
         hash.isEmpty() || (witness.compactRevision() > 1 && living(witness.revision()).isEmpty());
-    return isOpen ? Optional.empty() : Optional.of(false);
+    return isOpen ? Agreement.UNKNOWN : Agreement.DIFFERENT;
   }
 
   /// {@return whether every row up to a revision that still lives in another lived here then}

@@ -392,7 +392,7 @@ public final class Standby implements AutoCloseable {
       if (!resultsByBase.containsKey(chain.base())) {
         Optional<BaseReader.Read> read = bases.findSound(chain.base());
         if (read.isPresent()) {
-          if (Agreement.of(ledger.agreesWith(read.get().hash())) == Agreement.DIFFERENT) {
+          if (ledger.compareHash(read.get().hash()) == Agreement.DIFFERENT) {
             throw mismatch(chain.base());
           }
         } else if (!isFirst(chain)) {

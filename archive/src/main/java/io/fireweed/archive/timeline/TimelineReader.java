@@ -256,7 +256,7 @@ final class TimelineReader implements AutoCloseable {
           "%s: link-before expected %s, found %s"
               .formatted(object.where(), last.link().toHex(), joint.link().toHex()));
     }
-    if (!previous.isDisputed() && Agreement.of(joint.hasRowsOf(last)) == Agreement.DIFFERENT) {
+    if (!previous.isDisputed() && joint.compareRows(last) == Agreement.DIFFERENT) {
       throw new CorruptException(
           "%s: revision %s differs from what %s has saved"
               .formatted(object.where(), joint.revision(), previous.folder().told()));

@@ -2,6 +2,7 @@ package io.fireweed.archive.rows;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fireweed.archive.compare.Agreement;
 import io.fireweed.archive.object.Witness;
 import io.fireweed.fixtures.SeededRandom;
 import io.fireweed.format.bbolt.BulkOptions;
@@ -27,7 +28,6 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.LongStream;
@@ -53,14 +53,13 @@ class RowLedgerPropertyTest {
             for (long compacted = 0; compacted <= last; compacted += 1 + random.nextInt(4)) {
               long revision = random.nextLong(Math.max(1, compacted), last + 1);
               int hash = HashKv.computeAs(tx, revision, compacted == 0 ? -1 : compacted).hash();
-              Optional<Boolean> agrees =
-                  ledger.agreesWith(new Witness(1, revision, compacted, hash));
+              Agreement agreement = ledger.compareHash(new Witness(1, revision, compacted, hash));
               if (compacted <= 1 || !living(rows, revision).isEmpty()) {
-                assertThat(agrees).contains(true);
-                assertThat(ledger.agreesWith(new Witness(1, revision, compacted, ~hash)))
-                    .contains(false);
+                assertThat(agreement).isEqualTo(Agreement.SAME);
+                assertThat(ledger.compareHash(new Witness(1, revision, compacted, ~hash)))
+                    .isEqualTo(Agreement.DIFFERENT);
               } else {
-                assertThat(agrees.orElse(true)).isTrue();
+                assertThat(agreement).isNotEqualTo(Agreement.DIFFERENT);
               }
               ledger.compact(random.nextLong(compacted + 1));
             }

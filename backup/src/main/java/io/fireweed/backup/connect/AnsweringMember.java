@@ -31,13 +31,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/// One member that answered. Its calls fail with [MemberFailure], or are refused for want of
+/// An etcd member that has answered a status request, with the calls that a backup makes to it. A
+/// call throws [MemberFailure] if another member may be tried, and a refusal if the login lacks
 /// rights.
 ///
-/// @param first what it answered when the run began
+/// @param first the status that the member reported when the run connected
 public record AnsweringMember(EtcdClient client, Endpoint endpoint, StatusResponse first) {
 
-  /// A watch from this key to this end is one of all keys.
+  /// The key of one zero byte. As both the start and the end of a range, it selects all keys.
   public static final ByteString LOWEST_KEY = ByteString.copyFrom(new byte[1]);
 
   public static final RangeRequest SMALLEST_READ =
@@ -56,7 +57,7 @@ public record AnsweringMember(EtcdClient client, Endpoint endpoint, StatusRespon
     return first.getHeader().getClusterId();
   }
 
-  /// {@return whether it is a voter that knew a leader when it first answered}
+  /// {@return whether the member is a voter that knew a leader when it first answered}
   public boolean follows() {
     return !first.getIsLearner() && first.getLeader() != 0;
   }
@@ -74,7 +75,7 @@ public record AnsweringMember(EtcdClient client, Endpoint endpoint, StatusRespon
     return guarded(() -> call(rpc, request));
   }
 
-  /// Like [#ask], but fails with the client's own [Fault].
+  /// Sends a request to the member. Unlike [#ask], it throws the client's [Fault] unchanged.
   public <Q, A> A call(Rpc<Q, A> rpc, Q request) {
     return client.askOnce(endpoint, rpc, request, CALL_LIMIT);
   }
@@ -87,9 +88,10 @@ public record AnsweringMember(EtcdClient client, Endpoint endpoint, StatusRespon
     }
   }
 
-  /// {@return a refusal if every member would fail alike, and otherwise a [MemberFailure]}
+  /// Converts a failed call into a refusal if every member would fail alike, and otherwise into a
+  /// [MemberFailure].
   ///
-  /// The words are etcd's own. A cancelled watch gives its reason only as text.
+  /// It matches etcd's error texts, because a cancelled watch gives its reason only as text.
   public static RuntimeException translated(Fault fault) {
     String words = FailureText.of(fault);
     if (words.contains("permission denied") || words.contains(NO_LOGIN)) {
@@ -119,7 +121,8 @@ public record AnsweringMember(EtcdClient client, Endpoint endpoint, StatusRespon
     return status;
   }
 
-  /// Behind a load balancer, or after a restart, somebody else may answer at this address.
+  /// Throws if a response comes from a different member than before. That can happen behind a load
+  /// balancer, or after a restart.
   public void requireSame(ResponseHeader header) {
     if (header.getClusterId() != clusterId() || header.getMemberId() != id()) {
       throw new MemberFailure(
@@ -131,7 +134,8 @@ public record AnsweringMember(EtcdClient client, Endpoint endpoint, StatusRespon
     }
   }
 
-  /// {@return the cluster's revision by a linearizable read, which this member has then reached}
+  /// {@return the cluster's current revision} The read is linearizable, so this member has applied
+  /// the revision when the call returns.
   public long revision() {
     return revision(CALL_LIMIT);
   }
@@ -153,29 +157,31 @@ public record AnsweringMember(EtcdClient client, Endpoint endpoint, StatusRespon
     }
   }
 
-  /// {@return how many keys lived at a revision; nothing if that is compacted}
+  /// {@return how many keys existed at a revision; empty if the revision is compacted}
   public Optional<Long> findKeyCount(long revision) {
     return unlessCompacted(
         () -> ask(Rpc.RANGE, counting(revision).setRangeEnd(LOWEST_KEY).build()).getCount());
   }
 
-  /// {@return the count and the first keys at a revision, without values; nothing if compacted}
+  /// {@return the number of keys and the first keys at a revision, without values; empty if the
+  /// revision is compacted}
   public Optional<RangeResponse> findFirstKeys(long revision, int limit) {
     RangeRequest.Builder request =
         counting(revision).setRangeEnd(LOWEST_KEY).setCountOnly(false).setKeysOnly(true);
     return unlessCompacted(() -> ask(Rpc.RANGE, request.setLimit(limit).build()));
   }
 
-  /// {@return one key as it was at a revision, or none; nothing if that is compacted}
+  /// Reads one key at a revision. The list is empty if the key did not exist, and there is no list
+  /// if the revision is compacted.
   public Optional<List<KeyValue>> findKey(Bytes key, long revision) {
     RangeRequest.Builder request =
         counting(revision).setKey(ByteString.copyFrom(key.toArray())).setCountOnly(false);
     return unlessCompacted(() -> ask(Rpc.RANGE, request.build()).getKvsList());
   }
 
-  /// {@return its compact revision, 0 for none}
+  /// {@return the member's compact revision; 0 if it has never compacted}
   ///
-  /// No call tells it, except the end of a watch that begins too early.
+  /// etcd reports this revision cheaply only when it cancels a watch that starts too early.
   ///
   /// @param known an earlier compact revision of this member
   long compactRevision(long known) {
@@ -204,46 +210,54 @@ public record AnsweringMember(EtcdClient client, Endpoint endpoint, StatusRespon
     throw new MemberFailure(this + " did not report its compact revision");
   }
 
-  /// {@return its HashKV at a revision that it has reached; nothing if that is compacted}
+  /// {@return the member's HashKV at a revision that it has reached; empty if the revision is
+  /// compacted}
   public Optional<Witness> findHash(long revision) {
-    // Up to 3.5 the compact revision itself is hashed only when it is asked for as "the newest".
+    // Up to 3.5, etcd refuses to hash its compact revision by number. If that revision is also the
+    // newest, a request for the newest revision works.
     return unlessCompacted(() -> hash(revision))
         .or(() -> findNewestHash(revision))
         .flatMap(answer -> witness(revision, answer));
   }
 
-  /// {@return the hash that it stored during a compaction, if it still has that} It never scans.
+  /// {@return the hash that the member stored during a compaction, if it still has the hash} This
+  /// never makes the member scan its db.
   ///
-  /// A member that lacks the hash of its newest compaction would scan for it. So it is asked only
-  /// after a later compaction, when it answers from memory or not at all.
+  /// A member that lacks the hash of its newest compaction would scan for it. So the member is
+  /// asked only after a later compaction, when it answers from memory or not at all.
   public Optional<Witness> findStoredHash(long compaction) {
     return revision() > compaction && compactRevision(compaction) > compaction
         ? unlessCompacted(() -> hash(compaction)).flatMap(answer -> witness(compaction, answer))
         : Optional.empty();
   }
 
-  /// {@return whether its release stores a hash during each compaction, as 3.5.5 and later do}
+  /// {@return whether the member's etcd release stores a hash during each compaction, as 3.5.5 and
+  /// later do}
   public boolean storesHashes() {
     return !first.getVersion().matches("3\\.([0-4]\\.\\d+|5\\.[0-4])(\\D.*)?");
   }
 
-  /// {@return the hash of what a compaction at that revision left, if `told` is from before it}
+  /// {@return a freshly computed hash, if the member has compacted exactly at the revision of an
+  /// earlier hash}
   ///
-  /// From 3.5 on, a member that is asked for its compact revision repeats what it hashed while it
-  /// compacted, with rows that no later snapshot has. Only "the newest" is always computed.
-  Optional<Witness> findHashSince(Witness told) {
-    long revision = told.revision();
-    return told.compactRevision() < revision && compactRevision(told.compactRevision()) == revision
+  /// From 3.5 on, a member that is asked for its compact revision repeats the hash from during the
+  /// compaction, which covers rows that no later snapshot has. Only a request for the newest
+  /// revision is always computed.
+  Optional<Witness> findHashSince(Witness earlier) {
+    long revision = earlier.revision();
+    return earlier.compactRevision() < revision
+            && compactRevision(earlier.compactRevision()) == revision
         ? findNewestHash(revision).flatMap(answer -> witness(revision, answer))
         : Optional.empty();
   }
 
   private Optional<HashKVResponse> findNewestHash(long revision) {
-    return revision() == revision
-        ? Optional.of(hash(0))
-            .filter(
-                newest -> newest.getHeader().getRevision() == revision && revision() == revision)
-        : Optional.empty();
+    if (revision() != revision) {
+      return Optional.empty();
+    }
+    HashKVResponse newest = hash(0);
+    boolean isUnchanged = newest.getHeader().getRevision() == revision && revision() == revision;
+    return isUnchanged ? Optional.of(newest) : Optional.empty();
   }
 
   private Optional<Witness> witness(long revision, HashKVResponse answer) {

@@ -34,7 +34,8 @@ import java.util.Optional;
 public final class AuthState {
   private static final String BY_REVISION = "revision:";
 
-  /// Each user and role costs a call that goes through the log.
+  /// Up to this many users and roles, their details are read as well as their names. Each user and
+  /// role costs a call that goes through the raft log.
   private static final int MAX_DETAILED = 16;
 
   /// Finds the status file of the last backup under this cluster's name.
@@ -46,8 +47,8 @@ public final class AuthState {
 
   /// {@return whether every member understands AuthStatus}
   ///
-  /// A member that was just added, or is down, has not told its release. But no member of 3.4 can
-  /// be in a cluster of version 3.5. A restored cluster has no version until all members have
+  /// A member that was just added, or is down, has not reported its release. But no member of 3.4
+  /// can be in a cluster of version 3.5. A restored cluster has no version until all members have
   /// answered, and the backups from before the restore then decide.
   public static boolean mayAskStatus(
       LiveCluster cluster, AnsweringMember member, Surroundings around, LastHead last)
@@ -77,8 +78,8 @@ public final class AuthState {
     return BY_REVISION + status.getAuthRevision() + (status.getEnabled() ? ":on" : ":off");
   }
 
-  /// {@return whether the saved lists equal the current ones} A later `auth enable` is ignored,
-  /// since etcd does not count it as a change.
+  /// {@return whether the saved digest matches the current lists of users and roles} A later `auth
+  /// enable` is ignored, since etcd does not count it as a change.
   public static boolean canLeadTo(String saved, Bytes lists, boolean isOn, Keys keys) {
     return fromLists(false, lists, keys).equals(saved)
         || fromLists(isOn, lists, keys).equals(saved);
@@ -88,9 +89,10 @@ public final class AuthState {
     return "lists:" + digest(new ProtoWriter().varint(1, isOn ? 1 : 0).toBytes().plus(lists), keys);
   }
 
-  /// {@return whether a member from 3.5 on lacks changes that a head has seen}
+  /// {@return whether a member of etcd 3.5 or later lacks changes of users or roles that a backup
+  /// has seen}
   ///
-  /// Only `auth enable` leaves the auth revision as it is.
+  /// Every change raises the auth revision, except for `auth enable`, which is checked separately.
   public static boolean areLost(Head head, long savedRevision, AnsweringMember member, Keys keys) {
     String now = fromStatus(member);
     long revision = Head.findAuthRevision(now).orElseThrow();
@@ -100,24 +102,28 @@ public final class AuthState {
     if (head.accountsSeen().contains(":on") && now.endsWith(":off")) {
       return true;
     }
-    return head.findRoster()
-            .filter(_ -> head.accountsSeen().equals(head.accounts()))
-            .flatMap(
-                saved ->
-                    findLists(member, MAX_DETAILED)
-                        .filter(lists -> !digest(lists, keys).equals(saved)))
-            .isPresent()
-        && fromStatus(member).equals(now);
+    Optional<String> savedRoster = head.findRoster();
+    if (savedRoster.isEmpty() || !head.accountsSeen().equals(head.accounts())) {
+      return false;
+    }
+    Optional<Bytes> lists = findLists(member, MAX_DETAILED);
+    if (lists.isEmpty() || digest(lists.get(), keys).equals(savedRoster.get())) {
+      return false;
+    }
+    // Different lists of users prove a loss only if nobody changed users while they were read.
+    return fromStatus(member).equals(now);
   }
 
-  /// {@return the current lists; nothing if users may have changed while the head's base was taken}
+  /// {@return the current lists of users and roles, for comparison with the last full snapshot;
+  /// empty if users may have changed while that snapshot was taken}
   public static Optional<Bytes> findListsFor(Head head, AnsweringMember member) {
     return head.findBaseWanted().isPresent()
         ? Optional.empty()
         : findLists(member, Integer.MAX_VALUE);
   }
 
-  /// {@return nothing if a user or role is deleted while they are read}
+  /// {@return the encoded lists of users and roles; empty if a user or role is deleted while the
+  /// lists are read}
   private static Optional<Bytes> findLists(AnsweringMember member, int maxDetailed) {
     try {
       return Optional.of(lists(member, maxDetailed));
@@ -130,7 +136,10 @@ public final class AuthState {
     }
   }
 
-  /// {@return the auth revision of this moment, if `known` shows that the cluster may be asked}
+  /// {@return the member's current auth revision; empty if the cluster may have members of etcd
+  /// 3.4, which the request would crash}
+  ///
+  /// @param known an earlier description of the users, whose form shows whether the request is safe
   public static Optional<Long> findRevision(String known, AnsweringMember member) {
     return isFromLists(known)
         ? Optional.empty()
@@ -138,7 +147,8 @@ public final class AuthState {
             member.ask(Rpc.AUTH_STATUS, AuthStatusRequest.getDefaultInstance()).getAuthRevision());
   }
 
-  /// {@return the auth revision by the member's metrics, where `accounts` is only the lists}
+  /// {@return the auth revision from the member's metrics, for a cluster that cannot be asked for
+  /// AuthStatus}
   public static Optional<Long> findRevisionInMetrics(
       String accounts, LiveCluster cluster, AnsweringMember member) {
     return isFromLists(accounts)
@@ -147,16 +157,19 @@ public final class AuthState {
         : Optional.empty();
   }
 
-  /// {@return a digest of the lists, where `accounts` is only a revision}
+  /// {@return a digest of the lists of users and roles, for a cluster whose users are otherwise
+  /// described only by the auth revision}
   ///
-  /// A cluster that was put back from a copy reaches the same revision with other changes.
+  /// A cluster that was started from an old copy can reach the same revision with other changes.
   public static Optional<String> findRoster(String accounts, AnsweringMember member, Keys keys) {
     return isFromLists(accounts)
         ? Optional.empty()
         : Optional.of(digest(lists(member, MAX_DETAILED), keys));
   }
 
-  /// @param maxDetailed of more users and roles than this, only the names are asked for
+  /// Reads and encodes the users with their roles, and the roles with their permissions.
+  ///
+  /// @param maxDetailed if there are more users and roles than this, only their names are read
   private static Bytes lists(AnsweringMember member, int maxDetailed) {
     ProtoWriter all = new ProtoWriter();
     List<String> users =
@@ -175,7 +188,8 @@ public final class AuthState {
     }
     for (String role : roles) {
       all.utf8(4, role);
-      // Releases differ in what they say that root may do.
+      // The permissions of the role root are left out, because etcd releases report them
+      // differently.
       if (isDetailed && !role.equals("root")) {
         member
             .ask(Rpc.ROLE_GET, AuthRoleGetRequest.newBuilder().setRole(role).build())
@@ -190,7 +204,7 @@ public final class AuthState {
     return keys.digest("accounts", lists).slice(0, 16).toHex();
   }
 
-  /// {@return why the users and roles of a base may differ from the current ones}
+  /// {@return why the users and roles in the last full snapshot may differ from the current ones}
   public static Optional<String> findChange(String then, String now) {
     if (then.equals(now)) {
       return Optional.empty();
@@ -201,8 +215,8 @@ public final class AuthState {
             : "members changed, so that users and roles cannot be compared");
   }
 
-  /// {@return whether the text is a digest of the lists, which does not show a change that was
-  /// undone}
+  /// {@return whether a description of the users is a digest of their lists, as opposed to an auth
+  /// revision} A digest does not show a change that was undone.
   public static boolean isFromLists(String accounts) {
     return !accounts.startsWith(BY_REVISION);
   }
@@ -211,7 +225,8 @@ public final class AuthState {
     return !version.isEmpty() && !version.matches("3\\.[0-4]\\..*");
   }
 
-  /// Only a login tells whether authentication is on: a certificate gets in either way.
+  /// {@return whether authentication is enabled in the cluster} Only an attempt to log in reveals
+  /// this, because a client certificate is accepted either way.
   public static boolean isEnabled(ClientOptions options, AnsweringMember member) {
     if (member.client().holdsToken()) {
       return true;

@@ -7,6 +7,7 @@ import io.fireweed.api.rpc.RangeRequest;
 import io.fireweed.api.rpc.StatusRequest;
 import io.fireweed.api.rpc.StatusResponse;
 import io.fireweed.api.rpc.mvcc.KeyValue;
+import io.fireweed.archive.compare.Agreement;
 import io.fireweed.archive.compare.Budget;
 import io.fireweed.client.CallWords;
 import io.fireweed.client.Endpoint;
@@ -18,19 +19,21 @@ import io.fireweed.format.schema.MemberId;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/// A member without a quorum, or a learner, which never forgets its leader. It serves no reads, but
-/// all that it has applied was committed: a cluster with its id that lacks any of that was forced,
-/// or has started from old copies.
+/// Compares the serving cluster with a member that has no quorum, or with a learner, which reports
+/// a leader even when it is cut off. Such a member serves no linearizable reads, but every write
+/// that it has applied was committed. A cluster with the same id that lacks such a write was
+/// started with `--force-new-cluster` or from old copies.
 public record LeaderlessMember(Endpoint endpoint, StatusResponse status, Calls calls) {
 
-  /// Calls to one member, which fail with a [Fault].
+  /// Sends requests to one member. A failed request throws a [Fault].
   public interface Calls {
     <Q, A> A ask(Rpc<Q, A> rpc, Q request);
   }
 
-  /// {@return the status of such a member, by a client without a login}
+  /// {@return the status of a learner or of a member without a leader, asked without a login}
   ///
-  /// A login takes a quorum, and learners take none. Newer releases then tell only their header.
+  /// Logging in needs a quorum, and learners accept no login. Without a login, newer etcd releases
+  /// reveal only the response header.
   public static Optional<StatusResponse> findStatus(Endpoint endpoint, EtcdClient guest) {
     try {
       return Optional.of(guest.status(endpoint))
@@ -45,23 +48,21 @@ public record LeaderlessMember(Endpoint endpoint, StatusResponse status, Calls c
     }
   }
 
-  /// {@return a description of the writes that it has and a serving member of its cluster lacks}
+  /// {@return a message if this leaderless member has writes that a serving member of its cluster
+  /// lacks}
   ///
-  /// @param unchecked is told if a call fails
+  /// @param unchecked receives a message if the comparison fails
   public Optional<String> findLackOf(Calls serving, Consumer<String> unchecked) {
     long revision = status.getHeader().getRevision();
     long id = status.getHeader().getMemberId();
     String state = status.getIsLearner() ? "is a learner" : "has no quorum";
     try {
-      boolean lacks =
-          serving.ask(Rpc.RANGE, AnsweringMember.SMALLEST_READ).getHeader().getRevision() < revision
-              || (revision > 1
-                  && status.getDbSize() <= Budget.SMALL_DB_BYTES
-                  && hasOtherRows(serving, revision));
+      if (!hasWritesMissingAt(serving, revision)) {
+        return Optional.empty();
+      }
       return Optional.of(
-              "member %s at %s %s, and has writes up to revision %d that the serving members lack, as after --force-new-cluster or a start on old copies"
-                  .formatted(new MemberId(id), endpoint, state, revision))
-          .filter(_ -> lacks);
+          "member %s at %s %s, and has writes up to revision %d that the serving members lack, as after --force-new-cluster or a start on old copies"
+              .formatted(new MemberId(id), endpoint, state, revision));
     } catch (Fault failure) {
       unchecked.accept(
           "member %s at %s %s, and its keys were not compared with the cluster: %s"
@@ -70,34 +71,50 @@ public record LeaderlessMember(Endpoint endpoint, StatusResponse status, Calls c
     }
   }
 
-  private boolean hasOtherRows(Calls serving, long revision) {
-    return findHashesDiffer(serving, revision)
-        .orElseGet(
-            () ->
-                serving.ask(Rpc.STATUS, StatusRequest.getDefaultInstance()).getDbSize()
-                        <= Budget.SMALL_DB_BYTES
-                    && lacksOlderKeys(serving, revision));
+  private boolean hasWritesMissingAt(Calls serving, long revision) {
+    if (serving.ask(Rpc.RANGE, AnsweringMember.SMALLEST_READ).getHeader().getRevision()
+        < revision) {
+      return true;
+    }
+    return revision > 1
+        && status.getDbSize() <= Budget.SMALL_DB_BYTES
+        && hasOtherRows(serving, revision);
   }
 
-  /// {@return nothing if a compaction is in the way} A learner gives no hash.
-  private Optional<Boolean> findHashesDiffer(Calls serving, long revision) {
+  private boolean hasOtherRows(Calls serving, long revision) {
+    Agreement hashes = compareHashes(serving, revision);
+    if (hashes != Agreement.UNKNOWN) {
+      return hashes == Agreement.DIFFERENT;
+    }
+    long dbBytes = serving.ask(Rpc.STATUS, StatusRequest.getDefaultInstance()).getDbSize();
+    return dbBytes <= Budget.SMALL_DB_BYTES && lacksOlderKeys(serving, revision);
+  }
+
+  /// Compares the hashes of the leaderless member and a serving member. The result is unknown for a
+  /// learner, which gives no hash, and if compactions make the hashes incomparable.
+  private Agreement compareHashes(Calls serving, long revision) {
     if (status.getIsLearner()) {
-      return Optional.empty();
+      return Agreement.UNKNOWN;
     }
     HashKVRequest request = HashKVRequest.newBuilder().setRevision(revision).build();
     try {
       HashKVResponse there = serving.ask(Rpc.HASH_KV, request);
       HashKVResponse here = calls.ask(Rpc.HASH_KV, request);
-      return Optional.of(here.getHash() != there.getHash())
-          .filter(_ -> here.getCompactRevision() == there.getCompactRevision())
-          // At a compacted revision, releases hash differently.
-          .filter(_ -> here.getCompactRevision() < revision);
+      // Releases of etcd compute different hashes for a revision that has been compacted.
+      boolean areComparable =
+          here.getCompactRevision() == there.getCompactRevision()
+              && here.getCompactRevision() < revision;
+      return areComparable
+          ? Agreement.sameIf(here.getHash() == there.getHash())
+          : Agreement.UNKNOWN;
     } catch (Fault compacted) {
-      return Optional.empty();
+      return Agreement.UNKNOWN;
     }
   }
 
-  /// In one cluster, a key that has not changed since a revision lived at that revision too.
+  /// {@return whether the leaderless member lacks keys that the serving member last changed at or
+  /// before the given revision} If both are in the same cluster, such keys exist on both at that
+  /// revision.
   private boolean lacksOlderKeys(Calls serving, long revision) {
     ByteString all = ByteString.copyFrom(new byte[1]);
     RangeRequest newest =

@@ -7,8 +7,8 @@ import java.time.temporal.ChronoUnit;
 
 /// A member's state right after a linearizable read.
 ///
-/// @param asked every write that was acknowledged before this is at or below `revision`
-/// @param answered `revision` existed by then
+/// @param asked when the read began; every write acknowledged before then is at or below `revision`
+/// @param answered a time by which `revision` existed
 public record LinearizableRead(
     AnsweringMember member,
     Instant asked,
@@ -19,18 +19,20 @@ public record LinearizableRead(
   public static LinearizableRead take(AnsweringMember member, InstantSource clock) {
     Instant asked = clock.instant();
     long revision = member.revision();
-    // Names have milliseconds, which must not lie before the answer.
+    // Object names hold times in whole milliseconds. The time is rounded up, so that no name dates
+    // a revision before it existed.
     Instant answered = clock.instant().plusNanos(999_999).truncatedTo(ChronoUnit.MILLIS);
     return new LinearizableRead(
         member, asked, revision, answered, member.status(), member.compactRevision(0));
   }
 
-  /// {@return a read that is only compared, and whose times are therefore [Instant#EPOCH]}
+  /// Makes a linearizable read for a comparison that needs no times. Both times are set to
+  /// [Instant#EPOCH].
   public static LinearizableRead takeUndated(AnsweringMember member) {
     return take(member, InstantSource.fixed(Instant.EPOCH));
   }
 
-  /// {@return the member's compact revision by now}
+  /// Asks the member for its current compact revision, which may have risen since the read.
   public long compactRevisionNow() {
     return member.compactRevision(compactRevision);
   }

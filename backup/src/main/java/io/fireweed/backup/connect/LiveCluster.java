@@ -47,10 +47,11 @@ import java.util.stream.Stream;
 /// The members that answer at the configured endpoints or at their advertised URLs. Proxies are
 /// left out.
 public final class LiveCluster {
-  /// When one member has answered, a frozen one is waited for no longer than this.
+  /// Once one member has answered, each further answer is awaited for at most this long, so that a
+  /// frozen member cannot hold up the backup.
   private static final Duration STRAGGLER_LIMIT = Duration.ofSeconds(3);
 
-  /// A loopback address, or the path of a socket.
+  /// Matches the hosts that mean this machine: a loopback address, or the path of a Unix socket.
   private static final String THIS_MACHINE = "localhost|127\\.[\\d.]+|\\[?::1]?|/.*";
 
   private final ClientOptions options;
@@ -63,10 +64,10 @@ public final class LiveCluster {
   private final Set<Endpoint> asked = new HashSet<>();
   private final Map<Endpoint, Fault> failedAt = new ConcurrentHashMap<>();
 
-  /// Former addresses at which a call without a login has found nobody.
+  /// Addresses of former members at which no etcd has answered, and which are not asked again.
   private final Set<Endpoint> vacant = new HashSet<>();
 
-  /// The members, as the voter or proxy at each address first listed them.
+  /// For each address, the member list that the voter or proxy at the address has returned.
   private final SequencedMap<Endpoint, List<Member>> lists = new LinkedHashMap<>();
 
   private long clusterId;
@@ -77,7 +78,10 @@ public final class LiveCluster {
     this.options = options;
   }
 
-  /// @param saved the head whose cluster is meant, should the endpoints lead to several
+  /// Connects to the configured endpoints, and then to the other members that they list.
+  ///
+  /// @param saved the last backup's head, which selects the cluster if the endpoints lead to
+  ///     several
   /// @throws MemberFailure if no voter answers
   public static LiveCluster reach(
       MemberConnections connections, ClientOptions options, Optional<Head> saved)
@@ -89,7 +93,7 @@ public final class LiveCluster {
 
   private void find(Optional<Head> saved) throws IOException {
     List<AnsweringMember> first = probe(given);
-    clusterId = choose(first, saved);
+    clusterId = chooseClusterId(first, saved);
     first.forEach(this::admit);
     List<Endpoint> others =
         unasked(
@@ -103,18 +107,18 @@ public final class LiveCluster {
     if (voters().isEmpty()) {
       throw proxies.isEmpty() ? noVoter() : ProxyCheck.refusal(proxies.getFirst());
     }
-    saved.filter(head -> head.clusterId() == clusterId).ifPresent(this::keepSide);
+    saved.filter(head -> head.clusterId() == clusterId).ifPresent(this::dropOtherSideOfSplit);
   }
 
-  /// While the saved side of a split has a leader, the other is no source and no witness. It is
-  /// still among those [#answering].
-  private void keepSide(Head saved) {
+  /// After a split, stops using the members of the other side for backups and hash checks, as long
+  /// as the saved side has a leader. [#answering] still lists the members of both sides.
+  private void dropOtherSideOfSplit(Head saved) {
     if (voters().stream().anyMatch(one -> one.follows() && !mayBeApart(saved, one))) {
       members.values().removeIf(one -> mayBeApart(saved, one));
     }
   }
 
-  private long choose(List<AnsweringMember> answered, Optional<Head> saved) {
+  private long chooseClusterId(List<AnsweringMember> answered, Optional<Head> saved) {
     AnsweringMember first =
         answered.stream()
             .filter(member -> !member.first().getIsLearner())
@@ -198,8 +202,9 @@ public final class LiveCluster {
 
   /// {@return whether the next connection to an address may reach another member}
   ///
-  /// All members may advertise a Kubernetes Service or a load balancer. If none does, it is known
-  /// by being the only endpoint of several members.
+  /// All members may advertise a Kubernetes Service or a load balancer. An address that no member
+  /// advertises counts as shared if it is the only configured endpoint of a cluster with several
+  /// members.
   private boolean isShared(Endpoint endpoint) {
     long advertisers = advertiserCount(endpoint);
     return advertisers > 1
@@ -244,8 +249,8 @@ public final class LiveCluster {
   /// Looks for members of this cluster at addresses that are no longer listed, and adds them to
   /// [#answering].
   ///
-  /// Anybody may have such an address by now. So the password goes there only when the cluster's id
-  /// has come back, or an etcd has asked for a user.
+  /// Such an address may belong to somebody else by now. So the password is sent only after the
+  /// address has answered with this cluster's id, or with etcd's demand for a login.
   public void probeFormerAddresses(Collection<String> urls) throws IOException {
     Set<Endpoint> advertised =
         listed()
@@ -258,7 +263,7 @@ public final class LiveCluster {
     }
     List<AnsweringMember> all =
         new ArrayList<>(probe(connections.open(ClientOptions.of(former).withTls(options.tls()))));
-    List<Endpoint> guarded =
+    List<Endpoint> needingLogin =
         former.stream()
             .filter(
                 one ->
@@ -267,10 +272,10 @@ public final class LiveCluster {
                         .isPresent())
             .toList();
     vacant.addAll(former);
-    guarded.forEach(vacant::remove);
+    needingLogin.forEach(vacant::remove);
     all.forEach(one -> vacant.remove(one.endpoint()));
-    if (!guarded.isEmpty()) {
-      all.addAll(probe(connections.to(given, guarded)));
+    if (!needingLogin.isEmpty()) {
+      all.addAll(probe(connections.to(given, needingLogin)));
     }
     for (AnsweringMember answered : all) {
       if (answered.clusterId() == clusterId && !answered.first().getIsLearner()) {
@@ -312,7 +317,8 @@ public final class LiveCluster {
     return gather(
         client,
         endpoint -> {
-          // One side of a split does not know the token of the other, and may wait for it for ever.
+          // Each endpoint gets its own login. One side of a split does not know an auth token from
+          // the other side, and may wait for it for ever.
           EtcdClient own =
               options.login().isPresent() && client.endpoints().size() > 1
                   ? connections.to(client, List.of(endpoint))
@@ -321,7 +327,8 @@ public final class LiveCluster {
         });
   }
 
-  /// Asks all at once. A call that is not waited for ends when the dialer closes its client.
+  /// Calls all endpoints of a client in parallel, and returns the members that answer in time. The
+  /// remaining calls end when the client is closed.
   private List<AnsweringMember> gather(
       EtcdClient client, Function<Endpoint, Callable<Optional<AnsweringMember>>> greeting)
       throws IOException {
@@ -371,9 +378,10 @@ public final class LiveCluster {
     }
   }
 
-  /// {@return its members that have not answered because they can check no password}
+  /// Asks the silent endpoints again without a login. Returns the learners and leaderless members
+  /// of this cluster, which cannot check a password.
   public List<AnsweringMember> probeWithoutLogin() throws IOException {
-    List<Endpoint> unheard =
+    List<Endpoint> silentEndpoints =
         asked.stream()
             .filter(one -> !vacant.contains(one))
             .filter(
@@ -382,10 +390,10 @@ public final class LiveCluster {
                         .noneMatch(heard -> heard.endpoint().equals(one)))
             .sorted(Comparator.comparing(Endpoint::toString))
             .toList();
-    if (options.login().isEmpty() || unheard.isEmpty()) {
+    if (options.login().isEmpty() || silentEndpoints.isEmpty()) {
       return List.of();
     }
-    EtcdClient guest = connections.open(ClientOptions.of(unheard).withTls(options.tls()));
+    EtcdClient guest = connections.open(ClientOptions.of(silentEndpoints).withTls(options.tls()));
     return gather(
             guest,
             at ->
@@ -410,12 +418,14 @@ public final class LiveCluster {
     return connections.to(given, List.of(endpoint));
   }
 
-  /// {@return who of this cluster has answered, at each address}
+  /// {@return the members of this cluster that have answered, once for each address at which they
+  /// answered}
   public List<AnsweringMember> answering() {
     return probed.stream().filter(member -> member.clusterId() == clusterId).toList();
   }
 
-  /// {@return who has answered for another cluster where clients expect this one}
+  /// {@return the members of other clusters that have answered at this cluster's configured or
+  /// advertised addresses}
   public List<AnsweringMember> foreignMembers() {
     return probed.stream()
         .filter(member -> member.clusterId() != clusterId)
@@ -426,7 +436,8 @@ public final class LiveCluster {
         .toList();
   }
 
-  /// An address that several members advertise, such as `localhost`, is none of theirs here.
+  /// {@return how many members advertise an address} An address that several members advertise,
+  /// such as `localhost`, identifies none of them.
   public long advertiserCount(Endpoint endpoint) {
     return listed()
         .filter(member -> endpoints(AdvertisedUrls.of(member)).anyMatch(endpoint::equals))
@@ -435,14 +446,14 @@ public final class LiveCluster {
         .count();
   }
 
-  /// {@return the members, as one of the [#voters] first listed them}
+  /// {@return the member list that a voter returned when the run connected to it}
   public List<Member> listOf(AnsweringMember voter) {
     return lists.getOrDefault(voter.endpoint(), List.of());
   }
 
-  /// {@return whether most voters had a higher revision when they first answered}
+  /// {@return whether most voters were already beyond a revision when the run connected}
   ///
-  /// A member that gives it for a later linearizable read has then lost writes.
+  /// A member that returns this revision for a later linearizable read has then lost writes.
   public boolean wasBeyond(long revision) {
     return voters().stream()
             .filter(member -> member.first().getHeader().getRevision() > revision)
@@ -450,7 +461,8 @@ public final class LiveCluster {
         > voters().size() / 2;
   }
 
-  /// {@return who has answered, and the members as one of them lists them}
+  /// {@return the current member list according to one member, and which member has answered at
+  /// each address}
   public MemberListing listing(AnsweringMember member) {
     return new MemberListing(
         member.clusterId(),
@@ -474,18 +486,23 @@ public final class LiveCluster {
   public List<AnsweringMember> voters() {
     return members.values().stream()
         .filter(member -> !member.first().getIsLearner())
-        .sorted(
-            Comparator.comparingInt(
-                member ->
-                    member.first().getLeader() == 0
-                        ? 2
-                        : member.first().getLeader() == member.id() ? 1 : 0))
+        .sorted(Comparator.comparingInt(LiveCluster::rankAsSource))
         .toList();
   }
 
-  /// {@return whether a member is not known to be of the side that a head holds}
+  private static int rankAsSource(AnsweringMember member) {
+    long leader = member.first().getLeader();
+    if (leader == 0) {
+      return 2;
+    }
+    return leader == member.id() ? 1 : 0;
+  }
+
+  /// {@return whether a member may be on the other side of a split than the side that was backed
+  /// up}
   ///
-  /// During the alarm that goes for new members too, since either side can add them.
+  /// While the alarm of a split lasts, this includes new members, since either side can add
+  /// members.
   public static boolean mayBeApart(Head saved, AnsweringMember member) {
     return saved.apart().contains(member.id())
         || (saved.isSplit() && !saved.side().isEmpty() && !saved.side().contains(member.id()));

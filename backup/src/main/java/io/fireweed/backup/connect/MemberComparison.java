@@ -14,17 +14,20 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/// Finds out whether other members are in the same cluster as one member.
+/// Finds out whether other members are in the same cluster as a reference member.
 ///
-/// The other member is asked between two queries of the first, each after a linearizable read. In
-/// one cluster its revision then lies between the two, and it has the same leader and members,
-/// however far it lagged. If the two queries differ or a read fails, nothing is concluded. So
-/// elections, membership changes, restarts and learners raise no alarm.
+/// The other member is queried between two queries of the reference member, each with a
+/// linearizable read. Within one cluster, the other member's revision then lies between the two
+/// reference revisions, and it has the same leader and member list, however far it lagged. Nothing
+/// is concluded from a failed read, or from a leader or list that changed meanwhile. So elections,
+/// membership changes, restarts and learners raise no alarm.
 public final class MemberComparison {
-  /// A status is not read at one instant, so a disagreement must repeat.
+  /// Two members must disagree this many times in a row, because the fields of a status are not
+  /// read at one instant.
   private static final int ROUNDS = 3;
 
-  /// A member that is cut off holds a read until its time is over.
+  /// The time limit for a linearizable read. It is short, because a member that is cut off blocks
+  /// the read until the limit.
   private static final Duration READ_LIMIT = Duration.ofSeconds(3);
 
   private final AnsweringMember own;
@@ -36,6 +39,8 @@ public final class MemberComparison {
 
   public record Agrees() implements Result {}
 
+  /// The result that two members are not in the same cluster.
+  ///
   /// @param subjects what the members disagree about, such as "the revision (7 and 9)"
   public record Disagrees(String subjects) implements Result {}
 
@@ -74,7 +79,9 @@ public final class MemberComparison {
     return Set.copyOf(denying);
   }
 
-  /// The copy of a lone member is its own leader, and may stand at the same revision.
+  /// {@return whether two addresses lead to diverged copies of a cluster with one member} The
+  /// copies have the same member id and leader, and may have the same revision, so their hashes are
+  /// compared.
   private boolean isCopy(AnsweringMember other, View view) {
     if (other.id() != own.id() || view.members().size() > 1 || !own.isSmall()) {
       return false;

@@ -11,9 +11,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
 
-/// The connections to a cluster's members, kept from one look at the cluster to the next.
+/// The connections to a cluster's members, kept open from one backup run to the next.
 public final class MemberConnections implements AutoCloseable {
-  /// How a client was asked for.
+  /// The arguments with which a client was opened, under which the client is cached.
   private sealed interface Key {
     record Opened(ClientOptions options) implements Key {}
 
@@ -23,19 +23,22 @@ public final class MemberConnections implements AutoCloseable {
   private final Map<Key, EtcdClient> kept = new HashMap<>();
   private final Set<Key> used = new HashSet<>();
 
-  /// No longer handed out, but a part of this step may still hold them.
+  /// Clients that are no longer handed out. They are closed later, because the current run may
+  /// still use them.
   private final List<EtcdClient> retired = new ArrayList<>();
 
   EtcdClient open(ClientOptions options) {
     return client(new Key.Opened(options), () -> EtcdClient.open(options));
   }
 
-  /// {@return a client like another, for other endpoints}
+  /// {@return a client for the given endpoints, with the login and TLS settings of an existing
+  /// client}
   EtcdClient to(EtcdClient from, List<Endpoint> endpoints) {
     return client(new Key.Derived(from, List.copyOf(endpoints)), () -> from.to(endpoints));
   }
 
-  /// Only a login tells whether 3.4 has authentication on, so a token is not kept.
+  /// {@return a cached or new client, without an auth token} With etcd 3.4, only a fresh login
+  /// reveals whether authentication is still enabled.
   private EtcdClient client(Key key, Supplier<EtcdClient> dial) {
     used.add(key);
     EtcdClient client = kept.computeIfAbsent(key, _ -> dial.get());
@@ -43,8 +46,8 @@ public final class MemberConnections implements AutoCloseable {
     return client;
   }
 
-  /// Makes the next call open a new connection. The old client would back off longer after each
-  /// failure.
+  /// Removes a client from the cache, so that the next call opens a new connection. The old client
+  /// would back off longer after each failure.
   void retire(EtcdClient client) {
     if (kept.values().remove(client)) {
       retired.add(client);
@@ -56,7 +59,8 @@ public final class MemberConnections implements AutoCloseable {
     kept.clear();
   }
 
-  /// Closes what is retired, or was not asked for since the last call.
+  /// Closes the clients that were removed from the cache, or that nobody has requested since the
+  /// last clean-up.
   public void tidy() {
     Map.copyOf(kept)
         .forEach(

@@ -1,5 +1,6 @@
 package io.fireweed.backup.connect;
 
+import io.fireweed.archive.compare.Agreement;
 import io.fireweed.archive.object.Witness;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -10,34 +11,36 @@ import java.util.function.Function;
 
 /// The result of comparing the members' HashKV with the saved rows at one revision.
 ///
-/// @param witness the one to store
+/// @param witness the member's hash that is stored as evidence
 /// @param dissenters the members whose HashKV differs
 public record MemberHashCheck(
     Witness witness, Witness.Verdict verdict, List<AnsweringMember> dissenters) {
-  /// Asks one member after another, until one agrees that gave none of the rows, or two do.
+  /// Compares the members' hashes with the saved rows, one member after another. The check ends
+  /// when a member agrees that supplied none of the rows, or when any two members agree.
   ///
-  /// @param sources the members that gave segments: alone, one would only confirm its own damage
-  /// @param comparison with the saved rows; nothing where it cannot tell
-  /// @return nothing if no member has that revision any more
+  /// @param sources the members that supplied segments; alone, such a member would confirm even its
+  ///     own damage
+  /// @param comparison compares one hash with the saved rows
+  /// @return empty if no member can hash the revision any more
   public static Optional<MemberHashCheck> perform(
       LiveCluster cluster,
       long baseMember,
       Set<Long> sources,
       long revision,
-      Function<Witness, Optional<Boolean>> comparison) {
+      Function<Witness, Agreement> comparison) {
     return perform(cluster, baseMember, sources, member -> ask(member, revision), comparison);
   }
 
-  /// The same with another way to get each member's hash.
+  /// Compares the members' hashes with the saved rows, getting each hash from the given function.
   public static Optional<MemberHashCheck> perform(
       LiveCluster cluster,
       long baseMember,
       Set<Long> sources,
       Function<AnsweringMember, Optional<Witness>> hashes,
-      Function<Witness, Optional<Boolean>> comparison) {
+      Function<Witness, Agreement> comparison) {
     List<AnsweringMember> dissenters = new ArrayList<>();
-    Optional<Witness> dissent = Optional.empty();
-    Optional<Witness> assent = Optional.empty();
+    Optional<Witness> firstMismatch = Optional.empty();
+    Optional<Witness> firstMatch = Optional.empty();
     for (AnsweringMember member :
         cluster.voters().stream()
             .sorted(
@@ -48,29 +51,30 @@ public record MemberHashCheck(
       if (witness.isEmpty()) {
         continue;
       }
-      Optional<Boolean> agrees = comparison.apply(witness.get());
-      if (agrees.isEmpty()) {
-        witness = Optional.of(renewed(member, witness.get()));
-        agrees = comparison.apply(witness.get());
+      Agreement agreement = comparison.apply(witness.get());
+      if (agreement == Agreement.UNKNOWN) {
+        witness = Optional.of(askAgainAfterCompaction(member, witness.get()));
+        agreement = comparison.apply(witness.get());
       }
-      if (agrees.isEmpty()) {
-        if (dissent.isEmpty()) {
+      if (agreement == Agreement.UNKNOWN) {
+        if (firstMismatch.isEmpty()) {
           return Optional.of(new MemberHashCheck(witness.get(), Witness.Verdict.OPEN, dissenters));
         }
-      } else if (!agrees.get()) {
+      } else if (agreement == Agreement.DIFFERENT) {
         dissenters.add(member);
-        dissent = dissent.isPresent() ? dissent : witness;
-      } else if (assent.isPresent()
+        firstMismatch = firstMismatch.isPresent() ? firstMismatch : witness;
+      } else if (firstMatch.isPresent()
           || (member.id() != baseMember && !sources.contains(member.id()))) {
         return Optional.of(
-            new MemberHashCheck(assent.orElse(witness.get()), Witness.Verdict.EQUAL, dissenters));
+            new MemberHashCheck(
+                firstMatch.orElse(witness.get()), Witness.Verdict.EQUAL, dissenters));
       } else {
-        assent = witness;
+        firstMatch = witness;
       }
     }
-    return dissent.isPresent()
-        ? Optional.of(new MemberHashCheck(dissent.get(), Witness.Verdict.DIFFERS, dissenters))
-        : assent.map(
+    return firstMismatch.isPresent()
+        ? Optional.of(new MemberHashCheck(firstMismatch.get(), Witness.Verdict.DIFFERS, dissenters))
+        : firstMatch.map(
             witness ->
                 new MemberHashCheck(
                     witness,
@@ -78,7 +82,8 @@ public record MemberHashCheck(
                     dissenters));
   }
 
-  /// {@return a member's HashKV, if it answers and has that revision}
+  /// {@return a member's HashKV at a revision; empty if the member does not answer or does not have
+  /// the revision}
   public static Optional<Witness> ask(AnsweringMember member, long revision) {
     try {
       return member.revision() < revision ? Optional.empty() : member.findHash(revision);
@@ -87,11 +92,11 @@ public record MemberHashCheck(
     }
   }
 
-  private static Witness renewed(AnsweringMember member, Witness told) {
+  private static Witness askAgainAfterCompaction(AnsweringMember member, Witness earlier) {
     try {
-      return member.findHashSince(told).orElse(told);
+      return member.findHashSince(earlier).orElse(earlier);
     } catch (MemberFailure silent) {
-      return told;
+      return earlier;
     }
   }
 }

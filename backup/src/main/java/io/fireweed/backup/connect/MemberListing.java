@@ -14,7 +14,8 @@ public record MemberListing(long clusterId, List<Member> members, List<Answer> a
     answers = List.copyOf(answers);
   }
 
-  /// {@return each peer and client URL after the hexadecimal id of its member, sorted}
+  /// {@return a sorted line for each peer and client URL: the member's hexadecimal id, a space and
+  /// the URL}
   public List<String> urls() {
     return members.stream()
         .flatMap(
@@ -26,6 +27,6 @@ public record MemberListing(long clusterId, List<Member> members, List<Answer> a
         .toList();
   }
 
-  /// Who answered at an address.
+  /// The id and etcd version of the member that answered at an address.
   public record Answer(Endpoint endpoint, long member, String version) {}
 }

@@ -20,12 +20,13 @@ import java.util.function.Consumer;
 /// quorum, so the last survivor of a cluster looks stopped to a client once it has restarted.
 ///
 /// That port reports the cluster id and members (`/members`) and the revision (`/members/hashkv`)
-/// without a login. A revision costs the member a hash of all keys, unless it is not beyond the one
-/// that is asked for.
+/// without a login. Asking whether the member is beyond a given revision costs it a hash of all
+/// keys, but only if the answer is yes.
 public record PeerOnlyMember(PeerPort port, ListedCluster cluster) {
-  /// {@return the members that answer at some peer URLs, which are asked in parallel}
+  /// {@return the members that answer at the given peer URLs, which are asked in parallel}
   ///
-  /// @param unchecked is told where a connection is taken, and no answer comes
+  /// @param unchecked receives a message for each port that accepts the connection but does not
+  ///     answer
   public static List<PeerOnlyMember> greet(
       Collection<String> peerUrls, TlsFiles tls, Consumer<String> unchecked) throws IOException {
     Map<PeerPort, FutureTask<Optional<ListedCluster>>> calls = new LinkedHashMap<>();
@@ -50,7 +51,8 @@ public record PeerOnlyMember(PeerPort port, ListedCluster cluster) {
     return found;
   }
 
-  /// {@return its revision, if that is higher than the given one}
+  /// {@return the revision that the member reports at its peer port, if it is higher than the given
+  /// revision}
   public Optional<Long> findRevisionBeyond(long revision, Consumer<String> unchecked) {
     try {
       return port.findRevisionBeyond(revision);

@@ -11,24 +11,27 @@ import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.RefusedException;
 import java.util.List;
 
-/// Tells a gRPC proxy from a member, in whose name it answers.
+/// Distinguishes a gRPC proxy from the member in whose name the proxy answers.
 ///
-/// Nothing is saved through one. It lists itself in place of the members, takes its `--namespace`
-/// off the keys of a watch, and answers reads of old revisions from a cache.
+/// Nothing is backed up through a proxy. A proxy lists itself in place of the members, strips its
+/// `--namespace` from the keys of a watch, and answers reads of old revisions from a cache.
 final class ProxyCheck {
   static final String HINT =
       "name the members' own client URLs as endpoints; on a member's machine they are shown by: etcdctl member list";
 
   private ProxyCheck() {}
 
-  /// @param listed the members as it lists them
+  /// {@return whether an endpoint is a gRPC proxy}
+  ///
+  /// @param listed the member list that the endpoint has returned
   static boolean isProxy(AnsweringMember answering, List<Member> listed) {
     return listed.isEmpty()
         || listed.stream().anyMatch(member -> member.getID() == 0)
         || rewordsErrors(answering);
   }
 
-  /// A member refuses an empty key as an invalid argument. Go's proxy loses that code.
+  /// Detects a proxy by sending a read with an empty key. A member refuses the read with the status
+  /// "invalid argument", while etcd's gRPC proxy loses that status code.
   private static boolean rewordsErrors(AnsweringMember answering) {
     try {
       RangeResponse _ =

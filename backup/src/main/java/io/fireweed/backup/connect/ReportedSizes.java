@@ -12,10 +12,12 @@ import java.util.regex.Pattern;
 
 /// Asks the members for the quotas and sizes that their status does not give.
 public record ReportedSizes(LiveCluster cluster) {
-  /// These releases report the flag as it is, and so 0 for the usual quota.
+  /// The etcd releases whose status repeats the quota flag unchanged, so that 0 means the default
+  /// quota.
   private static final Pattern REPORTS_FLAG = Pattern.compile("3\\.6\\.[0-5]");
 
-  /// {@return a member's quota; 0 if it does not report it, and less if it has none}
+  /// {@return a member's db quota; 0 if the member does not report it, and negative if the quota is
+  /// turned off}
   public long askQuotaBytes(AnsweringMember member) {
     return quotaBytes(
         member.first(), new MemberMetrics(member.endpoint(), cluster.options().tls())::quotaBytes);

@@ -24,11 +24,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/// The newest rows in the db of this machine's member, while that is down. All that a member has
-/// applied was committed, so a cluster with its id that lacks one was forced, or runs on old or
-/// empty directories.
+/// The newest rows in the db of this machine's stopped member. Every write that a member has
+/// applied was committed. So a cluster with the same id that lacks one of these rows was started
+/// with `--force-new-cluster`, or runs on old or empty directories.
 ///
-/// @param rows the newest first, and of each key in a revision only the last
+/// @param rows newest first; if a revision wrote a key several times, only the last write
 public record StoppedMember(long id, List<Row> rows) {
 
   private static final long MAX_BYTES = 1 << 20;
@@ -50,7 +50,8 @@ public record StoppedMember(long id, List<Row> rows) {
           Row.of(
               RevisionKey.decode(keys.get().key(), where),
               keys.get().value().toArray(ValueLayout.JAVA_BYTE));
-      // The row of a bump has no key, and all before it is compacted.
+      // A row without a key marks a revision bump. All older revisions are compacted, so reading
+      // stops here.
       if (row.userKey().isEmpty()) {
         break;
       }
@@ -66,7 +67,7 @@ public record StoppedMember(long id, List<Row> rows) {
     return rows.isEmpty() ? 0 : rows.getFirst().main();
   }
 
-  /// {@return whether a member is shown to lack one of the rows}
+  /// {@return whether a serving member provably lacks one of the stopped member's newest rows}
   public boolean isAheadOf(AnsweringMember serving) {
     long now = serving.revision();
     if (now < revision()) {
@@ -87,9 +88,10 @@ public record StoppedMember(long id, List<Row> rows) {
     return isCompacted && serving.isSmall() && hasOtherKeys(serving);
   }
 
-  /// {@return whether a key was last put at the revisions of the rows, and is none of theirs}
+  /// {@return whether the serving member wrote a key during the sampled revisions that the stopped
+  /// member did not write then}
   ///
-  /// That costs the member a look at all keys.
+  /// The query makes the serving member read all keys.
   private boolean hasOtherKeys(AnsweringMember serving) {
     ByteString all = ByteString.copyFrom(new byte[1]);
     RangeRequest putThen =
@@ -97,7 +99,8 @@ public record StoppedMember(long id, List<Row> rows) {
             .setKey(all)
             .setRangeEnd(all)
             .setKeysOnly(true)
-            // Only some rows of the oldest revision may be here.
+            // The oldest sampled revision is left out, because the sample may have only some of its
+            // rows.
             .setMinModRevision(rows.getLast().main() + 1)
             .setMaxModRevision(revision())
             .setLimit(Budget.SAMPLED_KEYS_OF_DB)
@@ -112,7 +115,8 @@ public record StoppedMember(long id, List<Row> rows) {
                                 && row.userKey().equals(Bytes.of(found.getKey().toByteArray()))));
   }
 
-  /// {@return whether a key cannot have become what it is from a row that is compacted there}
+  /// {@return whether a key's current state at the serving member cannot have developed from the
+  /// stopped member's row} This is used when the serving member has compacted the row's revision.
   private boolean hasOtherGeneration(AnsweringMember serving, Row row, long now) {
     Origin where = new Origin("revision " + row.main(), 0);
     return serving.findKey(row.userKey(), now).stream()

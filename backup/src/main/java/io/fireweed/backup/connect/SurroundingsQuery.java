@@ -13,11 +13,15 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// Asks a cluster for its [Surroundings], except the `LeaseTtls`.
+/// Asks a cluster for the state that is saved beside its keys: the members, their versions and the
+/// alarms. `LeaseTtls` adds the leases to these [Surroundings].
 public final class SurroundingsQuery {
   private SurroundingsQuery() {}
 
-  /// @param before those of the last run: a member that does not answer keeps its version
+  /// Reads the cluster's members, their versions and the alarms.
+  ///
+  /// @param before the previous run's result, which supplies the version of a member that does not
+  ///     answer
   public static Surroundings take(
       LiveCluster cluster, LinearizableRead now, Optional<Surroundings> before) {
     AnsweringMember member = now.member();
@@ -26,7 +30,8 @@ public final class SurroundingsQuery {
     before.ifPresent(known -> versions.putAll(known.versions()));
     cluster.members().forEach(one -> versions.put(one.id(), one.first().getVersion()));
     versions.keySet().retainAll(listed.stream().map(Member::getID).toList());
-    // The list of alarms goes through the log; the status tells whether there is any.
+    // Listing the alarms goes through the raft log, so it is done only if the status shows an
+    // error.
     List<AlarmRow> alarms =
         now.status().getErrorsCount() == 0
             ? List.of()

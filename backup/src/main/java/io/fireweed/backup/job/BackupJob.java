@@ -15,8 +15,8 @@ import java.util.Optional;
 
 /// What one machine backs up, and where to.
 ///
-/// @param machine the name of its folder
-/// @param workDir shared by all jobs of the machine
+/// @param machine the name of the machine's folder in the repository
+/// @param workDir the local work directory, which all jobs of the machine share
 public record BackupJob(
     Repository repository,
     Settings.Cluster cluster,
@@ -28,7 +28,7 @@ public record BackupJob(
     Scope scope,
     MachineCheck machineCheck,
     RecoveryRecords recoveryRecords) {
-  /// What a run stores.
+  /// Whether a backup run stores only what the schedule requires, or a full snapshot in any case.
   public enum Scope {
     WHAT_IS_DUE,
     WITH_BASE
@@ -56,20 +56,22 @@ public record BackupJob(
     return workspace(workDir, cluster.name(), machine, repository);
   }
 
-  /// {@return the directory of one cluster, machine and repository}
+  /// {@return the folder in the work directory that belongs to one cluster, machine and repository}
   public static Path workspace(
       Path workDir, String cluster, String machine, Repository repository) {
     return workspace(workDir, cluster, machine, repository.store().location());
   }
 
-  /// @param location as the repository's store gives it
+  /// {@return the folder in the work directory that belongs to one cluster, machine and repository}
+  ///
+  /// @param location the repository's address, exactly as its store reports it
   public static Path workspace(Path workDir, String cluster, String machine, String location) {
     return workDir.resolve(
         workspacePrefix(cluster, machine)
             + Sha256Trailer.of(Bytes.ofUtf8(location).segment()).slice(0, 6).toHex());
   }
 
-  /// {@return whether a folder is named like the directory of some job}
+  /// {@return whether a folder in the work directory is named like the folder of a backup job}
   public static boolean isWorkspace(Path folder) {
     return String.valueOf(folder.getFileName()).matches(".+-[0-9a-f]{12}");
   }
@@ -78,7 +80,8 @@ public record BackupJob(
     return cluster + "-" + machine + "-";
   }
 
-  /// A write below an empty mount point would succeed, on another disk.
+  /// Throws if a repository in a local directory has disappeared. A write below an empty mount
+  /// point would succeed, but on the wrong disk.
   public void requireMounted() throws IOException {
     ObjectStore place = repository.store();
     if (place.location().startsWith("file:") && !place.exists(Repository.MARK)) {
@@ -86,7 +89,7 @@ public record BackupJob(
     }
   }
 
-  /// {@return the failure for a repository that was there in an earlier run}
+  /// {@return the exception for a repository that existed in an earlier run and is now missing}
   public NotFoundException missingRepository(String hint) {
     return new NotFoundException(
         Code.BACKUPS_NOT_FOUND,

@@ -7,10 +7,10 @@ import io.fireweed.format.schema.hash.StatusHash;
 import java.util.List;
 import java.util.Optional;
 
-/// What a run has done.
+/// What a backup run has done.
 ///
-/// @param revision the newest that is saved
-/// @param base what is in the base that it took, if it took one
+/// @param revision the newest saved revision
+/// @param base a summary of the full snapshot, if the run stored one
 /// @param notes what an operator may want to know
 /// @param problems what an operator must act on, although the current revision was saved
 public record BackupReport(
@@ -26,7 +26,7 @@ public record BackupReport(
     problems = List.copyOf(problems);
   }
 
-  /// {@return whether this run found the newest revision equal to another member's}
+  /// {@return whether a second member's hash confirmed the newest saved revision in this run}
   public boolean isProven() {
     return stored.stream()
         .map(StoredObject::name)

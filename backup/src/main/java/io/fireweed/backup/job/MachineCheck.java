@@ -6,21 +6,24 @@ import io.fireweed.backup.connect.StoppedMember;
 import java.io.IOException;
 import java.util.Optional;
 
-/// Checks the settings of the machine that backs up, after a run has saved. It changes only the
-/// head.
+/// Checks the settings of the machine that makes the backup, after a run has saved the cluster. The
+/// results go only into the head, as alarms and notes.
 @FunctionalInterface
 public interface MachineCheck {
   MachineCheck NONE = (head, _) -> head;
 
-  /// {@return the head with the alarms and notes that follow from what the run has seen}
+  /// Compares this machine's settings with the running cluster, and returns the head with the
+  /// resulting alarms and notes.
   Head inspect(Head head, MemberListing cluster) throws IOException;
 
-  /// {@return this machine's member, if it is of that cluster and has not answered}
+  /// {@return this machine's member, if the member belongs to the given cluster and has not
+  /// answered}
   default Optional<StoppedMember> findStopped(MemberListing cluster) throws IOException {
     return Optional.empty();
   }
 
-  /// {@return the quota that a member was started with, if it runs here; negative if it has none}
+  /// {@return the db quota in a member's flags, if the member runs on this machine; negative if the
+  /// quota is turned off}
   default Optional<Long> findQuotaBytes(long clusterId, long member) {
     return Optional.empty();
   }

@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
 /// The recovery plans and restores that a backup must know of. They are stored outside the
 /// cluster's folder, or in the other repository.
 public interface RecoveryRecords {
-  /// How long to wait for the other repository when a question is asked only once.
+  /// How long to wait for the cluster's second repository, in a check that no later run repeats.
   Duration PATIENCE = Duration.ofSeconds(20);
 
   RecoveryRecords NOTHING =
@@ -32,18 +32,20 @@ public interface RecoveryRecords {
         }
       };
 
-  /// {@return whether a plan has fixed the point from which that cluster is replaced}
+  /// {@return whether a recovery plan has already chosen the restore point for replacing the given
+  /// cluster}
   ///
-  /// @param patience how long to wait for the other repository
+  /// @param patience how long to wait for the cluster's second repository
   boolean isRecovered(long clusterId, Duration patience, Instant now) throws IOException;
 
-  /// {@return the clusters that the operator has given up with their writes}
+  /// {@return the ids of the clusters that the operator has abandoned, accepting the loss of their
+  /// writes}
   default Set<Long> abandoned(Duration patience) throws IOException {
     return Set.of();
   }
 
-  /// {@return what still runs beside a restored cluster with these members, as the text of an
-  /// alarm}
+  /// {@return the text of an alarm if another cluster still runs beside the restored cluster that
+  /// has the given members}
   default Optional<String> findBeside(
       Catalog catalog, RestoreRecord restore, List<Member> members, Instant now)
       throws IOException {
@@ -55,13 +57,15 @@ public interface RecoveryRecords {
     return false;
   }
 
-  /// {@return the [Restored#candidates] of the other repository, if there is one and it answers}
+  /// {@return the restores recorded in the second repository that may have created a cluster; none
+  /// if there is no such repository or it does not answer}
   List<Restored> restores(long clusterId);
 
-  /// A restore, and the id of the cluster whose backups it took.
+  /// A recorded restore, with the id of the cluster whose backups were restored.
   ///
-  /// @param seenIds those of all clusters whose backups the operator could choose from
-  /// @param isDisputed whether another of those has `originId` too, as wiped members and copies do
+  /// @param seenIds the ids of all clusters whose backups the operator could choose from
+  /// @param isDisputed whether several of these clusters have the id `originId`, as happens after
+  ///     members were wiped or copied
   record Restored(RestoreRecord record, long originId, Set<Long> seenIds, boolean isDisputed) {
     public Restored withRecord(RestoreRecord other) {
       return new Restored(other, originId, seenIds, isDisputed);
@@ -74,7 +78,8 @@ public interface RecoveryRecords {
           .flatMap(record -> findOrigin(catalog, record));
     }
 
-    /// {@return what may have made a cluster, the newest first: restores with its id, and extracts}
+    /// {@return the records that may explain how a cluster was created, newest first} These are the
+    /// restores with the cluster's id, and all extracted snapshots.
     public static List<Restored> candidates(Catalog catalog, long clusterId) throws IOException {
       return catalog.restores().sequencedValues().reversed().stream()
           .filter(record -> record.clusterId() == clusterId || record.isExtract())
@@ -95,7 +100,9 @@ public interface RecoveryRecords {
                       withoutClusterOf(record, catalog).hasSeveralClusters(origin)));
     }
 
-    /// Under the old token the restored cluster has the id of its origin, and cannot be that.
+    /// {@return the catalog without the histories of the cluster that a restore created} A cluster
+    /// that is restored with the old token gets the old id, and must not be mistaken for its own
+    /// origin.
     private static Catalog withoutClusterOf(RestoreRecord record, Catalog catalog) {
       return new Catalog(
           catalog.repository(),

@@ -1,5 +1,6 @@
 package io.fireweed.backup.prove;
 
+import io.fireweed.archive.compare.Agreement;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.Witness;
 import io.fireweed.archive.rows.RowLedger;
@@ -44,8 +45,8 @@ final class CompactionProof {
     this.newestCompaction = observed.now().compactRevision();
   }
 
-  /// After a new compaction, stores a proof of the compaction before and a checksum of the saved
-  /// rows.
+  /// After a new compaction, stores a checksum of the saved rows. It also stores a proof if the
+  /// members' hashes of the previous compaction match the saved rows.
   ///
   /// @return the members whose stored hash differs from the saved rows or from another member's
   Set<Long> follow() throws IOException {
@@ -59,7 +60,8 @@ final class CompactionProof {
     try (RowLedger ledger = new RowLedger()) {
       if (run.workspace().loadLedger(ledger, head.position().link())) {
         prove(hashes, ledger).ifPresent(suspects::add);
-        // The next proof counts the rows after this compaction.
+        // The ledger is compacted only up to the previous compaction, because the next proof hashes
+        // the rows from there on.
         ledger.compact(previous);
         OptionalInt checksum = ledger.hash(head.revision(), newestCompaction);
         if (checksum.isPresent()) {
@@ -86,13 +88,14 @@ final class CompactionProof {
           member.findStoredHash(compaction).ifPresent(hash -> hashes.put(member.id(), hash));
         }
       } catch (MemberFailure silent) {
-        // It is asked again after the next compaction.
+        // A member that does not answer is skipped, and is asked again after the next compaction.
       }
     }
     return hashes;
   }
 
-  /// Hashes are comparable only if they count from the same earlier compaction.
+  /// {@return the members whose hash differs from another member's} Two hashes are compared only if
+  /// they start from the same earlier compaction.
   private static List<Long> unequal(Collection<Witness> hashes) {
     return hashes.stream()
         .filter(
@@ -106,18 +109,23 @@ final class CompactionProof {
         .toList();
   }
 
-  /// {@return a member whose hash differs from the saved rows, in which case nothing is stored}
+  /// Stores a proof if enough of the members' hashes match the saved rows.
+  ///
+  /// @return a member whose hash differs, in which case nothing is stored
   private Optional<Long> prove(Map<Long, Witness> hashes, RowLedger ledger) throws IOException {
     Head head = writer.head();
     Map<Long, Witness> agreeing = new HashMap<>();
     for (Witness hash : hashes.values()) {
-      Optional<Boolean> agrees = ledger.agreesWith(hash);
-      if (!agrees.orElse(true)) {
+      Agreement agreement = ledger.compareHash(hash);
+      if (agreement == Agreement.DIFFERENT) {
         return Optional.of(hash.member());
       }
-      agrees.ifPresent(_ -> agreeing.put(hash.member(), hash));
+      if (agreement == Agreement.SAME) {
+        agreeing.put(hash.member(), hash);
+      }
     }
-    // A member that gave rows does not suffice merely because the others have restarted.
+    // A member that supplied the saved rows cannot prove them alone, even if the other members have
+    // lost their hashes in a restart.
     boolean areEnough =
         agreeing.size() >= Math.min(2, cluster.voters().size())
             || agreeing.keySet().stream()
@@ -128,7 +136,7 @@ final class CompactionProof {
             head.baseMember(),
             head.sources(),
             member -> Optional.ofNullable(agreeing.get(member.id())),
-            _ -> Optional.of(true));
+            _ -> Agreement.SAME);
     if (areEnough
         && hashCheck.isPresent()
         && hashCheck.get().witness().revision() > head.base().to()) {

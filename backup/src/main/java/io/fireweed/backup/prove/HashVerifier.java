@@ -1,5 +1,6 @@
 package io.fireweed.backup.prove;
 
+import io.fireweed.archive.compare.Agreement;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.object.Witness;
@@ -34,14 +35,16 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/// Has other members confirm what is saved.
+/// Proves a backup by comparing the saved rows with the HashKV of other members.
 ///
-/// etcd applies no write while it scans its db for a HashKV. So a large db is confirmed by
-/// [CompactionProof], and where that gives nothing, by scans within the [ScanBudget]. Neither
-/// raises an alarm: a mismatch leads to a check of all members, as on a small db.
+/// etcd applies no write while it scans its db for a HashKV. So a large db is confirmed by the
+/// hashes that compactions leave ([CompactionProof]), or else by rare scans within the
+/// [ScanBudget]. A mismatch in either raises no alarm by itself, but leads to a check of all
+/// members, as on a small db.
 public final class HashVerifier {
-  /// Kubernetes compacts every five minutes, to the revision of five minutes ago. So the first
-  /// proof comes up to 15 minutes after a base.
+  /// How long to wait for a proof from a compaction before a member is asked to scan its db.
+  /// Kubernetes compacts every five minutes, to the revision of five minutes ago, so the first
+  /// proof comes up to 15 minutes after a full snapshot.
   private static final Duration PROOF_PATIENCE = Duration.ofMinutes(20);
 
   private final RunState run;
@@ -56,7 +59,8 @@ public final class HashVerifier {
     this.now = observed.now();
   }
 
-  /// Due a run early, so that the time between two is not more than the setting.
+  /// {@return whether a hash check is due} It is due up to one run early, so that the time between
+  /// two checks does not exceed the configured interval.
   public boolean isDue() {
     Settings.Schedule schedule = run.job().schedule();
     return observed.hasPassed(
@@ -70,12 +74,14 @@ public final class HashVerifier {
     return run.job().schedule().scanBudgetShares() > 0 && !now.member().isSmall();
   }
 
-  /// {@return whether the next witness is a routine one of a large db}
+  /// {@return whether the next hash check is a routine check of a large db, for which scans are
+  /// rationed}
   public boolean isBudgeted() {
     return avoidsScans() && !writer.head().witnessed().equals(Instant.EPOCH) && !hasMismatch();
   }
 
-  /// Only another check of all members ends the alarm about a member.
+  /// {@return whether some member's hash differed at the last check} Only another check of all
+  /// members can end the alarm about that member.
   private boolean hasMismatch() {
     return !writer.head().dissenters().isEmpty()
         || run.findAgentState()
@@ -83,7 +89,8 @@ public final class HashVerifier {
             .isPresent();
   }
 
-  /// Makes use of a compaction since the last run. After a mismatch a witness is due at once.
+  /// On a large db, tries to prove the backup by the hashes that members stored while compacting.
+  /// After a mismatch, a full hash check is due at once.
   public void followCompaction() throws IOException {
     Set<Long> suspects = avoidsScans() ? new CompactionProof(run, observed).follow() : Set.of();
     if (!suspects.isEmpty() && !hasMismatch()) {
@@ -91,10 +98,12 @@ public final class HashVerifier {
     }
   }
 
-  /// Takes the witness that is due, as far as the budget allows.
+  /// Makes the hash check that is due. On a large db, a routine check scans at most one member, and
+  /// only if the scan budget allows.
   public void verify() throws IOException {
     if (isBudgeted() && (expectsProof() || scanOneMember())) {
-      // The checks of the repository that go with a witness keep their interval.
+      // The hash check counts as done even if no member was scanned, so that the repository checks
+      // which accompany it keep their interval.
       writer.change(head -> head.witnessedAt(now.asked()));
     } else {
       verifyAllMembers();
@@ -107,7 +116,8 @@ public final class HashVerifier {
         && !observed.hasPassed(PROOF_PATIENCE, writer.head().lastProofOrBase());
   }
 
-  /// {@return false if the member whose turn it was differs from the saved rows}
+  /// Compares one member's hash with the saved rows, if the scan budget allows. Returns false only
+  /// if the hash differs.
   private boolean scanOneMember() throws IOException {
     Head head = writer.head();
     Optional<Witness> witness = findBudgetedHash(head);
@@ -116,24 +126,27 @@ public final class HashVerifier {
     }
     try (RowLedger ledger = new RowLedger()) {
       Bytes link = head.position().link();
-      boolean isKept = run.workspace().loadLedger(ledger, link);
-      Optional<Boolean> agrees = isKept ? ledger.agreesWith(witness.get()) : Optional.empty();
+      boolean hasLedger = run.workspace().loadLedger(ledger, link);
+      Agreement agreement = hasLedger ? ledger.compareHash(witness.get()) : Agreement.UNKNOWN;
       long member = witness.get().member();
-      if (!agrees.orElse(true)) {
+      if (agreement == Agreement.DIFFERENT) {
         writer.change(last -> last.withDissenters(Set.of(member)));
         return false;
       }
-      // Readers would count a member that gave segments as a proof of its own rows.
+      // No witness is stored from a member that supplied only segments, because readers would
+      // mistake it for an independent confirmation.
       if (member == head.baseMember() || !head.sources().contains(member)) {
         Witness.Verdict equal =
             member == head.baseMember() ? Witness.Verdict.ALONE : Witness.Verdict.EQUAL;
         writer.saveWitness(
             new MemberHashCheck(
-                witness.get(), agrees.isPresent() ? equal : Witness.Verdict.OPEN, List.of()),
+                witness.get(),
+                agreement == Agreement.SAME ? equal : Witness.Verdict.OPEN,
+                List.of()),
             head.newest(),
             link);
       }
-      if (isKept) {
+      if (hasLedger) {
         run.workspace().keepLedger(ledger, link);
       }
       return true;
@@ -162,29 +175,29 @@ public final class HashVerifier {
             id -> MemberHashCheck.ask(Objects.requireNonNull(members.get(id)), head.revision()));
   }
 
-  /// Compares the members with the saved rows at the head's revision.
+  /// Compares the members' hashes with the saved rows at the last saved revision.
   private void verifyAllMembers() throws IOException {
     Head head = writer.head();
     try (RowLedger ledger = new RowLedger()) {
-      boolean isKept = run.workspace().loadLedger(ledger, head.position().link());
+      boolean hasLedger = run.workspace().loadLedger(ledger, head.position().link());
       Optional<MemberHashCheck> hashCheck =
-          perform(head, isKept ? ledger::agreesWith : _ -> Optional.empty());
-      if (hashCheck.filter(held -> held.verdict() == Witness.Verdict.DIFFERS).isPresent()) {
+          perform(head, hasLedger ? ledger::compareHash : _ -> Agreement.UNKNOWN);
+      if (hashCheck.filter(check -> check.verdict() == Witness.Verdict.DIFFERS).isPresent()) {
         writer.change(last -> last.wantingBase("a witness differed"));
       }
       keep(hashCheck, head.newest(), head.position().link());
       compareMembers(hashCheck);
-      if (isKept) {
-        ledger.compact(hashCheck.map(held -> held.witness().compactRevision()).orElse(0L));
+      if (hasLedger) {
+        ledger.compact(hashCheck.map(check -> check.witness().compactRevision()).orElse(0L));
         run.workspace().keepLedger(ledger, head.position().link());
       }
     }
   }
 
-  /// A check ends with the first member that agrees, so members that differed before are asked as
+  /// Compares the members' hashes with the saved rows. The comparison normally ends with the first
+  /// independent member that agrees, so on a large db the members that differed before are asked as
   /// well.
-  private Optional<MemberHashCheck> perform(
-      Head head, Function<Witness, Optional<Boolean>> comparison) {
+  private Optional<MemberHashCheck> perform(Head head, Function<Witness, Agreement> comparison) {
     Map<Long, Optional<Witness>> answers = new HashMap<>();
     Function<AnsweringMember, Optional<Witness>> askOnce =
         member ->
@@ -193,23 +206,23 @@ public final class HashVerifier {
         member ->
             avoidsScans()
                 && head.dissenters().contains(member.id())
-                && !askOnce.apply(member).flatMap(comparison).orElse(true);
+                && askOnce.apply(member).map(comparison).equals(Optional.of(Agreement.DIFFERENT));
     return MemberHashCheck.perform(
             observed.cluster(), head.baseMember(), head.sources(), askOnce, comparison)
         .map(
-            held ->
+            check ->
                 new MemberHashCheck(
-                    held.witness(),
-                    held.verdict(),
+                    check.witness(),
+                    check.verdict(),
                     Stream.concat(
-                            held.dissenters().stream(),
+                            check.dissenters().stream(),
                             observed.cluster().voters().stream().filter(stillDiffers))
                         .distinct()
                         .toList()));
   }
 
-  /// Stores the witness of the head's base. On a large db, further members are scanned only after a
-  /// mismatch.
+  /// Stores the result of the hash check of a new full snapshot. On a large db, further members are
+  /// scanned only after a mismatch.
   public void keepForBase(Optional<MemberHashCheck> hashCheck, Bytes link) throws IOException {
     keep(hashCheck, writer.head().base(), link);
     if (!avoidsScans() || hasMismatch()) {
@@ -224,7 +237,7 @@ public final class HashVerifier {
     }
   }
 
-  /// Stores the witness of a check, and reports the members that differ.
+  /// Stores the result of a hash check, and reports the members that differ.
   private void keep(Optional<MemberHashCheck> hashCheck, ObjectName of, Bytes link)
       throws IOException {
     if (hashCheck.isPresent()) {
@@ -248,7 +261,8 @@ public final class HashVerifier {
     }
   }
 
-  /// Notes digests of all keys in the head, unless it has them since the last compaction.
+  /// Records a digest of all keys in the head, by which the next run recognizes the cluster.
+  /// Nothing is done if the head already has a digest from after the last compaction.
   public void fingerprint() throws IOException {
     if (!observed.isOutdated()
         && writer
@@ -256,24 +270,26 @@ public final class HashVerifier {
             .findFingerprint()
             .filter(last -> last.compactRevision() == now.compactRevision())
             .isEmpty()) {
-      Optional<Head.Fingerprint> print =
+      Optional<Head.Fingerprint> fingerprint =
           observed.continuity().findFingerprint(observed.cluster(), writer.head().revision());
-      if (print.isPresent()) {
-        writer.change(head -> head.withFingerprint(print.get()));
-        noteLiveKeys(print.get());
+      if (fingerprint.isPresent()) {
+        writer.change(head -> head.withFingerprint(fingerprint.get()));
+        noteLiveKeys(fingerprint.get());
       }
     }
   }
 
-  /// Only if the saved rows are those that the members have hashed.
-  private void noteLiveKeys(Head.Fingerprint print) throws IOException {
+  /// Records a digest of the live keys and values in the head, provided that the saved rows match
+  /// the hash which the members reported.
+  private void noteLiveKeys(Head.Fingerprint fingerprint) throws IOException {
     Head last = writer.head();
     try (RowLedger saved = new RowLedger()) {
       if (last.findLiving().isEmpty()
           && run.workspace().loadLedger(saved, last.position().link())
-          && saved.hash(last.revision(), print.compactRevision()).stream()
-              .mapToObj(hash -> Head.Fingerprint.of(run.keys(), print.compactRevision(), hash))
-              .anyMatch(print::equals)) {
+          && saved.hash(last.revision(), fingerprint.compactRevision()).stream()
+              .mapToObj(
+                  hash -> Head.Fingerprint.of(run.keys(), fingerprint.compactRevision(), hash))
+              .anyMatch(fingerprint::equals)) {
         writer.change(head -> LivingRows.into(head, run.keys(), saved));
       }
     }

@@ -14,7 +14,7 @@ import java.util.function.LongFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Limits the routine scans that all machines together ask of a cluster's members.
+/// Limits the routine HashKV scans that all machines together ask of a cluster's members.
 ///
 /// After a scan its member rests 10,000 times as long as the scan took, so it scans for at most
 /// 0.01 % of its time. The members take turns, spread evenly over that rest.
@@ -26,7 +26,8 @@ final class ScanBudget {
   private static final Pattern NAME =
       Pattern.compile(".*/scan-([0-9a-f]{1,16})-(\\d{1,18})-(\\d{1,9})");
 
-  /// A scan is charged at this speed until it has ended, and for good if its machine dies first.
+  /// The speed from which a scan's duration is estimated until the scan has ended. If the machine
+  /// dies first, the estimate stays in the budget.
   private static final long ASSUMED_BYTES_PER_MILLI = 500_000;
 
   private final ObjectStore store;
@@ -37,7 +38,10 @@ final class ScanBudget {
 
   private record Scan(long member, long startMillis, long lengthMillis) {}
 
-  /// @param shareCount how many repositories keep a budget for this cluster
+  /// Opens a cluster's budget for hash scans.
+  ///
+  /// @param shareCount the number of repositories that back up the cluster, and share the budget
+  ///     equally
   ScanBudget(ObjectStore store, String cluster, String owner, int shareCount, InstantSource clock) {
     this.store = store;
     this.cluster = cluster;
@@ -48,8 +52,8 @@ final class ScanBudget {
 
   /// Scans the member that has waited longest, if the budget allows a scan now.
   ///
-  /// @param members the preferred one first
-  /// @return what the scan gave; nothing if there was none
+  /// @param members the member ids, in the order of preference
+  /// @return the scan's result; empty if no member was scanned
   <T> Optional<T> spend(List<Long> members, long dbBytes, LongFunction<Optional<T>> scanner)
       throws IOException {
     if (findNext(members, list()).isEmpty()) {
@@ -108,13 +112,14 @@ final class ScanBudget {
                         .orElse(0)));
   }
 
-  /// {@return whether one of `partCount` equal parts of the rest after a scan has passed}
+  /// {@return whether the pause that must follow a scan, divided by `partCount`, has passed}
   private boolean isRested(Scan scan, int partCount) {
     return clock.millis() - scan.startMillis()
         >= scan.lengthMillis() * restFactor / Math.max(1, partCount);
   }
 
-  /// A scan that a wrong clock has dated far ahead is ignored, or it would stop all others.
+  /// Lists the scans that are recorded in the store. A scan that a wrong clock has dated far ahead
+  /// is ignored, because it would block all further scans.
   private List<Scan> list() throws IOException {
     return store.list(cluster + "/turns/").stream()
         .map(entry -> NAME.matcher(entry.name()))
@@ -143,7 +148,8 @@ final class ScanBudget {
     try {
       store.delete(nameOf(scan));
     } catch (Fault | IOException kept) {
-      // Credentials may forbid every deletion. The object then stops counting when its rest ends.
+      // The credentials may forbid deletions. A leftover record of a scan is harmless once the
+      // pause after the scan has passed.
     }
   }
 }

@@ -21,11 +21,13 @@ import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.util.List;
 
-/// Saves the files beside the data at the end of a step: with each base, and when they have
-/// changed. What goes wrong becomes an alarm, and never fails the step.
+/// Backs up the configured files, such as certificates, at the end of a run. They are saved with
+/// each full snapshot, and whenever they have changed. A failure raises an alarm, and never fails
+/// the run.
 public record FileSaver(RunState run) {
-  /// In the workspace: what was last stored and with which base, then the revision of the last
-  /// look.
+  /// The file in the work directory that describes the last backup of files. Its three lines hold
+  /// the history and digests, the path of the stored object, and the revision at which the files
+  /// were last checked.
   private static final String SAVED = "files";
 
   private static final String VALUABLES = "valuables";
@@ -97,7 +99,9 @@ public record FileSaver(RunState run) {
     return set.lacks().stream().map(FileLack::text).toList();
   }
 
-  /// `fireweed save` is the operator's word that the files are as they should be.
+  /// Reads the files to back up, and checks them against the important files that earlier runs saw.
+  /// `fireweed save` resets that memory, because with it the operator confirms that the files are
+  /// as they should be.
   private FileSet collect() throws IOException {
     Bytes noted = run.workspace().find(VALUABLES).orElse(Bytes.EMPTY);
     Valuables known =

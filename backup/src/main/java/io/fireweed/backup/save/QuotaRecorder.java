@@ -19,17 +19,18 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SequencedMap;
 
-/// Notes the [DbUsage] of each member in the head, with the [DbGrowth], each [EtcdAlarm] and each
-/// [Learner].
+/// Records each member's db size and quota in the head, for monitoring, together with the db's
+/// growth, etcd's alarms and the learners.
 ///
-/// A quota comes from the member, else from the flags of this machine's member, else from the
-/// setting `cluster.quota`. Before 3.6, a member has it only in its metrics. That page is large and
-/// a quota seldom changes, so it is read again only now and then, or while there is a warning that
-/// a new quota would end.
+/// A quota comes from the member, or else from the flags of this machine's member, or else from the
+/// setting `cluster.quota`. Before 3.6, a member reports its quota only in its metrics. The metrics
+/// are large and a quota seldom changes, so they are read again only every ten minutes, or during a
+/// warning that a new quota would end.
 public final class QuotaRecorder {
   private static final Duration MEMORY = Duration.ofMinutes(10);
 
-  /// A larger quota is as good as none, and would not fit the note.
+  /// A quota above this size is recorded as no quota. It limits nothing in practice, and would not
+  /// fit the field in the head.
   private static final long LARGEST_BYTES = 1L << 59;
 
   private final BackupJob job;
@@ -44,7 +45,9 @@ public final class QuotaRecorder {
     this.now = run.clock().instant();
   }
 
-  /// @param listed the members, as a voter has listed them
+  /// Records the members' db sizes, quotas and alarms in the head.
+  ///
+  /// @param listed the member list, which includes members that have not answered
   public static void note(RunState run, LiveCluster cluster, List<Member> listed) {
     QuotaRecorder recorder = new QuotaRecorder(run, cluster);
     List<EtcdAlarm> alarms =
@@ -81,15 +84,23 @@ public final class QuotaRecorder {
   }
 
   private Optional<DbUsage> findRemembered(AnsweringMember member) {
-    return findBefore(member.id())
-        .filter(_ -> member.first().getDbSizeQuota() == 0)
-        .filter(old -> old.quotaBytes() > 0 || job.cluster().quotaBytes().isEmpty())
-        .filter(old -> Duration.between(old.asked(), now).abs().compareTo(MEMORY) < 0)
-        .map(old -> usage(member.id(), member.first(), old.quotaBytes(), old.asked()))
-        .filter(usage -> !usage.isNearlyFull());
+    Optional<DbUsage> old = findBefore(member.id());
+    if (old.isEmpty() || member.first().getDbSizeQuota() != 0 || !isQuotaReusable(old.get())) {
+      return Optional.empty();
+    }
+    DbUsage usage = usage(member.id(), member.first(), old.get().quotaBytes(), old.get().asked());
+    return usage.isNearlyFull() ? Optional.empty() : Optional.of(usage);
   }
 
-  /// If no quota is found this time, the last quota stays until its note is outdated.
+  private boolean isQuotaReusable(DbUsage old) {
+    if (old.quotaBytes() <= 0 && job.cluster().quotaBytes().isPresent()) {
+      return false;
+    }
+    return Duration.between(old.asked(), now).abs().compareTo(MEMORY) < 0;
+  }
+
+  /// Looks up a member's quota, and returns it with the db's size. If no quota is found this time,
+  /// the previous quota is kept with its old date.
   private DbUsage ask(AnsweringMember member) {
     Optional<Long> quotaBytes =
         Optional.of(reported.askQuotaBytes(member))
@@ -102,7 +113,9 @@ public final class QuotaRecorder {
         .orElseGet(() -> usage(member.id(), member.first(), quotaBytes.orElse(0L), now));
   }
 
-  /// A warning must not end and return because its member has missed a run.
+  /// {@return the db usage of a member that gave no status} A learner's usage comes from its
+  /// metrics. Otherwise the previous usage is kept if the db was nearly full, so that the warning
+  /// does not end because of one missed run.
   private Optional<DbUsage> findOfSilent(Member member) {
     return Optional.of(member)
         .filter(Member::getIsLearner)

@@ -10,7 +10,9 @@ import io.fireweed.backup.state.run.RunState;
 import java.io.IOException;
 import java.util.Optional;
 
-/// One try to save all that a cluster has now, from one of its members.
+/// One attempt to back up the cluster's current state from one member. The attempt checks that the
+/// cluster continues the saved history, saves from a watch or a snapshot, and has other members
+/// confirm the result.
 public final class SaveAttempt {
   private final RunState run;
   private final SnapshotSlots.User slots;
@@ -31,21 +33,17 @@ public final class SaveAttempt {
   }
 
   public void carryOut() throws IOException {
-    observed.compareKeys();
-    Optional<String> gap = observed.continuesHead() ? observed.findDoubt() : Optional.empty();
-    if (observed.continuesHead() && gap.isEmpty()) {
-      gap = observed.findDoubtOfMembers();
-    }
-    if (observed.continuesHead() && gap.isEmpty()) {
-      gap = watchSaver.catchUp();
+    Optional<String> snapshotReason = checkSameCluster();
+    if (observed.continuesHead() && snapshotReason.isEmpty()) {
+      snapshotReason = watchSaver.catchUp();
     }
     if (observed.continuesHead() && verifier.isDue() && !writer.isUnbroken()) {
       writer.change(head -> head.wantingBase("segments since the last base are gone"));
     }
-    if (observed.continuesHead() && gap.isEmpty()) {
-      doWhatIsDue();
+    if (observed.continuesHead() && snapshotReason.isEmpty()) {
+      proveAndTakeBaseIfDue();
     } else {
-      takeSnapshot(gap);
+      takeSnapshot(snapshotReason);
     }
     observed.joinWatch();
     verifier.fingerprint();
@@ -53,33 +51,50 @@ public final class SaveAttempt {
     writer.confirmHead();
   }
 
-  private void doWhatIsDue() throws IOException {
+  /// Checks that the cluster continues the saved history. Returns the reason if the check cannot be
+  /// finished without a snapshot.
+  private Optional<String> checkSameCluster() throws IOException {
+    observed.compareKeys();
+    if (!observed.continuesHead()) {
+      return Optional.empty();
+    }
+    Optional<String> reason = observed.findReasonToCompareSnapshot();
+    return reason.isPresent() ? reason : observed.findReasonToCheckRemovals();
+  }
+
+  private void proveAndTakeBaseIfDue() throws IOException {
     if (writer.head().findBaseWanted().isEmpty()) {
       observed.reached();
       verifier.followCompaction();
     }
-    if (verifier.isDue() && (!takesBase() || !observed.hasRoomForSnapshot())) {
+    if (verifier.isDue() && (!shouldTakeBase() || !observed.hasRoomForSnapshot())) {
       writer.publish("");
       verifier.verify();
     }
-    if (takesBase()) {
+    if (shouldTakeBase()) {
       takeSnapshot(Optional.empty());
     }
   }
 
-  /// A base that is due only by its age is left to a later step while other clusters take theirs.
-  /// Waiting for them would hold up the segments.
-  private boolean takesBase() {
-    return snapshotSaver.findBaseReason().isPresent()
-        && (run.wantsBase()
-            || writer.head().findBaseWanted().isPresent()
-            || observed.freshness().findReason(writer.head()).isPresent()
-            || !slots.wouldWait(need()));
+  /// {@return whether to take a full snapshot in this run} A snapshot that is due only by age is
+  /// postponed while other clusters take their snapshots, because waiting would delay the
+  /// incremental backups.
+  private boolean shouldTakeBase() {
+    if (snapshotSaver.findBaseReason().isEmpty()) {
+      return false;
+    }
+    return isBaseUrgent() || !slots.wouldWait(need());
   }
 
-  private void takeSnapshot(Optional<String> gap) throws IOException {
+  private boolean isBaseUrgent() {
+    return run.wantsBase()
+        || writer.head().findBaseWanted().isPresent()
+        || observed.freshness().findReason(writer.head()).isPresent();
+  }
+
+  private void takeSnapshot(Optional<String> snapshotReason) throws IOException {
     try (SnapshotSlots.Held slot = slots.take(need(), run.progress())) {
-      snapshotSaver.take(gap, slot);
+      snapshotSaver.take(snapshotReason, slot);
     }
   }
 

@@ -72,7 +72,8 @@ import java.util.concurrent.Future;
 /// | the object | upload | |
 /// | the object | read back and compare | the store has it |
 final class SnapshotSaver {
-  /// A base that is only due, and failed, is not asked of the cluster again in every run.
+  /// How long to wait after a routine full snapshot has failed, so that the cluster is not asked
+  /// for a snapshot in every run.
   private static final Duration BASE_RETRY = Duration.ofMinutes(10);
 
   private final RunState run;
@@ -94,26 +95,33 @@ final class SnapshotSaver {
   Optional<String> findBaseReason() {
     Head head = writer.head();
     Duration full = run.job().schedule().full();
-    // Up to a quarter early, by chance, so that machines which began together drift apart.
+    // A full snapshot is due up to a quarter of its interval early, by a pseudo-random amount, so
+    // that machines which began together drift apart.
     Duration due =
         full.minus(full.dividedBy(1024).multipliedBy(head.base().text().hashCode() & 0xff));
     boolean mayRetry =
         run.hasTriedBase()
             || observed.hasPassed(Collections.min(List.of(full, BASE_RETRY)), head.baseTried());
     if (head.has(Alarm.Kind.UPGRADE) && !run.wantsBase()) {
-      return Optional.of("etcd had data that could not be read").filter(_ -> mayRetry);
+      return mayRetry ? Optional.of("etcd had data that could not be read") : Optional.empty();
     }
     boolean isOld = observed.hasPassed(due, head.base().timeOrEpoch()) && mayRetry;
-    return head.findBaseWanted()
-        .or(() -> observed.freshness().findReason(head))
-        .or(() -> Optional.of("it was asked for").filter(_ -> run.wantsBase()))
-        .or(() -> Optional.of("the last one is old").filter(_ -> isOld));
+    Optional<String> required =
+        head.findBaseWanted().or(() -> observed.freshness().findReason(head));
+    if (required.isPresent()) {
+      return required;
+    }
+    if (run.wantsBase()) {
+      return Optional.of("it was asked for");
+    }
+    return isOld ? Optional.of("the last one is old") : Optional.empty();
   }
 
-  /// Takes a snapshot, which becomes a base if there is a reason for one.
+  /// Downloads a snapshot and saves the new revisions from it. The snapshot itself is stored only
+  /// if a new base is needed.
   ///
-  /// @param gap why the watch did not reach "now"
-  void take(Optional<String> gap, SnapshotSlots.Held slot) throws IOException {
+  /// @param snapshotReason why a watch was not enough to save the current revision
+  void take(Optional<String> snapshotReason, SnapshotSlots.Held slot) throws IOException {
     Optional<String> reason = observed.findNewHistoryCause().or(this::findBaseReason);
     if (!now.member().isSmall() && !run.wantsBase()) {
       new FailedBases(run.workspace()).requireRetryDue(now.asked());
@@ -130,15 +138,16 @@ final class SnapshotSaver {
     }
     Path file = run.workspace().scratch().resolve("snapshot.db");
     run.workspace().disk().delete(file);
-    // Encrypted values do not shrink, so the compressed file may be as large as the db.
+    // Compressing during the download needs extra disk space of the db's size, because encrypted
+    // values do not shrink.
     if (reason.isEmpty() || !slot.tryReserve(now.status().getDbSize())) {
-      save(receive(file), Optional.empty(), reason, gap);
+      save(receive(file), Optional.empty(), reason, snapshotReason);
       return;
     }
     try (EarlyCompression early = new EarlyCompression(run.workspace().disk(), file)) {
-      DownloadedSnapshot live = receive(file);
-      early.endAt(live.transfer().sizeBytes());
-      save(live, Optional.of(early), reason, gap);
+      DownloadedSnapshot downloaded = receive(file);
+      early.endAt(downloaded.transfer().sizeBytes());
+      save(downloaded, Optional.of(early), reason, snapshotReason);
     }
   }
 
@@ -159,16 +168,20 @@ final class SnapshotSaver {
     }
   }
 
-  /// @param firstReason why a base was wanted before the snapshot was seen
+  /// Checks a downloaded snapshot against the other members and the backups, and stores segments or
+  /// a base from it.
+  ///
+  /// @param firstReason why a base was wanted before the download
   private void save(
-      DownloadedSnapshot live,
+      DownloadedSnapshot downloaded,
       Optional<EarlyCompression> early,
       Optional<String> firstReason,
-      Optional<String> gap)
+      Optional<String> snapshotReason)
       throws IOException {
     Optional<String> reason;
     try (OpenedSnapshot taken =
-        new OpenedSnapshot(live, run.workspace().disk(), run.clock().instant().plusMillis(1))) {
+        new OpenedSnapshot(
+            downloaded, run.workspace().disk(), run.clock().instant().plusMillis(1))) {
       if (taken.revision() < now.revision()) {
         throw new MemberFailure(
             "the snapshot of %s ends at revision %d, although the member had reported %d"
@@ -180,8 +193,8 @@ final class SnapshotSaver {
               now.member().id(),
               Set.of(),
               member -> askWhileReading(member, taken),
-              witness -> taken.ledger().agreesWith(witness));
-      if (hashCheck.filter(held -> held.verdict() == Witness.Verdict.DIFFERS).isPresent()) {
+              witness -> taken.ledger().compareHash(witness));
+      if (hashCheck.filter(check -> check.verdict() == Witness.Verdict.DIFFERS).isPresent()) {
         run.distrust(
             observed.cluster(),
             now.member(),
@@ -191,15 +204,15 @@ final class SnapshotSaver {
                 + taken.revision()
                 + " differs from that of the others");
       }
-      if (gap.isPresent()) {
+      if (snapshotReason.isPresent()) {
         observed.leases().learn(taken.surroundings().leases());
         observed.takeLeases();
       }
       if (observed.continuesHead() && lacksUsers(taken.users())) {
-        observed.lacksUsers();
+        observed.recordLostUsers();
       }
       if (observed.continuesHead()) {
-        observed.vanished().findUnknownTo(taken).ifPresent(observed::contradicts);
+        observed.vanished().findUnknownTo(taken).ifPresent(observed::recordContradiction);
       }
       Optional<String> hole = observed.continuesHead() ? saveSegmentsFrom(taken) : Optional.empty();
       if (hole.isEmpty() && observed.continuesHead()) {
@@ -207,13 +220,13 @@ final class SnapshotSaver {
       }
       reason = observed.findNewHistoryCause().or(() -> hole).or(() -> firstReason);
       if (reason.isPresent()) {
-        base(taken, early, hashCheck, hole.isEmpty() && observed.continuesHead());
+        saveBase(taken, early, hashCheck, hole.isEmpty() && observed.continuesHead());
         run.tookBase(
-            live.examination().requireSound().status(),
+            downloaded.examination().requireSound().status(),
             (!observed.continuesHead() ? "a new history begins, because " : "a new base, because ")
                 + reason.get());
       } else {
-        run.note("revisions were read from a snapshot, because " + gap.orElseThrow());
+        run.note("revisions were read from a snapshot, because " + snapshotReason.orElseThrow());
       }
       observed.lastRow().noting(taken.rows()).read(taken.revision(), _ -> {});
       observed.lastRow().keep(writer.head());
@@ -221,8 +234,7 @@ final class SnapshotSaver {
     if (!observed.isOutdated()) {
       writer.change(head -> head.withFill(observed.backlog().fill()));
     }
-    if (!writer.head().reached().equals(now.asked().truncatedTo(ChronoUnit.MILLIS))
-        && !(observed.isOutdated() && writer.head().reached().isAfter(now.asked()))) {
+    if (!hasRecordedThisOrLaterRead()) {
       observed.reached();
     }
     if (reason.isEmpty()) {
@@ -233,7 +245,14 @@ final class SnapshotSaver {
     }
   }
 
-  /// {@return a member's HashKV} While the member scans its db, this thread fills the ledger.
+  private boolean hasRecordedThisOrLaterRead() {
+    Instant recorded = writer.head().reached();
+    return recorded.equals(now.asked().truncatedTo(ChronoUnit.MILLIS))
+        || (observed.isOutdated() && recorded.isAfter(now.asked()));
+  }
+
+  /// {@return a member's HashKV} While the member scans its db, this thread reads the snapshot's
+  /// rows for the comparison.
   private static Optional<Witness> askWhileReading(AnsweringMember member, OpenedSnapshot taken) {
     try (ExecutorService other = Executors.newSingleThreadExecutor()) {
       Future<Optional<Witness>> hash =
@@ -249,19 +268,21 @@ final class SnapshotSaver {
     try {
       return writer.savedUsers().areLostIn(now, writer.head());
     } catch (Fault | IOException unread) {
-      // A base that cannot be read must not keep the next one from being saved.
+      // An unreadable old full snapshot must not keep a new snapshot from being saved.
       run.noteSkipped("users and roles were not compared with the last base", unread);
       return false;
     }
   }
 
-  /// Saves the revisions up to a snapshot's from that snapshot. {@return the cause of a hole}
+  /// Reads the unsaved revisions from a snapshot, and stores them as segments.
+  ///
+  /// @return the cause of the gap, if the snapshot no longer has all of these revisions
   private Optional<String> saveSegmentsFrom(OpenedSnapshot taken) throws IOException {
     long saved = writer.head().revision();
     try {
       if (!hasSavedRows(taken)) {
         observed.revertObservation();
-        observed.readsDifferently(saved);
+        observed.recordDifferenceAt(saved);
         return Optional.empty();
       }
       if (taken.compactRevision() > saved) {
@@ -297,26 +318,35 @@ final class SnapshotSaver {
         observed.beginNewHistory(broken.get());
         return Optional.empty();
       }
-      writer.saveHole(Math.max(writer.head().revision(), taken.compactRevision()), needed.told());
-      return Optional.of(needed.told());
+      writer.saveHole(Math.max(writer.head().revision(), taken.compactRevision()), needed.reason());
+      return Optional.of(needed.reason());
     } catch (HistoryWriter.TickMismatch mismatch) {
       observed.revertObservation();
-      observed.readsDifferently(mismatch.revision);
+      observed.recordDifferenceAt(mismatch.revision);
       return Optional.empty();
     }
   }
 
-  /// Compares the last saved revision, or if that was compacted, the older rows that are left.
+  /// {@return whether a snapshot contains the rows that were saved last} The last saved revision is
+  /// compared, or if it was compacted, the older rows that survived.
   private boolean hasSavedRows(OpenedSnapshot taken) throws IOException {
     Head head = writer.head();
-    Optional<Boolean> hasTip = taken.tip(run.keys(), head.revision()).hasRowsOf(head.position());
-    return (hasTip.isPresent() ? hasTip.get() : taken.goesOnFrom(run.workspace(), head))
+    boolean continuesHead =
+        switch (taken.tip(run.keys(), head.revision()).compareRows(head.position())) {
+          case SAME -> true;
+          case DIFFERENT -> false;
+          case UNKNOWN -> taken.goesOnFrom(run.workspace(), head);
+        };
+    return continuesHead
         && !taken.hasOtherLiveKeys(run.keys(), head)
-        && !taken.hasOtherPast(run.workspace(), head);
+        && !taken.differsFromProvenRows(run.workspace(), head);
   }
 
-  /// @param isLinked whether segments lead up to it
-  private void base(
+  /// Stores a snapshot as a base, which begins a new history if the cluster does not continue the
+  /// old history.
+  ///
+  /// @param isLinked whether saved segments lead up to the snapshot's revision without a gap
+  private void saveBase(
       OpenedSnapshot taken,
       Optional<EarlyCompression> early,
       Optional<MemberHashCheck> hashCheck,
@@ -326,40 +356,8 @@ final class SnapshotSaver {
     boolean haveAccountsMoved = !observed.accountsNow().equals(freshness.accounts());
     BaseUsers users =
         new BaseUsers(taken.authRevision(), now.member().status().getRaftAppliedIndex());
-    Optional<HistoryRecord> begun = Optional.empty();
-    if (!observed.continuesHead()) {
-      long clusterId = now.member().clusterId();
-      Catalog catalog = run.readCatalog();
-      if (taken.claimExtract(catalog, clusterId)) {
-        catalog = run.readCatalog();
-      }
-      HistoryEnds others =
-          new HistoryEnds(
-              RestoreRecordImport.adopt(run, catalog, clusterId, taken), run.workspace());
-      HistoryRelations relations =
-          new HistoryRelations(
-              others,
-              new Continuity(run.keys(), LinearizableRead.take(now.member(), run.clock())),
-              taken,
-              new HistoryRelations.Users(
-                  new LostUsers(observed, run.keys()), now.status().getRaftAppliedIndex()),
-              writer.isHeadAdopted());
-      begun =
-          Optional.of(
-              relations.record(
-                  writer.findHead(),
-                  observed.continuesParent(),
-                  writer.findRemoved(),
-                  observed.findNewHistoryCause().orElseThrow(),
-                  now.answered()));
-      run.began(begun.get());
-      new ClusterBesideRestoreCheck(run).begin(begun.get());
-      relations.problems().forEach(run::problem);
-      relations.findDoubt().ifPresent(run::noteSkipped);
-      if (writer.findHead().isPresent()) {
-        others.keep(writer.head());
-      }
-    }
+    Optional<HistoryRecord> begun =
+        observed.continuesHead() ? Optional.empty() : Optional.of(beginHistory(taken));
     List<String> rivals =
         begun.map(ConflictingHistories::of).orElseGet(() -> writer.head().rivals());
     Position position = isLinked ? writer.head().position() : taken.start(run.keys());
@@ -379,7 +377,7 @@ final class SnapshotSaver {
             begun,
             head ->
                 observed
-                    .notedIn(wantsWrites(head) ? written.into(head) : head)
+                    .notedIn(needsLastWrites(head) ? written.into(head) : head)
                     .withSurroundings(observed.surroundings().digest())
                     .withRivals(rivals)),
         slow);
@@ -393,9 +391,45 @@ final class SnapshotSaver {
     verifier.keepForBase(hashCheck, position.link());
   }
 
-  /// The last writes of a segment are preferred, since they include deletions that were compacted
-  /// since.
-  private boolean wantsWrites(Head head) {
+  /// Returns the record of a new history, which says how the cluster relates to all saved
+  /// histories.
+  private HistoryRecord beginHistory(OpenedSnapshot taken) throws IOException {
+    long clusterId = now.member().clusterId();
+    Catalog catalog = run.readCatalog();
+    if (taken.claimExtract(catalog, clusterId)) {
+      catalog = run.readCatalog();
+    }
+    HistoryEnds others =
+        new HistoryEnds(RestoreRecordImport.adopt(run, catalog, clusterId, taken), run.workspace());
+    HistoryRelations relations =
+        new HistoryRelations(
+            others,
+            new Continuity(run.keys(), LinearizableRead.take(now.member(), run.clock())),
+            taken,
+            new HistoryRelations.Users(
+                new LostUsers(observed, run.keys()), now.status().getRaftAppliedIndex()),
+            writer.isHeadAdopted());
+    HistoryRecord record =
+        relations.record(
+            writer.findHead(),
+            observed.continuesParent(),
+            writer.findRemoved(),
+            observed.findNewHistoryCause().orElseThrow(),
+            now.answered());
+    run.began(record);
+    new ClusterBesideRestoreCheck(run).begin(record);
+    relations.problems().forEach(run::problem);
+    relations.findUncomparedNote().ifPresent(run::noteSkipped);
+    if (writer.findHead().isPresent()) {
+      others.keep(writer.head());
+    }
+    return record;
+  }
+
+  /// {@return whether the head of an encrypted backup needs the digests of the last writes from the
+  /// snapshot} Digests from a segment are preferred, since they include deletions that were
+  /// compacted since.
+  private boolean needsLastWrites(Head head) {
     return run.keys().hasRecipient()
         && LastWrites.find(head).filter(last -> last.revision() == head.revision()).isEmpty();
   }

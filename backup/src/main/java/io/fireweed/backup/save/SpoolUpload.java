@@ -19,8 +19,8 @@ import java.util.Set;
 
 /// Moves the objects of a [Spool] into the store, at the start of a backup run.
 public record SpoolUpload(RunState run, Spool spool) {
-  /// Uploads the spools of the store's earlier addresses, unless their history has ended. {@return
-  /// the number of objects}
+  /// Uploads the spools that were written while the store had another address, unless a restore has
+  /// replaced their cluster. Returns the number of uploaded objects.
   public static int adopt(RunState run) throws IOException {
     BackupJob job = run.job();
     Spool.requireReadable(job.workDir(), job.cluster().name(), job.machine());
@@ -43,7 +43,10 @@ public record SpoolUpload(RunState run, Spool spool) {
     return count;
   }
 
-  /// Moves its objects into the store, unless their history has ended. {@return whether any moved}
+  /// Moves the spool's objects into the store. If a restore has replaced their cluster, the spool
+  /// is set aside instead.
+  ///
+  /// @return whether the spool had contents and was uploaded
   public boolean drain() throws IOException {
     Optional<SpooledTickCopies> spares = run.findAgentState().map(AgentState::spares);
     SequencedMap<String, ObjectName> objects =
@@ -78,7 +81,8 @@ public record SpoolUpload(RunState run, Spool spool) {
     return true;
   }
 
-  /// Makes the run continue from the end of the spool, so that it compares the cluster with that.
+  /// Makes the run continue from the spool's head, so that the cluster is compared with the last
+  /// spooled writes.
   private void handOverHead() throws IOException {
     Optional<Head> spooled = spool.findHead();
     if (spooled.isPresent()
@@ -97,22 +101,26 @@ public record SpoolUpload(RunState run, Spool spool) {
     run.workspace().keep(Head.NAME, head.label(head.written(), "").encode(run.keys()));
   }
 
-  /// A history that grows after its cluster was restored would contradict the new one.
+  /// {@return whether a restore or a recovery plan has replaced the cluster of the spooled objects}
+  /// Uploading them would then extend the old history, which would contradict the restored cluster.
   private boolean hasEnded(Set<String> paths) throws IOException {
     Catalog catalog = run.readCatalog();
     ClusterGenerations generations = new ClusterGenerations(catalog);
     for (Folder folder : catalog.folders()) {
-      Optional<Long> cluster = folder.findClusterId();
+
       if (paths.stream().anyMatch(path -> path.startsWith(folder.path()))
-          && (generations.isReplaced(folder)
-              || (cluster.isPresent()
-                  && run.job()
-                      .recoveryRecords()
-                      .isRecovered(
-                          cluster.get(), RecoveryRecords.PATIENCE, run.clock().instant())))) {
+          && (generations.isReplaced(folder) || isReplacedByPlan(folder))) {
         return true;
       }
     }
     return false;
+  }
+
+  private boolean isReplacedByPlan(Folder folder) throws IOException {
+    Optional<Long> cluster = folder.findClusterId();
+    return cluster.isPresent()
+        && run.job()
+            .recoveryRecords()
+            .isRecovered(cluster.get(), RecoveryRecords.PATIENCE, run.clock().instant());
   }
 }

@@ -8,9 +8,10 @@ import io.fireweed.format.fault.Finding;
 import io.fireweed.format.fault.NewerEtcdException;
 import java.util.List;
 
-/// Says that a newer etcd has data which cannot be backed up, until a base is stored again.
+/// The alarm that a newer etcd has data which this release cannot back up. It lasts until a full
+/// snapshot is stored again.
 ///
-/// Runs that only store segments succeed meanwhile, and would otherwise make all look well.
+/// Runs that only store segments succeed meanwhile, and would otherwise hide the problem.
 public final class UpgradeAlarm {
   public static final String TEXT =
       "the backups are incomplete, because etcd has data that this Fireweed cannot read; "
@@ -22,7 +23,8 @@ public final class UpgradeAlarm {
     return head.withAlarms(Alarm.Kind.UPGRADE, List.of(TEXT));
   }
 
-  /// Ends the alarm after a run that stored a base, and makes it a problem of any other run.
+  /// Ends the alarm about a newer etcd if the run has stored a full snapshot. Otherwise an existing
+  /// alarm is reported as a problem of the run.
   public static void review(RunState run) {
     if (run.report().base().isPresent()) {
       run.writer().change(head -> head.withAlarms(Alarm.Kind.UPGRADE, List.of()));

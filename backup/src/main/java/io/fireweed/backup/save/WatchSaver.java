@@ -1,5 +1,6 @@
 package io.fireweed.backup.save;
 
+import io.fireweed.archive.compare.Agreement;
 import io.fireweed.archive.compare.Budget;
 import io.fireweed.archive.rows.RowSource;
 import io.fireweed.archive.rows.Surroundings;
@@ -32,8 +33,9 @@ public final class WatchSaver {
   private final ObservedCluster observed;
   private final LinearizableRead now;
 
-  /// Whether a snapshot may be taken only to spare the member.
-  private boolean hasChoice;
+  /// Whether the run may switch from the watch to a snapshot merely because a snapshot costs the
+  /// member less.
+  private boolean mayPreferSnapshot;
 
   public WatchSaver(RunState run, ObservedCluster observed) {
     this.run = run;
@@ -42,26 +44,34 @@ public final class WatchSaver {
     this.now = observed.now();
   }
 
-  /// Saves new revisions and the head, if a watch is all that it takes. {@return whether it was}
+  /// Saves new revisions from a watch, and writes the head. Returns false if a snapshot or a new
+  /// history is needed instead.
   public boolean keepUp() throws IOException {
-    if (observed.continuesHead()
-        && !observed.hasOtherKeys()
-        && observed.findDoubt().isEmpty()
-        && watch().isEmpty()
-        && observed.continuesHead()) {
-      SplitCheck.noteAddresses(run, observed);
-      observed.reached();
-      writer.publish("");
-      return true;
+    if (!continuesHeadWithoutSnapshot()) {
+      return false;
     }
-    return false;
+    Optional<String> snapshotReason = watch();
+    if (snapshotReason.isPresent() || !observed.continuesHead()) {
+      return false;
+    }
+    SplitCheck.noteAddresses(run, observed);
+    observed.reached();
+    writer.publish("");
+    return true;
   }
 
-  /// Saves from a watch while that is cheap for the member. {@return why a snapshot is needed for
-  /// the rest}
+  private boolean continuesHeadWithoutSnapshot() throws IOException {
+    return observed.continuesHead()
+        && !observed.hasOtherKeys()
+        && observed.findReasonToCompareSnapshot().isEmpty();
+  }
+
+  /// Saves new revisions from a watch, as long as a watch is cheap for the member.
+  ///
+  /// @return why a snapshot is needed for the remaining revisions, if any remain
   Optional<String> catchUp() throws IOException {
     boolean hasRoom = observed.hasRoomForSnapshot();
-    hasChoice = hasRoom && new FailedBases(run.workspace()).areFew();
+    mayPreferSnapshot = hasRoom && new FailedBases(run.workspace()).areFew();
     if (!hasRoom && observed.findJournal().isEmpty()) {
       observed
           .backlog()
@@ -80,7 +90,7 @@ public final class WatchSaver {
     try {
       Optional<Journal> journal = observed.findJournal();
       if (journal.isPresent()) {
-        saveWatched(journal.get());
+        saveFromJournal(journal.get());
         return Optional.empty();
       }
       if (now.compactRevision() > saved) {
@@ -94,7 +104,7 @@ public final class WatchSaver {
         throw new SnapshotNeeded(
             "the backup was " + (now.revision() - saved) + " revisions behind");
       }
-      if (hasChoice) {
+      if (mayPreferSnapshot) {
         preferSnapshot(observed.backlog().findSnapshotReason(writer.head(), observed.leases()));
       }
       observed.leases().refresh(run.workspace());
@@ -105,16 +115,17 @@ public final class WatchSaver {
       }
     } catch (SnapshotNeeded needed) {
       noteObserved();
-      return Optional.of(needed.told());
+      return Optional.of(needed.reason());
     } catch (HistoryWriter.TickMismatch mismatch) {
       observed.revertObservation();
-      observed.readsDifferently(mismatch.revision);
+      observed.recordDifferenceAt(mismatch.revision);
       return Optional.empty();
     }
   }
 
-  /// Saves what a watch delivered before it ended, as when its member was compacted and then
-  /// defragmented. The current member is compared with those rows afterwards.
+  /// Saves the revisions that an agent's watch delivered before it ended, for example because its
+  /// member was compacted and then defragmented. The current member is compared with these rows
+  /// afterwards.
   private void saveFromEndedWatch() throws IOException {
     Optional<Anchor> ended =
         run.findAgentState().flatMap(agentState -> agentState.findBeyond(writer.head()));
@@ -130,13 +141,15 @@ public final class WatchSaver {
           new HistoryWriter.Goal(
               now, revision, Instant.EPOCH, this::surroundingsWith, () -> 0, observed.notes()));
     } catch (Journal.Gone dropped) {
-      // The hole is recorded next.
+      // The ended watch's revisions are no longer buffered. The snapshot that follows records them
+      // as a gap.
     }
   }
 
-  /// The journal already has these rows, so a compaction cannot remove them.
-  private void saveWatched(Journal journal) throws IOException {
-    if (hasChoice) {
+  /// Saves the revisions that the agent's open watch has buffered. They are already on this
+  /// machine, so a compaction cannot remove them.
+  private void saveFromJournal(Journal journal) throws IOException {
+    if (mayPreferSnapshot) {
       preferSnapshot(observed.backlog().findSnapshotReason(observed.leases()));
     }
     observed.leases().refresh(run.workspace());
@@ -151,7 +164,7 @@ public final class WatchSaver {
   }
 
   private void beforeFragments(long revision) {
-    if (hasChoice) {
+    if (mayPreferSnapshot) {
       preferSnapshot(observed.backlog().findMassChange(revision));
     }
   }
@@ -163,17 +176,20 @@ public final class WatchSaver {
   }
 
   private void saveFrom(RowSource watch) throws IOException {
-    Optional<Boolean> isSame =
+    Agreement lastRevision =
         observed.lastRow().isAt(now.member(), writer.head())
-            ? Optional.of(true)
-            : observed.continuity().hasRowsOf(writer.head(), watch);
-    if (!isSame.orElse(true)) {
-      observed.readsDifferently(writer.head().revision());
+            ? Agreement.SAME
+            : observed.continuity().compareLastRevision(writer.head(), watch);
+    if (lastRevision == Agreement.DIFFERENT) {
+      observed.recordDifferenceAt(writer.head().revision());
       return;
     }
     noteObserved();
-    if (isSame.isEmpty() && now.revision() > writer.head().revision() && !isAdvertised()) {
-      // No known row has shown that keys arrive whole at this address: a witness has to.
+    if (lastRevision == Agreement.UNKNOWN
+        && now.revision() > writer.head().revision()
+        && !isAdvertised()) {
+      // No member advertises this address, so it may be a proxy that alters keys. No saved row
+      // could be compared to rule that out, so a hash check is due at once.
       writer.change(head -> head.witnessedAt(Instant.EPOCH));
     }
     save(watch, now::compactRevisionNow);

@@ -7,19 +7,22 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 
-/// Remembers bases that the store did not take, so that a store which refuses large objects does
+/// Counts the failed uploads of full snapshots, so that a store which refuses large objects does
 /// not cost the cluster a snapshot in every run.
 public record FailedBases(Workspace workspace) {
   private static final String NAME = "failed-bases";
   private static final int TRIES_WITHOUT_PAUSE = 3;
   private static final Duration PAUSE = Duration.ofMinutes(5);
 
-  /// {@return whether too few uploads have failed to pause the next}
+  /// {@return whether so few uploads of full snapshots have failed in a row that the next may start
+  /// without a pause}
   public boolean areFew() throws IOException {
     return read().longAt(0) < TRIES_WITHOUT_PAUSE;
   }
 
-  /// @throws UnavailableException if it is too early for another snapshot
+  /// Enforces a pause after several uploads of full snapshots have failed.
+  ///
+  /// @throws UnavailableException if the pause is not over yet
   public void requireRetryDue(Instant now) throws IOException {
     Bytes noted = read();
     Duration since = Duration.between(Instant.ofEpochMilli(noted.longAt(Long.BYTES)), now).abs();
@@ -32,7 +35,8 @@ public record FailedBases(Workspace workspace) {
     }
   }
 
-  /// Counts a base as failed until it is [#stored]: the process may be killed.
+  /// Counts the upload of a full snapshot as failed in advance, because the process may be killed.
+  /// [#stored] resets the count.
   public void tried(Instant now) throws IOException {
     workspace.keep(NAME, Bytes.ofLong(read().longAt(0) + 1).plus(Bytes.ofLong(now.toEpochMilli())));
   }

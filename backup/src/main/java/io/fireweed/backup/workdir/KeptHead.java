@@ -19,29 +19,31 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/// The last head that a machine wrote to some repository or its spool, as its work directory has
-/// it.
+/// The local copy of the last head that this machine wrote to a repository or to its spool.
 ///
-/// @param folder of its [Workspace]
-/// @param spooled the last object of its history that waits in a spool
-/// @param keyId of the link key that made its digests, if its repository is encrypted
+/// @param folder the [Workspace] that holds the copy
+/// @param spooled the last object of the head's history that waits in a spool
+/// @param keyId the id of the authentication key for the head's digests, if the repository is
+///     encrypted
 public record KeptHead(
     Path folder, Head head, Optional<ObjectName> spooled, Optional<String> keyId) {
   private static final int MAX_HEAD_BYTES = 1 << 20;
 
-  /// Orders by the last contact with the cluster, because a failed run also writes its head.
+  /// Orders heads by when they last saved the cluster. The time of writing would mislead, because a
+  /// failed run also writes its head.
   public static final Comparator<KeptHead> ORDER =
       Comparator.comparing((KeptHead kept) -> kept.head().reached())
           .thenComparingLong(KeptHead::revision);
 
-  /// {@return the heads of all clusters and repositories}
+  /// {@return the heads in a work directory, for all clusters and repositories}
   ///
   /// @param unreadable gets the cause for each head or spool that exists but cannot be read
   public static List<KeptHead> all(Path workDir, Consumer<String> unreadable) {
     return allWithPrefix(workDir, "", unreadable);
   }
 
-  /// {@return the heads that one machine wrote for one cluster}
+  /// {@return the heads in a work directory that one machine wrote for one cluster, to any
+  /// repository}
   public static List<KeptHead> allOf(
       Path workDir, String cluster, String machine, Consumer<String> unreadable) {
     return allWithPrefix(workDir, BackupJob.workspacePrefix(cluster, machine), unreadable);
@@ -52,7 +54,8 @@ public record KeptHead(
     return read(() -> Optional.of(Spool.list(workDir)), unreadable).orElse(List.of()).stream()
         .filter(
             job -> String.valueOf(job.getFileName()).startsWith(prefix) && Files.isDirectory(job))
-        // Other folders, such as lost+found, are often closed to this user.
+        // Read errors are reported only for the folders of backup jobs. Other folders, such as
+        // lost+found, are often unreadable for this user.
         .flatMap(job -> of(job, BackupJob.isWorkspace(job) ? unreadable : _ -> {}).stream())
         .toList();
   }
@@ -65,7 +68,8 @@ public record KeptHead(
         .toList();
   }
 
-  /// A spool stores its head as a repository does; the work directory puts a checksum before it.
+  /// Reads a head from a local file. In a spool the file has the repository's format, while
+  /// elsewhere in the work directory it starts with a checksum.
   private static KeptHead decode(Path job, Path file, List<Path> spooled) throws IOException {
     Bytes bytes = spooled.contains(file) ? head(file) : Workspace.read(file);
     Label label = Label.decode(bytes, Head.NAME, Keys.NONE, file.toString());
@@ -90,7 +94,8 @@ public record KeptHead(
                 .thenComparing(name -> name.kind() == ObjectKind.TICK));
   }
 
-  /// {@return the head's revision, or that of later ticks in the spool}
+  /// {@return the newest revision that this machine has saved, including ticks that wait in the
+  /// spool}
   public long revision() {
     return Math.max(head.revision(), spooled.map(ObjectName::to).orElse(0L));
   }
@@ -101,12 +106,13 @@ public record KeptHead(
     }
   }
 
-  /// {@return whether that machine wrote it for that cluster}
+  /// {@return whether the given machine wrote this head for the given cluster}
   public boolean isOf(String cluster, String machine) {
     return job().startsWith(BackupJob.workspacePrefix(cluster, machine));
   }
 
-  /// {@return the name of its folder: the cluster's name and the machine's id come first}
+  /// {@return the name of the head's folder in the work directory, which starts with the cluster's
+  /// name and the machine's id}
   public String job() {
     return String.valueOf(folder.getFileName());
   }

@@ -16,8 +16,8 @@ import java.util.Optional;
 /// The users and roles of this machine's last base, without passwords. They are in the work
 /// directory, because a machine may not be able to decrypt its bases.
 ///
-/// The file is protobuf: the base's name (1), the auth revision (2), the switch (3), and a name (4)
-/// before the row of each user (5) and role (6).
+/// The file is protobuf: the base's name (1), the auth revision (2), whether authentication is
+/// enabled (3), and a name (4) before the row of each user (5) and role (6).
 public record KeptUsers(Workspace workspace) {
   private static final String NAME = "users";
 
@@ -39,7 +39,7 @@ public record KeptUsers(Workspace workspace) {
     return find(workspace.root(), base);
   }
 
-  /// The same without the lock.
+  /// Reads the local copy of a full snapshot's users and roles, without locking the work directory.
   public static Optional<Users> find(Path root, ObjectName base) throws IOException {
     ProtoReader in = new ProtoReader(Workspace.find(root.resolve(NAME)).orElse(Bytes.EMPTY), NAME);
     if (!in.next() || !in.utf8().equals(base.text())) {

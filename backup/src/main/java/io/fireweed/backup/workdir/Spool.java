@@ -31,13 +31,15 @@ import java.util.SequencedMap;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// Where objects wait on this machine while the store is away: a `file:` repository in the work
-/// directory, with the same names and keys. Nothing in it counts as archived.
+/// Holds backups on this machine while the store is unavailable. The spool is a `file:` repository
+/// in the work directory, with the same object names and keys as the real repository. Its contents
+/// do not count as backed up.
 public final class Spool {
   private static final String NAME = "spool";
   private static final String ASIDE = "spool-aside-";
 
-  /// Below the folders of the cluster, the machine and the history.
+  /// How deep objects lie in a spool: below the folders of the cluster, the machine and the
+  /// history.
   private static final int DEPTH = 4;
 
   private final Path root;
@@ -61,8 +63,7 @@ public final class Spool {
         target);
   }
 
-  /// {@return the heads and objects in the spools of a job's folder, also those that were put
-  /// aside}
+  /// {@return all paths in the spools of one backup job, including spools that were set aside}
   static List<Path> files(Path workspace) throws IOException {
     List<Path> files = new ArrayList<>();
     List<Path> level = roots(workspace);
@@ -88,7 +89,8 @@ public final class Spool {
         .toList();
   }
 
-  /// {@return nothing for a file, and for what an agent has just removed}
+  /// {@return the entries of a folder; none if the path is a file, or if an agent has just removed
+  /// the folder}
   static List<Path> list(Path folder) throws IOException {
     try (Stream<Path> entries = Files.list(folder)) {
       return entries.toList();
@@ -108,7 +110,8 @@ public final class Spool {
         .toList();
   }
 
-  /// Refuses a work directory in which a spool may hold writes that cannot be seen.
+  /// Throws if one of this machine's spools cannot be read, because the spool may hold writes that
+  /// the repository lacks.
   public static void requireReadable(Path workDir, String cluster, String machine) {
     Path place = workDir;
     try {
@@ -124,14 +127,16 @@ public final class Spool {
     }
   }
 
-  /// Copies a machine's spools into the store, without a head. An agent may be at work meanwhile.
+  /// Copies the objects in a machine's spools into the store, but not their heads. An agent may be
+  /// running meanwhile.
   ///
-  /// A store may have come back under another address, so each spool counts whose history is there.
+  /// The store may have come back under another address, so every spool is copied whose history
+  /// exists in the store.
   ///
-  /// @param folders those that are being restored. Of them a spool counts also if it was put aside,
-  ///     or was written under an earlier id of this machine
-  /// @return how many objects they had
-  /// @throws RefusedException if one cannot be read
+  /// @param folders the histories that are being restored. Their spools are copied even if they
+  ///     were set aside, or written under an earlier id of this machine
+  /// @return the number of copied objects
+  /// @throws RefusedException if a spool cannot be read
   public static int copyAll(
       Path workDir, String cluster, String machine, Repository target, List<Folder> folders)
       throws IOException {
@@ -170,7 +175,8 @@ public final class Spool {
     return spools;
   }
 
-  /// {@return the spools with which other ids of this machine have saved some folders}
+  /// {@return the spools that this machine wrote under earlier machine ids, for the ids to which
+  /// the given histories belong}
   private static List<Spool> ofOtherIds(
       Path workDir, String cluster, String machine, Repository target, List<Folder> folders)
       throws IOException {
@@ -193,7 +199,8 @@ public final class Spool {
     return spools;
   }
 
-  /// Decides by the objects, since a spool that holds only ticks has no head.
+  /// {@return whether the target repository has a history that this spool continues} The objects'
+  /// paths decide, since a spool that holds only ticks has no head.
   private boolean isOfTarget() throws IOException {
     for (String history : histories()) {
       if (!ShortListing.isEmpty(target.store(), history)) {
@@ -203,7 +210,7 @@ public final class Spool {
     return false;
   }
 
-  /// {@return the folders of its objects}
+  /// {@return the paths of the histories that have objects in this spool}
   private List<String> histories() throws IOException {
     return objects().keySet().stream()
         .map(path -> path.substring(0, path.lastIndexOf('/') + 1))
@@ -219,7 +226,8 @@ public final class Spool {
     return local.store().list("").stream().mapToLong(ObjectStore.Entry::sizeBytes).sum();
   }
 
-  /// {@return the head that goes with its objects}
+  /// {@return the head that describes the backups in this spool; empty if it is missing or
+  /// unreadable}
   public Optional<Head> findHead() throws IOException {
     return findHead(local);
   }
@@ -232,7 +240,8 @@ public final class Spool {
     }
   }
 
-  /// {@return the paths of its objects, each after the one that it goes on from}
+  /// {@return the spool's objects by path, ordered so that each object follows the object that it
+  /// continues}
   public SequencedMap<String, ObjectName> objects() throws IOException {
     SequencedMap<String, ObjectName> objects = new LinkedHashMap<>();
     local.store().list(machinePath).stream()
@@ -254,8 +263,8 @@ public final class Spool {
     return count;
   }
 
-  /// {@return false if the object is gone or damaged} Readers of the repository report the
-  /// resulting gap.
+  /// Verifies one spooled object and uploads it. Returns false if the object is gone or damaged;
+  /// readers of the repository then report the gap.
   public boolean upload(String path, ObjectName name) throws IOException {
     try {
       local.readBack(path.substring(0, path.lastIndexOf('/') + 1), name);
@@ -270,7 +279,8 @@ public final class Spool {
     }
   }
 
-  /// Renames the spool, or deletes it if the store has all of its objects.
+  /// Sets aside a spool that must not be uploaded, and returns the problem to report. If the store
+  /// already has all of its objects, the spool is deleted instead.
   public Optional<Finding> putAside(Workspace workspace, Set<String> paths, long nowMillis)
       throws IOException {
     Disk disk = workspace.disk();
@@ -298,8 +308,9 @@ public final class Spool {
     return true;
   }
 
-  /// Ticks alone have no head, and the work directory's is about to be the new cluster's. A
-  /// [KeptHead] tells whose they are.
+  /// Copies the work directory's head into a spool that has none, so that the spool's cluster can
+  /// be identified later. A spool with only ticks has no head, and the work directory's head will
+  /// soon describe the new cluster.
   private void keepHead(Workspace workspace) throws IOException {
     Optional<Bytes> last = workspace.find(Head.NAME);
     if (last.isPresent() && !local.store().exists(machinePath + Head.NAME)) {
@@ -307,12 +318,14 @@ public final class Spool {
     }
   }
 
-  /// {@return a problem for each spool that was put aside, until an operator deletes it}
+  /// {@return a problem for each spool that was set aside instead of uploaded, until an operator
+  /// deletes the spool}
   public List<Finding> asides() throws IOException {
     return asides(root.resolveSibling("")).stream().map(Spool::problemOf).toList();
   }
 
-  /// {@return the same for all of a machine's jobs for one cluster}
+  /// {@return a problem for each spool of a cluster that this machine has set aside instead of
+  /// uploading it, for any repository}
   public static List<Finding> allAside(Path workDir, String cluster, String machine)
       throws IOException {
     List<Finding> all = new ArrayList<>();

@@ -18,12 +18,14 @@ import java.util.stream.Stream;
 final class UnreadableFiles {
   private static final String PREFIX = "unreadable-";
 
-  /// Another process may hold the locks, and a spool may have the only copy of some writes.
+  /// The files that are never moved aside, even if unreadable. Another process may hold the locks,
+  /// and a spool may have the only copy of some writes.
   private static final Pattern STAYING = Pattern.compile("lock|agent|spool.*|" + PREFIX + ".*");
 
   private UnreadableFiles() {}
 
-  /// For the holder of the workspace's lock. {@return a note for the operator, if any were moved}
+  /// Renames the unreadable files in a workspace, whose lock the caller must hold. Returns a note
+  /// for the operator if any file was renamed.
   static Optional<String> moveAside(Disk disk, Path workspace) throws IOException {
     List<String> moved = new ArrayList<>();
     for (Path entry : disk.list(workspace)) {

@@ -27,25 +27,25 @@ import java.util.Optional;
 ///
 /// | name | holds |
 /// |---|---|
-/// | `head` | its own last head, which a clone with the same id cannot replace |
-/// | `adopted` | the history whose head it took from the store, until a run has succeeded |
-/// | `ended-<history>` | the last head of each of its earlier histories, for `HistoryEnds` |
-/// | `surroundings` | the leases that are known |
-/// | `lease-turn` | the last of the `LeaseTtls` that was asked for again |
-/// | `files` | what `FileSaver` has last stored |
-/// | `last-row` | a `LastRow` |
-/// | `users` | the [KeptUsers] |
+/// | `head` | this machine's last head, which a clone with the same id cannot replace |
+/// | `adopted` | the history whose head was loaded from the store, until a run has succeeded |
+/// | `ended-<history>` | the last head of each earlier history of this machine |
+/// | `surroundings` | the leases, members and alarms that the last run saw |
+/// | `lease-turn` | the last lease whose TTL was asked for again |
+/// | `files` | a description of the last backup of files |
+/// | `last-row` | the last row of a large saved revision |
+/// | `users` | the users and roles of the last base, as [KeptUsers] |
 /// | `term` | the raft term of the last run |
-/// | `members-term` | that in which the `MembershipCheck` of other machines was last read |
-/// | `ledger/` | a [RowLedger]: `start`, then a piece a segment, named by the link before it |
-/// | `look-again` | empty, unless a run is at work or the next must look for `SameNameCheck` |
+/// | `members-term` | the raft term in which other machines' member lists were last compared |
+/// | `ledger/` | a [RowLedger]: `start`, then one file per segment, named by the link before it |
+/// | `look-again` | empty, unless a run is under way or `SameNameCheck` is due |
 /// | `conflict` | the code and histories of the last `NameConflict` |
-/// | `look-beside` | empty, unless the look `ClusterBesideRestoreCheck` is due |
-/// | `vanished` | how often a snapshot was tried for the last `VanishedMembers` |
-/// | `compared` | the `InactiveMachines` that need no further look |
+/// | `look-beside` | empty, unless `ClusterBesideRestoreCheck` is due |
+/// | `vanished` | how often a snapshot was tried to explain vanished members |
+/// | `compared` | the heads of inactive machines that were already compared |
 /// | `ticked` | empty, unless ticks of this machine may be in the store |
-/// | `spool/` | the [Spool], which alone is forced |
-/// | `ticks/` | the tick that is on its way |
+/// | `spool/` | the [Spool] |
+/// | `ticks/` | the tick that is being uploaded |
 /// | `unreadable-*` | [UnreadableFiles] |
 /// | `scratch/` | the snapshot and the objects of this run |
 ///
@@ -102,7 +102,8 @@ public final class Workspace implements AutoCloseable {
         "try again when it has ended");
   }
 
-  /// {@return what the operator should know of how it was found; only once}
+  /// {@return the note about unreadable files that were moved aside when the workspace was opened}
+  /// Later calls return nothing.
   public Optional<String> takeNote() {
     Optional<String> taken = note;
     note = Optional.empty();
@@ -121,7 +122,8 @@ public final class Workspace implements AutoCloseable {
     return root.resolve("scratch");
   }
 
-  /// {@return what tells this machine from a clone with its id, unless this was cloned too}
+  /// {@return a random id that is kept in the work directory} It distinguishes this machine from a
+  /// clone with the same machine id, unless the work directory was cloned too.
   public String owner() throws IOException {
     Bytes owner = find("owner").orElse(Bytes.fromHex(HistoryRecord.newId()));
     keep("owner", owner);
@@ -132,14 +134,16 @@ public final class Workspace implements AutoCloseable {
     return find(root.resolve(name));
   }
 
-  /// Reads one of its files, for which no lock is needed.
+  /// Reads a file of the work directory without the lock. The result is empty if the file is
+  /// missing or has a wrong checksum.
   static Optional<Bytes> find(Path file) throws IOException {
     return Files.isRegularFile(file) ? verified(file) : Optional.empty();
   }
 
-  /// Reads a file as evidence, so that one which is damaged or hidden does not pass for missing.
+  /// Reads a file of the work directory for a safety check. A damaged or unreadable file throws, so
+  /// that it is not mistaken for a missing file.
   ///
-  /// @throws NoSuchFileException if it is missing
+  /// @throws NoSuchFileException if the file is missing
   static Bytes read(Path file) throws IOException {
     Optional<Bytes> content =
         Files.readAttributes(file, BasicFileAttributes.class).isRegularFile()
@@ -164,11 +168,13 @@ public final class Workspace implements AutoCloseable {
     }
   }
 
-  /// Keeps a whole ledger in place of all that was kept.
+  /// Writes a complete ledger of the saved rows to the work directory, replacing the earlier ledger
+  /// files.
   public void keepLedger(RowLedger ledger, Bytes link) throws IOException {
     keepPiece(START, ledger, link);
     if (disk.exists(root.resolve("ledger").resolve(link.toHex()))) {
-      return; // Segments have overtaken a base, and lead on from it.
+      // Segments were saved while the base was uploaded, and their ledger files are still needed.
+      return;
     }
     for (Path piece : disk.list(root.resolve("ledger"))) {
       if (!piece.endsWith(START)) {
@@ -189,7 +195,8 @@ public final class Workspace implements AutoCloseable {
     }
   }
 
-  /// Fills an empty ledger. {@return whether what was kept leads to that link}
+  /// Loads the ledger of saved rows from the work directory. If the ledger files do not lead up to
+  /// the given chain digest, deletes them and returns false.
   public boolean loadLedger(RowLedger ledger, Bytes link) throws IOException {
     boolean isWhole = readLedger(disk, root, ledger, link);
     if (!isWhole) {
@@ -198,7 +205,8 @@ public final class Workspace implements AutoCloseable {
     return isWhole;
   }
 
-  /// The same without the lock. A run that replaces a piece meanwhile only breaks the chain.
+  /// Loads the ledger of saved rows without locking the work directory. Returns false if the ledger
+  /// files do not lead up to the given chain digest, which a concurrent backup run can also cause.
   public static boolean readLedger(Disk disk, Path root, RowLedger ledger, Bytes link)
       throws IOException {
     String name = START;
@@ -216,13 +224,13 @@ public final class Workspace implements AutoCloseable {
     return Files.isReadable(root.resolve("ledger").resolve(START));
   }
 
-  /// {@return a new file in [#scratch]}
+  /// Creates an empty temporary file in the scratch folder, replacing any file of the same name.
   public DiskFile fresh(String name) throws IOException {
     disk.delete(scratch().resolve(name));
     return disk.create(scratch().resolve(name));
   }
 
-  /// Removes what a step has left in [#scratch].
+  /// Deletes the temporary files that a backup run has left in the scratch folder.
   public void emptyScratch() throws IOException {
     empty(scratch());
   }

@@ -15,7 +15,8 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The file `users` of a work directory. A release that misread it would raise a false alarm.
+/// Pins the format of the file `users` in a work directory. A release that misread the file would
+/// raise a false alarm.
 class KeptUsersGoldenTest {
   private static final String BASE =
       "base-000000000001-000000000004-1-0-00000000-" + "0".repeat(32) + ".zst";

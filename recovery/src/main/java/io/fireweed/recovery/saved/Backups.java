@@ -6,6 +6,7 @@ import io.fireweed.archive.catalog.ClusterGeneration;
 import io.fireweed.archive.catalog.ClusterGenerations;
 import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.catalog.Moment;
+import io.fireweed.archive.compare.Agreement;
 import io.fireweed.archive.object.Label;
 import io.fireweed.archive.object.ObjectKind;
 import io.fireweed.archive.object.ObjectName;
@@ -459,7 +460,9 @@ public final class Backups implements BackupView {
     // Within one chain, compare the links, which cover all earlier rows. The last rows alone may
     // match by chance, for example if they are a heartbeat.
     boolean isOneChain = saved.ticks().isEmpty() && saved.chain().needed().contains(offer.last());
-    return isOneChain ? offered.link().equals(end.link()) : offered.hasRowsOf(end).orElse(false);
+    return isOneChain
+        ? offered.link().equals(end.link())
+        : offered.compareRows(end) == Agreement.SAME;
   }
 
   /// {@return a base as a plain snapshot file, onto which a log can be replayed}

@@ -3,6 +3,7 @@ package io.fireweed.restore.plan;
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.ClusterGeneration;
 import io.fireweed.archive.catalog.Folder;
+import io.fireweed.archive.compare.Agreement;
 import io.fireweed.archive.compare.GracePeriods;
 import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.object.Position;
@@ -109,7 +110,8 @@ public record UnusedReport(Plan plan, String seat, Report report) {
       for (ObjectName name : catalog.listedAt(folder, revision()).holders(revision())) {
         try {
           Position saved = catalog.position(folder, name, revision());
-          return Optional.of(name).filter(_ -> !saved.hasRowsOf(end.orElseThrow()).orElse(true));
+          return Optional.of(name)
+              .filter(_ -> saved.compareRows(end.orElseThrow()) == Agreement.DIFFERENT);
         } catch (CorruptException | NotFoundException | RefusedException unread) {
           // Another may hold it.
         }

@@ -50,10 +50,15 @@ record SavedRows(Catalog catalog, ClusterGeneration generation, InBase inBase) {
           ? Rows.DIFFERENT
           : Rows.UNKNOWN;
     }
-    return findPosition(head.revision())
-        .flatMap(here -> here.hasRowsOf(head.position()))
-        .map(isSame -> isSame ? Rows.SAME : Rows.DIFFERENT)
-        .orElse(Rows.UNKNOWN);
+    Optional<Position> here = findPosition(head.revision());
+    if (here.isEmpty()) {
+      return Rows.UNKNOWN;
+    }
+    return switch (here.get().compareRows(head.position())) {
+      case SAME -> Rows.SAME;
+      case DIFFERENT -> Rows.DIFFERENT;
+      case UNKNOWN -> Rows.UNKNOWN;
+    };
   }
 
   private Optional<Position> findPosition(long at) throws IOException {

@@ -189,8 +189,7 @@ public final class CatchUpReader {
     /// A revision without rows cannot be compared. The folder must then have saved that revision
     /// itself, since that is how the folder was assigned to this generation.
     void requireAt(Position found, Folder folder) {
-      Agreement rows =
-          found.link().equals(at.link()) ? Agreement.SAME : Agreement.of(found.hasRowsOf(at));
+      Agreement rows = found.link().equals(at.link()) ? Agreement.SAME : found.compareRows(at);
       boolean isSame =
           found.revision() == at.revision()
               && (rows == Agreement.SAME

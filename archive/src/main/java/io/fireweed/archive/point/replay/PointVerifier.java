@@ -174,7 +174,8 @@ public record PointVerifier(
             .findFirst();
     Optional<Label> label =
         last.isPresent() ? catalog.findLabel(folder, last.get()) : Optional.empty();
-    return Agreement.of(label.map(Witness::of).flatMap(ledger::agreesWith)) == Agreement.DIFFERENT
+    return label.map(Witness::of).map(ledger::compareHash).orElse(Agreement.UNKNOWN)
+            == Agreement.DIFFERENT
         || folder
             .head()
             .filter(head -> head.revision() <= upTo && hasOtherKeys(head, ledger))

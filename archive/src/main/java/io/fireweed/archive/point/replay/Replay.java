@@ -127,7 +127,7 @@ public final class Replay implements AutoCloseable {
   /// Replays only if the first rows match a checksum of the saved rows. Returns whether they match.
   public boolean runIfEqualTo(Witness checksum, Progress progress) throws IOException {
     ledger.addUpTo(first.tx(), first.revision());
-    if (Agreement.of(ledger.agreesWith(checksum)) != Agreement.SAME) {
+    if (ledger.compareHash(checksum) != Agreement.SAME) {
       return false;
     }
     chain.witnesses().stream()

@@ -119,8 +119,7 @@ public final class TickRows {
   /// revision itself, since that is how the folder was assigned to this generation.
   private void requireJoined(Position joint, Folder folder, String where) {
     Position end = Position.of(before);
-    Agreement rows =
-        joint.link().equals(end.link()) ? Agreement.SAME : Agreement.of(joint.hasRowsOf(end));
+    Agreement rows = joint.link().equals(end.link()) ? Agreement.SAME : joint.compareRows(end);
     if (rows == Agreement.DIFFERENT) {
       throw new Foreign();
     }

@@ -55,7 +55,7 @@ public final class WitnessResults {
 
   public void compare(ObjectName name, Witness witness, RowLedger ledger, String where) {
     handled.add(name);
-    Agreement rows = Agreement.of(ledger.agreesWith(witness));
+    Agreement rows = ledger.compareHash(witness);
     if (rows == Agreement.UNKNOWN) {
       return;
     }

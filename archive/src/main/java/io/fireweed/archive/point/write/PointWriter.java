@@ -228,7 +228,7 @@ public record PointWriter(
     // The witnesses were compared with the ledger, so the file must match the ledger. If no key is
     // live, a different hash proves nothing.
     if (hash.hashRevision() != revision
-        || Agreement.of(made.ledger().agreesWith(witnessOf(hash))) == Agreement.DIFFERENT) {
+        || made.ledger().compareHash(witnessOf(hash)) == Agreement.DIFFERENT) {
       throw new CorruptException(
           "%s: revision %s reads back differently than it was written (%s); the backups are unchanged"
               .formatted(written.file(), revision, hash),

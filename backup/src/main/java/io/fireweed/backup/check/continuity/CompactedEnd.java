@@ -20,16 +20,20 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/// The evidence of how some backups ended, for a cluster that has compacted their last revision. It
-/// is compared with the old rows and keys that the compaction has left in the cluster.
+/// The last state of some backups, for comparison with a cluster that has compacted their last
+/// revision. Only the old rows and keys that survived the compaction can be compared.
 ///
-/// @param stored nothing if the repository is out of reach
-/// @param kept this machine's head of those backups, whose ledger needs no identity
+/// @param stored the backups in the repository; empty if the repository is unreachable
+/// @param kept this machine's local head of the backups, whose ledger can be read without a
+///     decryption key
 public record CompactedEnd(Optional<Stored> stored, Optional<KeptHead> kept) {
-  /// @param folder the one that reaches furthest
+  /// The backups in the repository with which the cluster is compared.
+  ///
+  /// @param folder the folder that has the highest revision
   public record Stored(Catalog catalog, Folder folder) {}
 
-  /// {@return the newest objects, which identify this end}
+  /// {@return the names of the newest backup objects, under which the result of a comparison is
+  /// cached}
   List<ObjectName> lastObjects() {
     return Stream.concat(
             stored.flatMap(one -> one.folder().findNewest()).stream(),
@@ -52,14 +56,12 @@ public record CompactedEnd(Optional<Stored> stored, Optional<KeptHead> kept) {
     }
     Catalog catalog = stored.get().catalog();
     Folder folder = stored.get().folder();
-    return folder
-            .head()
-            .flatMap(LastWrites::find)
-            .filter(written -> taken.contradicts(catalog.repository().keys(), written))
-            .isPresent()
-        ? SurvivingRowCheck.Finding.DIFFERS
-        : taken.survivorsOf(
-            new SurvivingRowCheck(catalog, scratch.disk(), scratch.fresh("base.db")), folder);
+    Optional<LastWrites> written = folder.head().flatMap(LastWrites::find);
+    if (written.isPresent() && taken.contradicts(catalog.repository().keys(), written.get())) {
+      return SurvivingRowCheck.Finding.DIFFERS;
+    }
+    return taken.survivorsOf(
+        new SurvivingRowCheck(catalog, scratch.disk(), scratch.fresh("base.db")), folder);
   }
 
   private static boolean contradicts(
@@ -69,7 +71,8 @@ public record CompactedEnd(Optional<Stored> stored, Optional<KeptHead> kept) {
       return Workspace.readLedger(disk, kept.folder(), saved, head.position().link())
           && !taken.goesOnFrom(saved, head.revision());
     } catch (AccessDeniedException hidden) {
-      // That is normal for the user of a client's unit.
+      // The systemd unit of an etcd client normally runs as a user who cannot read the work
+      // directory, so denied access is not reported.
       return false;
     } catch (IOException failure) {
       unreadable.accept(FailureText.of(failure));

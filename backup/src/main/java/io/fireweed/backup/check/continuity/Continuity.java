@@ -2,6 +2,7 @@ package io.fireweed.backup.check.continuity;
 
 import io.fireweed.api.rpc.RangeResponse;
 import io.fireweed.api.rpc.mvcc.KeyValue;
+import io.fireweed.archive.compare.Agreement;
 import io.fireweed.archive.compare.Budget;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.Keys;
@@ -25,22 +26,26 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/// Checks whether a running cluster contradicts a head. The head must have been read before `now`.
+/// Checks whether a running cluster is still the cluster whose last backup a head describes. The
+/// head must have been loaded before the linearizable read `now`.
 ///
 /// A cluster contradicts a head in any of these cases:
 ///
-/// - It has another id, or its revision, raft index or auth revision has gone back. A lower raft
-///   term counts if the saved revision is compacted.
-/// - Its revision has risen by more than its raft log has entries, as after a bump.
-/// - The last saved revision has other rows. Of more than 1,000 rows, the last is enough. If the
-///   revision was compacted, the older rows that the compaction left are compared.
-/// - Its HashKV at that revision differs, which is asked in every run only of a small db. If a
-///   compaction has changed the hash, the new one is compared with the ledger; unless they agree, a
-///   snapshot is compared with the head's `living`. After a compaction at that very revision, or
-///   without `living`, the count of keys and the first keys are compared.
+/// - The cluster has another id, or its revision, raft index or auth revision has gone back. A
+///   lower raft term counts only if the saved revision is compacted.
+/// - The revision has risen by more than the raft log has entries, as after a revision bump.
+/// - The last saved revision has other rows. If it has more than 1,000 rows, a matching last row is
+///   enough. If it was compacted, the older rows that survived are compared.
+/// - The HashKV at the last saved revision differs. Only a small db is hashed in every run.
+///
+/// If a compaction has changed the hash, the new hash is compared with the ledger of saved rows.
+/// Unless they agree, a snapshot is compared with the head's digest of live keys. If the head has
+/// no such digest, or the compaction was exactly at the saved revision, the number of keys and the
+/// first keys are compared.
 public record Continuity(Keys keys, LinearizableRead now) {
 
-  /// {@return the id or counter that contradicts the head} No rows are read.
+  /// {@return why the cluster's id, revision, raft index or term shows that it is not the saved
+  /// cluster} No rows are read.
   public Optional<String> findContradiction(Head head) {
     if (now.member().clusterId() != head.clusterId()) {
       return Optional.of(
@@ -53,17 +58,20 @@ public record Continuity(Keys keys, LinearizableRead now) {
       return Optional.of(
           "the revision went back from " + head.seenRevision() + " to " + now.revision());
     }
-    // After a linearizable read a member has all that any member ever applied, restart or not.
+    // After a linearizable read, a member has every entry that any member has applied, even if it
+    // has restarted. So a lower raft index than the saved index means lost entries.
     long index = Math.max(now.status().getRaftIndex(), now.status().getRaftAppliedIndex());
     if (index < head.appliedIndex()) {
       return Optional.of("the raft index went back from " + head.appliedIndex() + " to " + index);
     }
-    // A forced member may have missed elections and no write, so rows decide while there are some.
+    // A member started with --force-new-cluster may have missed elections but no write. So a lower
+    // term counts only when the saved revision is compacted and its rows cannot be compared.
     if (now.compactRevision() > head.revision() && now.status().getRaftTerm() < head.term()) {
       return Optional.of(
           "the raft term went back from " + head.term() + " to " + now.status().getRaftTerm());
     }
-    // No entry makes more than one revision.
+    // A raft entry creates at most one revision, so only a revision bump can raise the revision by
+    // more than the log has entries.
     if (head.appliedIndex() > 0 && now.revision() - head.seenRevision() > index) {
       return Optional.of(
           "the revision rose from %d to %d in a raft log of only %d entries, as after a restore with a bump"
@@ -72,21 +80,25 @@ public record Continuity(Keys keys, LinearizableRead now) {
     return Optional.empty();
   }
 
-  /// {@return whether the member has other keys at the head's revision than a member had then}
+  /// {@return whether the member's hash of the last saved revision differs from the hash that the
+  /// backup recorded}
   public boolean hashesDifferently(Head head) {
-    return head.findFingerprint()
-        .filter(then -> then.compactRevision() == now.compactRevision())
-        .flatMap(then -> findHash(head.revision()).map(this::fingerprint).filter(then::contradicts))
-        .isPresent();
+    if (!hasComparableFingerprint(head)) {
+      return false;
+    }
+    Optional<Witness> hash = findHash(head.revision());
+    return hash.isPresent()
+        && head.findFingerprint().orElseThrow().contradicts(fingerprint(hash.get()));
   }
 
-  /// {@return whether key names or mod revisions differ from the ledger} This replaces the hash
-  /// after a compaction.
+  /// {@return whether the member's key count, or its first keys and their mod revisions, differ
+  /// from the saved rows} This check is used when a compaction has made the recorded hash useless.
   public boolean listsDifferently(Head head, Workspace workspace) throws IOException {
+    if (head.findFingerprint().isEmpty() || hasComparableFingerprint(head)) {
+      return false;
+    }
     Optional<RangeResponse> listed =
-        head.findFingerprint()
-            .filter(then -> then.compactRevision() != now.compactRevision())
-            .flatMap(_ -> now.member().findFirstKeys(head.revision(), Budget.COMPARED_KEYS));
+        now.member().findFirstKeys(head.revision(), Budget.COMPARED_KEYS);
     if (listed.isEmpty()) {
       return false;
     }
@@ -100,40 +112,43 @@ public record Continuity(Keys keys, LinearizableRead now) {
     }
   }
 
-  /// {@return whether a compaction has changed the hash since, and only a snapshot can tell}
+  /// {@return whether a compaction has made the recorded hash useless, while a snapshot of this
+  /// small db can still be compared with the last backup}
   public boolean needsSnapshot(Head head) {
     return head.findLiving().isPresent()
         && now.member().isSmall()
         && now.compactRevision() <= head.revision()
-        && !isHashable(head);
+        && !hasComparableFingerprint(head);
   }
 
-  private boolean isHashable(Head head) {
+  private boolean hasComparableFingerprint(Head head) {
     return head.findFingerprint()
         .filter(then -> then.compactRevision() == now.compactRevision())
         .isPresent();
   }
 
-  /// {@return whether the member's hash at the head's revision is that of the saved rows; nothing
-  /// if it has compacted that, or the ledger is lost}
-  public Optional<Boolean> hashesAsLedger(Head head, Workspace workspace) throws IOException {
+  /// Compares the member's hash of the last saved revision with the ledger of saved rows. The
+  /// result is unknown if the revision is compacted or the ledger is lost.
+  public Agreement compareHashWithLedger(Head head, Workspace workspace) throws IOException {
     try (RowLedger saved = new RowLedger()) {
       return workspace.loadLedger(saved, head.position().link())
-          ? now.member().findHash(head.revision()).flatMap(saved::agreesWith)
-          : Optional.empty();
+          ? now.member().findHash(head.revision()).map(saved::compareHash).orElse(Agreement.UNKNOWN)
+          : Agreement.UNKNOWN;
     }
   }
 
-  /// {@return whether the revisions before the head's last differ} They are watched only if no hash
-  /// covers them.
+  /// {@return whether the revisions just before the last saved revision differ between the member
+  /// and the backup} The member is asked for them only if no hash covers them.
   public boolean hasOtherRecentRevisions(Head head) throws IOException {
-    return !(isHashable(head) && now.member().isSmall())
+    return !(hasComparableFingerprint(head) && now.member().isSmall())
         && new RecentRevisions(keys, head).differAt(now);
   }
 
-  /// {@return a digest of all keys at a revision, unless the next member that answers has another}
+  /// {@return a digest of all keys at a revision; empty if a second member reports a different
+  /// hash}
   ///
-  /// The digest of a damaged member would later make the healthy ones look like another cluster.
+  /// Recording the digest of a damaged member would later make the healthy members look like
+  /// another cluster.
   public Optional<Head.Fingerprint> findFingerprint(LiveCluster cluster, long revision) {
     return findHash(revision)
         .map(this::fingerprint)
@@ -147,7 +162,8 @@ public record Continuity(Keys keys, LinearizableRead now) {
                     .allMatch(own::equals));
   }
 
-  /// Hashing a large db is expensive, and the hash of a db without keys is not stable.
+  /// {@return the member's hash, if its db is small and has keys} Hashing a large db is expensive,
+  /// and the hash of a db without keys is not stable.
   private Optional<Witness> findHash(long revision) {
     AnsweringMember member = now.member();
     return member.isSmall() && member.findKeyCount(revision).orElse(0L) > 0
@@ -159,35 +175,38 @@ public record Continuity(Keys keys, LinearizableRead now) {
     return Head.Fingerprint.of(keys, hash.compactRevision(), hash.hash());
   }
 
-  /// {@return whether the head's last revision reads as it did; nothing if it cannot be read}
-  public Optional<Boolean> hasRowsOf(Head head, RowSource rows) throws IOException {
+  /// Compares the last saved revision with the same revision in a source of rows. The result is
+  /// unknown if the source no longer has the revision.
+  public Agreement compareLastRevision(Head head, RowSource rows) throws IOException {
     return Chain.tip(keys, rows, head.revision(), now::compactRevisionNow)
-        .hasRowsOf(head.position());
+        .compareRows(head.position());
   }
 
-  /// {@return whether the cluster continues a head, by all available evidence; nothing if unknown}
+  /// Compares the cluster with the last backup of a history, by counters, hashes, members and rows.
   ///
-  /// @param taken spares the member a watch from far behind
-  public Optional<Boolean> continues(Head head, OpenedSnapshot taken) throws IOException {
+  /// @param taken a snapshot of the cluster, which spares the member a watch of old revisions
+  public Agreement compareWith(Head head, OpenedSnapshot taken) throws IOException {
     if (findContradiction(head).isPresent()
         || hashesDifferently(head)
         || vanishedSince(head).findUnknownTo(taken).isPresent()) {
-      return Optional.of(false);
+      return Agreement.DIFFERENT;
     }
-    if (head.revision() <= taken.revision()) {
-      return taken.hasOtherLiveKeys(keys, head) || new RecentRevisions(keys, head).differIn(taken)
-          ? Optional.of(false)
-          : taken.tip(keys, head.revision()).hasRowsOf(head.position());
+    if (head.revision() > taken.revision()) {
+      return compareByWatch(head.position());
     }
-    return hasRowsByWatch(head.position());
+    if (taken.hasOtherLiveKeys(keys, head) || new RecentRevisions(keys, head).differIn(taken)) {
+      return Agreement.DIFFERENT;
+    }
+    return taken.tip(keys, head.revision()).compareRows(head.position());
   }
 
-  /// {@return whether a watch gives that revision as it was saved; nothing if it cannot}
-  public Optional<Boolean> hasRowsByWatch(Position saved) throws IOException {
+  /// Reads a saved revision again from a watch, and compares its rows. The result is unknown if the
+  /// watch cannot deliver the revision.
+  public Agreement compareByWatch(Position saved) throws IOException {
     try (WatchRows rows = new WatchRows(now, saved)) {
-      return Chain.tip(keys, rows, saved.revision(), now::compactRevisionNow).hasRowsOf(saved);
+      return Chain.tip(keys, rows, saved.revision(), now::compactRevisionNow).compareRows(saved);
     } catch (SnapshotNeeded unknown) {
-      return Optional.empty();
+      return Agreement.UNKNOWN;
     }
   }
 
@@ -195,7 +214,8 @@ public record Continuity(Keys keys, LinearizableRead now) {
     return VanishedMembers.since(head, LiveCluster.listedBy(now.member()));
   }
 
-  /// {@return whether its cluster had written nothing, so that no row tells it from another}
+  /// {@return whether the saved cluster had no writes yet, so that no row distinguishes it from
+  /// another cluster}
   public static boolean isOfEmptyCluster(Head head) {
     return head.revision() <= 1;
   }

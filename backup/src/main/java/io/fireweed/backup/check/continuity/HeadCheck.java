@@ -2,6 +2,7 @@ package io.fireweed.backup.check.continuity;
 
 import io.fireweed.api.rpc.StatusResponse;
 import io.fireweed.archive.catalog.SurvivingRowCheck;
+import io.fireweed.archive.compare.Agreement;
 import io.fireweed.archive.compare.Budget;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.Keys;
@@ -23,16 +24,17 @@ import java.io.IOException;
 import java.util.Iterator;
 import java.util.Optional;
 
-/// Compares a running member with a head as a backup would, but saves nothing.
+/// Checks whether a running member belongs to the cluster that was backed up. It makes the same
+/// comparisons as a backup run, but saves nothing.
 public final class HeadCheck {
 
   static final String USERS_GONE = "changes of users or roles are gone";
 
   private HeadCheck() {}
 
-  /// {@return why its cluster is not the one that was saved}
+  /// {@return why the member's cluster is not the cluster that was saved}
   ///
-  /// @param head read before this call
+  /// @param head the state of the last backup, loaded before this call
   /// @throws Fault if the member does not answer
   public static Optional<String> findContradiction(
       EtcdClient client,
@@ -49,15 +51,15 @@ public final class HeadCheck {
         status,
         now -> {
           Continuity continuity = new Continuity(keys, now);
-          Optional<String> plain = continuity.findContradiction(head);
-          if (plain.isEmpty() && lacksUsers(now.member(), head, keys)) {
+          Optional<String> byCounters = continuity.findContradiction(head);
+          if (byCounters.isEmpty() && lacksUsers(now.member(), head, keys)) {
             return Optional.of(USERS_GONE);
           }
-          if (plain.isPresent()) {
-            return plain;
+          if (byCounters.isPresent()) {
+            return byCounters;
           }
           if (continuity.hashesDifferently(head)
-              || !watches(continuity, head.position()).orElse(true)) {
+              || compareIfWatchable(continuity, head.position()) == Agreement.DIFFERENT) {
             return Optional.of("revision " + head.revision() + " reads differently");
           }
           return continuity.hasOtherRecentRevisions(head)
@@ -66,7 +68,7 @@ public final class HeadCheck {
         });
   }
 
-  /// {@return why the cluster of a job is not the one that its machine has saved last}
+  /// {@return why the cluster at a job's endpoints is not the cluster that this machine saved last}
   ///
   /// @throws Fault if no member answers
   public static Optional<String> findContradiction(BackupJob job) throws IOException {
@@ -100,7 +102,7 @@ public final class HeadCheck {
     }
   }
 
-  /// {@return whether its cluster has other rows than the ticks}
+  /// {@return whether the member has other rows than the ticks with which a history ends}
   ///
   /// @throws Fault if the member does not answer
   public static boolean contradicts(
@@ -109,19 +111,22 @@ public final class HeadCheck {
     return ask(client, endpoint, status, now -> tick.isContradictedBy(now, keys));
   }
 
-  /// {@return whether its cluster has those rows; nothing if they are compacted or too far back}
+  /// Compares a saved revision with the member's rows of the same revision. The result is unknown
+  /// if the revision is compacted, not yet reached, or too old to watch.
   ///
   /// @throws Fault if the member does not answer
-  public static Optional<Boolean> hasRowsOf(
+  public static Agreement compareRows(
       EtcdClient client, Endpoint endpoint, StatusResponse status, Position position, Keys keys)
       throws IOException {
-    return ask(client, endpoint, status, now -> watches(new Continuity(keys, now), position));
+    return ask(
+        client, endpoint, status, now -> compareIfWatchable(new Continuity(keys, now), position));
   }
 
-  /// {@return whether its cluster had the rows of a db at that db's revision; nothing if compacted}
+  /// Compares a db with the member's hash at the db's revision. The result is unknown if the member
+  /// has compacted the revision or has not reached it.
   ///
   /// @throws Fault if the member does not answer
-  public static Optional<Boolean> hashesAs(
+  public static Agreement compareHash(
       EtcdClient client, Endpoint endpoint, StatusResponse status, ReadTx db) throws IOException {
     long revision = HashKv.currentRevision(db);
     return ask(
@@ -132,16 +137,17 @@ public final class HeadCheck {
           Optional<Witness> hash =
               now.revision() < revision ? Optional.empty() : now.member().findHash(revision);
           if (hash.isEmpty()) {
-            return Optional.empty();
+            return Agreement.UNKNOWN;
           }
           try (RowLedger rows = new RowLedger()) {
             rows.addAll(db);
-            return rows.agreesWith(hash.get());
+            return rows.compareHash(hash.get());
           }
         });
   }
 
-  /// {@return how its cluster compares with backups whose last revision it has compacted}
+  /// Compares the member with backups whose last revision it has compacted, by the rows that
+  /// survived the compaction.
   ///
   /// @throws Fault if the member does not answer
   public static SurvivingRowCheck.Finding survivorsOf(
@@ -152,6 +158,21 @@ public final class HeadCheck {
       SnapshotCheck bySnapshot)
       throws IOException {
     return ask(client, endpoint, status, now -> bySnapshot.survivorsOf(now, end));
+  }
+
+  public static Optional<Boolean> hasRowsOf(
+      EtcdClient client, Endpoint endpoint, StatusResponse status, Position position, Keys keys)
+      throws IOException {
+    return isSame(compareRows(client, endpoint, status, position, keys));
+  }
+
+  public static Optional<Boolean> hashesAs(
+      EtcdClient client, Endpoint endpoint, StatusResponse status, ReadTx db) throws IOException {
+    return isSame(compareHash(client, endpoint, status, db));
+  }
+
+  private static Optional<Boolean> isSame(Agreement rows) {
+    return rows == Agreement.UNKNOWN ? Optional.empty() : Optional.of(rows == Agreement.SAME);
   }
 
   private interface Question<T> {
@@ -170,20 +191,21 @@ public final class HeadCheck {
   }
 
   private static boolean lacksUsers(AnsweringMember member, Head head, Keys keys) {
-    return head.findAuthRevision()
-        .filter(saved -> saved > 1 && !member.status().getVersion().startsWith("3.4."))
-        .filter(saved -> AuthState.areLost(head, saved, member, keys))
-        .isPresent();
+    long saved = head.findAuthRevision().orElse(0L);
+    if (saved <= 1 || member.status().getVersion().startsWith("3.4.")) {
+      return false;
+    }
+    return AuthState.areLost(head, saved, member, keys);
   }
 
-  private static Optional<Boolean> watches(Continuity continuity, Position saved)
+  private static Agreement compareIfWatchable(Continuity continuity, Position saved)
       throws IOException {
     LinearizableRead now = continuity.now();
     if (now.compactRevision() > saved.revision()
         || now.revision() < saved.revision()
         || now.revision() - saved.revision() > Budget.WATCHED_REVISIONS) {
-      return Optional.empty();
+      return Agreement.UNKNOWN;
     }
-    return continuity.hasRowsByWatch(saved);
+    return continuity.compareByWatch(saved);
   }
 }

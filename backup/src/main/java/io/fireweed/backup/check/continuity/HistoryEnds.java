@@ -4,6 +4,7 @@ import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.catalog.SurvivingRowCheck;
 import io.fireweed.archive.catalog.TickRun;
+import io.fireweed.archive.compare.Agreement;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.Label;
 import io.fireweed.archive.object.ObjectName;
@@ -24,13 +25,15 @@ import java.util.Optional;
 public record HistoryEnds(Catalog catalog, Workspace workspace) {
   private static final String ENDED = "ended-";
 
-  /// Keeps the last head of a history: it is read without an identity, and knows more than rows.
+  /// Keeps the last head of an ended history in the work directory. Unlike the backups, a head can
+  /// be read without a decryption key, and it also records counters and members.
   public void keep(Head last) throws IOException {
     workspace.keep(
         ENDED + last.history(), last.label(last.written(), "").encode(catalog.repository().keys()));
   }
 
-  /// {@return the head of a folder, or the last one that this machine had of it}
+  /// {@return the head of a history from the repository, or else this machine's local copy if the
+  /// copy is up to date}
   public Optional<Head> findHead(Folder folder) throws IOException {
     if (folder.head().isPresent() || folder.record().isEmpty()) {
       return folder.head();
@@ -48,7 +51,8 @@ public record HistoryEnds(Catalog catalog, Workspace workspace) {
     }
   }
 
-  /// {@return its last saved revision, if a head or an object that can be read tells of it}
+  /// {@return the last saved revision of a history with its digests; empty if neither a head nor
+  /// the newest object can be read}
   public Optional<Position> findPosition(Folder folder) throws IOException {
     return findPosition(folder, findHead(folder));
   }
@@ -60,25 +64,29 @@ public record HistoryEnds(Catalog catalog, Workspace workspace) {
         : catalog.findLabel(folder, last.get()).map(Position::of);
   }
 
-  /// {@return whether a snapshot has the last writes of a folder, including its ticks}
+  /// Checks whether a snapshot contains the last writes that a history has saved, including its
+  /// ticks.
   ///
-  /// The last revision is compared. If it was compacted, the rows that the compaction left are
-  /// compared.
+  /// The history's last revision is compared. If the snapshot has compacted that revision, the rows
+  /// that survived are compared.
   public SurvivingRowCheck.Finding compare(Folder folder, OpenedSnapshot taken) throws IOException {
     if (folder.findNewest().filter(name -> name.to() > taken.revision()).isPresent()) {
       return SurvivingRowCheck.Finding.UNSHOWN;
     }
     Optional<Head> head = findHead(folder);
-    // A head may lag behind its folder.
+    // A head may be older than the newest object of its history, and is then ignored.
     Optional<Position> end =
         findPosition(folder, head.filter(one -> one.revision() == folder.savedRevision()))
             .filter(one -> one.revision() <= taken.revision());
-    Optional<Boolean> hasTip =
+    Agreement lastRevision =
         end.isPresent()
-            ? taken.tip(catalog.repository().keys(), end.get().revision()).hasRowsOf(end.get())
-            : Optional.empty();
-    if (hasTip.isPresent() && !(hasTip.get() && hasCompactedTicks(folder, taken))) {
-      return hasTip.get() ? SurvivingRowCheck.Finding.HAS_END : SurvivingRowCheck.Finding.DIFFERS;
+            ? taken.tip(catalog.repository().keys(), end.get().revision()).compareRows(end.get())
+            : Agreement.UNKNOWN;
+    if (lastRevision == Agreement.DIFFERENT) {
+      return SurvivingRowCheck.Finding.DIFFERS;
+    }
+    if (lastRevision == Agreement.SAME && !hasCompactedTicks(folder, taken)) {
+      return SurvivingRowCheck.Finding.HAS_END;
     }
     if (lacksLastWrites(folder, taken)) {
       return SurvivingRowCheck.Finding.DIFFERS;
@@ -88,7 +96,7 @@ public record HistoryEnds(Catalog catalog, Workspace workspace) {
             new SurvivingRowCheck(
                 catalog, workspace.disk(), workspace.scratch().resolve("ended.db")),
             folder);
-    return found == SurvivingRowCheck.Finding.UNSHOWN && hasTip.isPresent()
+    return found == SurvivingRowCheck.Finding.UNSHOWN && lastRevision == Agreement.SAME
         ? SurvivingRowCheck.Finding.HAS_LAST_OBJECT
         : found;
   }
@@ -100,7 +108,8 @@ public record HistoryEnds(Catalog catalog, Workspace workspace) {
         .isPresent();
   }
 
-  /// {@return whether a folder ends in ticks, of which a snapshot no longer has all rows}
+  /// {@return whether a history ends in ticks whose revisions the snapshot has at least partly
+  /// compacted}
   public static boolean hasCompactedTicks(Folder folder, OpenedSnapshot taken) {
     return taken.compactRevision() > folder.savedRevision()
         && TickRun.findAfter(List.of(folder), folder.savedRevision()).isPresent();

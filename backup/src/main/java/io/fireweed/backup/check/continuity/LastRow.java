@@ -12,10 +12,12 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 
-/// Recognizes a large last revision by its last row, so that the next run need not fetch it again.
+/// Remembers the last row of a large saved revision, so that the next run can recognize the cluster
+/// without fetching the whole revision again.
 ///
-/// The work directory keeps the link of the revision, the SHA-256 of the row's value (zeros for a
-/// deletion) and its key. What does not fit is no contradiction: the whole revision decides then.
+/// The work directory keeps the revision's chain digest, the SHA-256 of the row's value (zeros for
+/// a deletion) and the row's key. A mismatch proves nothing: the run then compares the whole
+/// revision.
 public final class LastRow {
   private static final String NAME = "last-row";
   private static final int MANY_ROWS = 1000;
@@ -31,7 +33,7 @@ public final class LastRow {
     this.workspace = workspace;
   }
 
-  /// {@return the same rows, of which this notes the last}
+  /// Wraps a source of rows, in order to remember the last row that is read from the source.
   public RowSource noting(RowSource source) {
     return (asked, sink) -> {
       revision = 0;
@@ -47,7 +49,8 @@ public final class LastRow {
     };
   }
 
-  /// Keeps it for the next run, if the head ends at the revision that was read last.
+  /// Writes the remembered row to the work directory, if the row belongs to the last saved revision
+  /// and that revision is large.
   public void keep(Head head) throws IOException {
     if (revision == head.revision() && rowCount > MANY_ROWS) {
       Row row = last.orElseThrow();
@@ -56,7 +59,8 @@ public final class LastRow {
     }
   }
 
-  /// {@return whether one is kept for the head's revision, and the member has it there}
+  /// {@return whether the last row of the last saved revision was remembered, and the member has
+  /// the same row}
   public boolean isAt(AnsweringMember member, Head head) throws IOException {
     Bytes link = head.position().link();
     Optional<Bytes> kept = workspace.find(NAME).filter(bytes -> bytes.startsWith(link));

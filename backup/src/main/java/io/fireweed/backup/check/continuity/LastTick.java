@@ -21,15 +21,16 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 
-/// The tick with which a history ends. Its name tells a cluster from a copy that was made after the
-/// last segment, and has written something else since.
+/// The last tick (temporary increment) of a history. The digests in the tick's name distinguish the
+/// saved cluster from a copy that was made after the last segment and has since accepted other
+/// writes.
 ///
-/// The cluster's rows since the head must give the link in that name. If a compaction has taken
-/// some of them, only the tip is compared.
+/// The cluster's rows since the head must produce the chain digest in the name. If some of these
+/// rows are compacted, only the tick's last revision is compared.
 ///
-/// @param from the head, if the tick's link goes on from there and so stands for all rows between
+/// @param from the head's position, if the tick's chain starts there and so covers all rows between
 public record LastTick(ObjectName name, Optional<Position> from) {
-  /// {@return the last tick of a folder, unless its head or a base is as far}
+  /// {@return the last tick of a history, if the tick reaches beyond the history's regular backups}
   public static Optional<LastTick> find(Folder folder) {
     return folder.all(ObjectKind.TICK).reversed().stream()
         .findFirst()
@@ -42,7 +43,8 @@ public record LastTick(ObjectName name, Optional<Position> from) {
         .or(() -> findWithoutHead(folder));
   }
 
-  /// A run that died between a segment and its head has left that segment like a tick.
+  /// Finds a last segment that the head does not name, because its run died before writing the
+  /// head. Such a segment is compared in the same way as a tick.
   private static Optional<LastTick> findWithoutHead(Folder folder) {
     Optional<Head> head = folder.head().filter(one -> one.revision() < folder.savedRevision());
     return head.flatMap(_ -> new ChainIndex(folder).findFurthest())
@@ -53,7 +55,8 @@ public record LastTick(ObjectName name, Optional<Position> from) {
         .map(route -> new LastTick(route.needed().getLast(), head.map(Head::position)));
   }
 
-  /// A base after a hole begins another chain than the ticks before it have.
+  /// {@return whether an unbroken chain of digests leads from the head to a tick} A full snapshot
+  /// after a gap begins a new chain, to which earlier ticks do not belong.
   private static boolean leadsTo(ObjectName tick, Head head, Folder folder) {
     return head.revision() == folder.savedRevision()
         && TickRun.findAfter(List.of(folder), head.revision())
@@ -65,7 +68,8 @@ public record LastTick(ObjectName name, Optional<Position> from) {
             .isPresent();
   }
 
-  /// {@return whether a member has other rows; false if they are compacted or too far back}
+  /// {@return whether the member has other rows than this tick; false if the rows are compacted or
+  /// too old to watch}
   public boolean isContradictedBy(LinearizableRead now, Keys keys) throws IOException {
     long oldest = Math.max(now.compactRevision(), now.revision() - Budget.WATCHED_REVISIONS);
     if (name.to() <= oldest || name.to() > now.revision()) {
@@ -79,7 +83,9 @@ public record LastTick(ObjectName name, Optional<Position> from) {
     }
   }
 
-  /// @param taken spares the member a watch, if it has that revision
+  /// {@return whether the cluster has other rows than this tick}
+  ///
+  /// @param taken a snapshot, which is read instead of a watch if it has the tick's revision
   public boolean isContradictedBy(LinearizableRead now, Keys keys, OpenedSnapshot taken)
       throws IOException {
     return name.to() > taken.revision()
@@ -87,7 +93,8 @@ public record LastTick(ObjectName name, Optional<Position> from) {
         : differs(start(taken.compactRevision()), taken.rows(), keys, taken::compactRevision);
   }
 
-  /// {@return the head; without a link the revision before the last, which leaves only its tip}
+  /// {@return the position after which rows are compared with the tick} That is the head's position
+  /// if its revision can still be read. Otherwise only the tick's last revision is compared.
   private Position start(long oldest) {
     return from.filter(head -> head.revision() >= oldest)
         .orElse(new Position(name.to() - 1, Bytes.EMPTY, Bytes.EMPTY, Bytes.EMPTY));
@@ -101,8 +108,12 @@ public record LastTick(ObjectName name, Optional<Position> from) {
         return false;
       }
     }
-    return compactRevision.getAsLong() <= start.revision()
-        && (name.contradicts(chain.position().tip())
-            || !(start.link().isEmpty() || chain.link().toHex().startsWith(name.end().link())));
+    if (compactRevision.getAsLong() > start.revision()) {
+      return false;
+    }
+    if (name.contradicts(chain.position().tip())) {
+      return true;
+    }
+    return !start.link().isEmpty() && !chain.link().toHex().startsWith(name.end().link());
   }
 }

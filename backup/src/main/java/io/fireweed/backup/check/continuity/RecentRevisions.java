@@ -15,12 +15,13 @@ import io.fireweed.format.wire.Bytes;
 import java.io.IOException;
 import java.util.stream.LongStream;
 
-/// Compares the revisions before a head's last with the tips in that head. The last alone may be a
-/// heartbeat, which reads alike in a cluster and its old copy.
+/// Compares the revisions just before the last saved revision with their digests in the head. The
+/// last revision alone may be a client's heartbeat, which looks the same in a cluster and in an old
+/// copy of it.
 record RecentRevisions(Keys keys, Head head) {
 
-  /// {@return whether they differ at a member; false if they are compacted or too expensive to
-  /// fetch}
+  /// {@return whether the member's recent revisions differ from the saved revisions; false if they
+  /// are compacted or too expensive to fetch}
   boolean differAt(LinearizableRead now) throws IOException {
     long from =
         start(
@@ -48,7 +49,9 @@ record RecentRevisions(Keys keys, Head head) {
     return differ(start(taken.compactRevision(), Tips.MAX_COUNT), taken.rows());
   }
 
-  /// Rows that a damaged member gave are followed by a base, so those before one do not count.
+  /// {@return the revision after which the comparison starts} Revisions before the last full
+  /// snapshot are left out, because that snapshot may have been taken to replace rows from a
+  /// damaged member.
   private long start(long compactRevision, int count) {
     return head.findBaseWanted().isPresent()
         ? head.revision()

@@ -21,22 +21,25 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/// Finds the users and roles of a head's base. An old copy of the cluster can pass the saved auth
-/// revision with different changes, so the revision alone does not reveal it.
+/// Compares a cluster's users and roles with those in the last full snapshot. An old copy of the
+/// cluster can pass the saved auth revision with different changes, so the revision alone does not
+/// reveal the copy.
 ///
-/// Each change adds or removes one thing, and raises the auth revision by one. So a snapshot that
-/// differs from the saved users in more things than its auth revision has risen by is of another
-/// history.
+/// Each change adds or removes one item, and raises the auth revision by one. So if the users
+/// differ in more items than the auth revision has risen by, the cluster does not descend from the
+/// backup.
 ///
-/// @param stored nothing if the repository is out of reach
-/// @param work the folder of a `Workspace`, which may have them as [KeptUsers]
+/// @param stored where the full snapshot is; empty if the repository is unreachable
+/// @param work the folder of a `Workspace`, which may hold a local copy as [KeptUsers]
 public record SavedUsers(Optional<Stored> stored, Optional<Path> work) {
-  /// @param path of the head's history
+  /// Where the full snapshot with the saved users is stored.
+  ///
+  /// @param path the folder of its history in the repository
   public record Stored(Repository repository, String path) {}
 
-  /// {@return whether a later snapshot is shown to lack changes of them}
+  /// {@return whether the users of a later snapshot provably lack changes that were backed up}
   ///
-  /// @throws Fault if that takes the base, and it cannot be read
+  /// @throws Fault if the saved full snapshot is needed and cannot be read
   public boolean areLostIn(Users later, Head head) throws IOException {
     if (head.findBaseUsers().filter(saved -> saved.areBeyond(later.revision())).isPresent()) {
       return true;
@@ -52,7 +55,8 @@ public record SavedUsers(Optional<Stored> stored, Optional<Path> work) {
     return saved.filter(then -> !then.mayLeadTo(later, Users.Passwords.UNKNOWN)).isPresent();
   }
 
-  /// {@return whether there are any, and an auth revision is beyond theirs}
+  /// {@return whether users or roles had been set up in the last full snapshot, and the given auth
+  /// revision is higher than the snapshot's}
   static boolean arePassedBy(long authRevision, Head head) {
     return head.findBaseUsers()
         .filter(saved -> saved.areBeyond(0) && saved.authRevision() < authRevision)
@@ -63,7 +67,7 @@ public record SavedUsers(Optional<Stored> stored, Optional<Path> work) {
     try {
       return work.isEmpty() ? Optional.empty() : KeptUsers.find(work.get(), head.base());
     } catch (AccessDeniedException hidden) {
-      // The user of a client's unit may not look there.
+      // The systemd unit of an etcd client may run as a user who cannot read the work directory.
       return Optional.empty();
     }
   }

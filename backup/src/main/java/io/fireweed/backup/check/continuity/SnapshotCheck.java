@@ -31,9 +31,9 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 
-/// Compares a snapshot with the backups where no call gives enough evidence: after a compaction,
-/// for [VanishedMembers], and for [SavedUsers]. Results are cached, since a waiting command asks
-/// often.
+/// Downloads a member's snapshot and compares it with the backups, where ordinary calls give too
+/// little evidence: after a compaction, after members have vanished, and after users have changed.
+/// Results are cached, since a waiting command asks often.
 public final class SnapshotCheck {
   private static final Duration SMALL_LIMIT = Duration.ofMinutes(2);
   private static final Duration LARGE_LIMIT = Duration.ofMinutes(30);
@@ -42,7 +42,8 @@ public final class SnapshotCheck {
   private final Map<Question, SurvivingRowCheck.Finding> survivors = new ConcurrentHashMap<>();
   private final Set<String> unchecked = new ConcurrentSkipListSet<>();
 
-  /// A member that was put back from a copy since has held an election.
+  /// The key under which a comparison is cached. It includes the raft term, because a member that
+  /// is restarted on an old copy holds an election and must be compared again.
   private record Question(Endpoint endpoint, long term, List<ObjectName> end) {
     Question(LinearizableRead now, List<ObjectName> end) {
       this(now.member().endpoint(), now.status().getRaftTerm(), end);
@@ -53,7 +54,7 @@ public final class SnapshotCheck {
     T of(OpenedSnapshot taken, Scratch scratch) throws IOException;
   }
 
-  /// {@return the comparisons that were due, and could not be made}
+  /// {@return a message for each comparison with the backups that was needed but could not be made}
   public List<String> unchecked() {
     return List.copyOf(unchecked);
   }
@@ -123,26 +124,28 @@ public final class SnapshotCheck {
 
   private SurvivingRowCheck.Finding compare(LinearizableRead now, CompactedEnd end)
       throws IOException {
-    return end.isReadable() && hasRoom(now)
-        ? bySnapshot(
-            now,
-            (taken, scratch) ->
-                end.compare(
-                    taken,
-                    scratch,
-                    cause ->
-                        unchecked.add(
-                            "the cluster was not compared with the keys that this machine saved last: "
-                                + cause)),
-            SurvivingRowCheck.Finding.UNSHOWN)
-        : SurvivingRowCheck.Finding.UNSHOWN;
+    if (!end.isReadable() || !hasRoom(now)) {
+      return SurvivingRowCheck.Finding.UNSHOWN;
+    }
+    return bySnapshot(
+        now,
+        (taken, scratch) ->
+            end.compare(
+                taken,
+                scratch,
+                cause ->
+                    unchecked.add(
+                        "the cluster was not compared with the keys that this machine saved last: "
+                            + cause)),
+        SurvivingRowCheck.Finding.UNSHOWN);
   }
 
   private Optional<String> compare(
       Continuity continuity, Head head, SavedUsers saved, VanishedMembers vanished)
       throws IOException {
     AnsweringMember member = continuity.now().member();
-    // Before the snapshot, whose auth revision then shows a change meanwhile.
+    // The users and roles are listed before the snapshot is taken, so that the snapshot's auth
+    // revision reveals any change in between.
     Optional<Bytes> lists =
         head.findBaseUsers()
             .filter(users -> users.areBeyond(0) && AuthState.isFromLists(head.accounts()))
@@ -156,9 +159,10 @@ public final class SnapshotCheck {
                   .isPresent()) {
             return Optional.of(HeadCheck.USERS_GONE);
           }
-          return Optional.of("it has other keys or values at revision " + head.revision())
-              .filter(_ -> taken.hasOtherLiveKeys(continuity.keys(), head))
-              .or(() -> vanished.findUnknownTo(taken));
+          if (taken.hasOtherLiveKeys(continuity.keys(), head)) {
+            return Optional.of("it has other keys or values at revision " + head.revision());
+          }
+          return vanished.findUnknownTo(taken);
         },
         Optional.of("the db of " + member + " is damaged, and cannot be compared"));
   }
@@ -167,7 +171,8 @@ public final class SnapshotCheck {
     try {
       return saved.areLostIn(now, head);
     } catch (CorruptException | NotFoundException | RefusedException unread) {
-      // Encrypted, archived or damaged: no waiting would change that.
+      // The saved full snapshot is encrypted, archived or damaged. Retrying would not help, so the
+      // comparison of users is reported as skipped.
       noteUnchecked(FailureText.of(unread));
       return false;
     }
@@ -195,7 +200,8 @@ public final class SnapshotCheck {
     }
   }
 
-  /// {@return whether as many changes have led to other users}
+  /// {@return whether the cluster has the same auth revision as the last full snapshot, but other
+  /// users or roles}
   private static boolean hasOtherLists(Head head, Bytes lists, Users now, Keys keys) {
     return head.findBaseUsers().orElseThrow().authRevision() == now.revision()
         && !AuthState.canLeadTo(head.accounts(), lists, now.isEnabled(), keys);

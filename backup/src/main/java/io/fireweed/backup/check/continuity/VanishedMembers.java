@@ -12,14 +12,17 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/// Members that a run has seen, and that the cluster does not list any more. They were removed; or
-/// these are copies from before the cluster grew, and the others may serve without them. Only a db
-/// tells which: it keeps every removed id.
+/// Members that an earlier backup run saw, and that the cluster no longer lists. Either they were
+/// removed, or the answering members run on copies from before the cluster grew, while the vanished
+/// members may still serve elsewhere. Only a snapshot can decide this, because a db records every
+/// removed id.
 public record VanishedMembers(List<MemberId> ids) {
-  /// A file in the [Workspace].
+  /// The file in the [Workspace] that counts the snapshots which were tried to explain vanished
+  /// members.
   private static final String TRIES = "vanished";
 
-  /// {@return none for the usual removal of one member of several, which is not worth a snapshot}
+  /// {@return the members that have vanished since the last backup} The usual removal of one member
+  /// out of several is ignored, because it is not worth a snapshot.
   public static VanishedMembers since(Head head, List<Member> listed) {
     Set<Long> before = head.members().listed().keySet();
     List<Long> left = listed.stream().map(Member::getID).toList();
@@ -37,7 +40,8 @@ public record VanishedMembers(List<MemberId> ids) {
     return !ids.isEmpty();
   }
 
-  /// {@return whether another snapshot may be tried for these}
+  /// Counts an attempt to explain these vanished members by a snapshot. Returns false once the
+  /// attempts are used up.
   public boolean countTry(Workspace workspace) throws IOException {
     Bytes key = Bytes.ofUtf8(ids.toString());
     long tries =

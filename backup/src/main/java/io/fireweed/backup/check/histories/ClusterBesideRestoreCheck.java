@@ -15,13 +15,14 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/// Raises an alarm while another cluster runs beside a restored one. The other cluster may have no
-/// backups, so nothing else would report it. The checks end with the first run that finds none.
+/// Raises an alarm while another cluster runs beside a restored cluster. The other cluster may have
+/// no backups, so nothing else would report it.
 ///
-/// They ask every address where the backups saw a member, with the configured login, and go on for
-/// a day at most.
+/// The check asks every address where the backups saw a member, with the configured login. It is
+/// repeated until a run finds no other cluster, and for a day at most.
 public record ClusterBesideRestoreCheck(RunState run) {
-  /// The file in the work directory that is not empty while a check is due.
+  /// The file in the work directory that is not empty while a search for clusters beside the
+  /// restored cluster is due.
   private static final String DUE = "look-beside";
 
   public void begin(HistoryRecord history) throws IOException {
@@ -30,7 +31,10 @@ public record ClusterBesideRestoreCheck(RunState run) {
     }
   }
 
-  /// @param members of the saved cluster
+  /// Looks for a cluster beside the restored cluster if the search is due, and raises or ends the
+  /// alarm.
+  ///
+  /// @param members the members of the restored cluster
   public void check(List<Member> members) {
     try {
       if (run.writer().head().has(Alarm.Kind.BESIDE)

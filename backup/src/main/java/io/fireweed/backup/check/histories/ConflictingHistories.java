@@ -20,14 +20,15 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/// The histories that the saved cluster contradicts, and that no restore has left behind.
+/// Reports the histories in the repository that the running cluster does not continue, and that no
+/// restore has replaced.
 ///
-/// While such a history is in the repository, the cluster may have been wiped, so every run reports
-/// it.
+/// Such a history may mean that the cluster was wiped, so every backup run reports it.
 public final class ConflictingHistories {
   private ConflictingHistories() {}
 
-  /// {@return the histories that a new record contradicts without replacing them}
+  /// {@return the histories that a new history contradicts, except for those that its restore has
+  /// replaced}
   public static List<String> of(HistoryRecord record) {
     return record.contradicts().keySet().stream()
         .filter(history -> !record.replaces().containsKey(history))
@@ -35,7 +36,8 @@ public final class ConflictingHistories {
         .toList();
   }
 
-  /// Removes resolved conflicts from the head, and reports the others.
+  /// Reports the histories that still conflict with the running cluster, and removes the resolved
+  /// conflicts from the head.
   public static void check(RunState run) {
     List<String> noted = run.writer().head().rivals();
     if (noted.isEmpty()) {
@@ -43,40 +45,36 @@ public final class ConflictingHistories {
     }
     try {
       Catalog catalog = run.readCatalog();
-      List<Folder> standing = standing(catalog, noted);
-      List<String> left = standing.stream().map(Folder::history).distinct().sorted().toList();
+      List<Folder> unresolved = unresolved(catalog, noted);
+      List<String> rivals = unresolved.stream().map(Folder::history).distinct().sorted().toList();
       Optional<HistoryRecord> restored =
           findRecord(run, catalog).filter(own -> own.restore().isPresent());
       Optional<Long> cluster = Optional.of(run.writer().head().clusterId());
       List<String> certain =
-          standing.stream()
+          unresolved.stream()
               .filter(folder -> restored.isPresent() || folder.findClusterId().equals(cluster))
               .map(Folder::history)
               .toList();
-      run.writer().change(head -> head.withRivals(left).withCertainRivals(certain));
-      Set<Long> abandoned = left.isEmpty() ? Set.of() : abandoned(run);
-      Optional<Folder> successor = findSuccessor(run, catalog, standing);
-      if (!left.isEmpty()
-          && standing.stream()
-              .allMatch(folder -> folder.findClusterId().filter(abandoned::contains).isPresent())) {
+      run.writer().change(head -> head.withRivals(rivals).withCertainRivals(certain));
+      Set<Long> abandoned = rivals.isEmpty() ? Set.of() : abandoned(run);
+      Optional<Folder> successor = findSuccessor(run, catalog, unresolved);
+      if (!rivals.isEmpty() && areAllAbandoned(unresolved, abandoned)) {
         run.problem(
             new Finding(
                 Code.SEVERAL_HISTORIES,
                 "the repository also holds history %s, whose cluster was given up; until this one is accepted, a restore needs --history %s"
-                    .formatted(String.join(", ", left), run.writer().head().history()),
+                    .formatted(String.join(", ", rivals), run.writer().head().history()),
                 BackupHints.ACCEPT));
-      } else if (!left.isEmpty()
+      } else if (!rivals.isEmpty()
           && restored.isPresent()
-          && standing.stream()
-              .flatMap(folder -> folder.record().stream())
-              .noneMatch(restored.get()::hasRestoreOf)) {
-        run.problem(ofRestored(standing, restored.get()));
+          && !hasSameRestoreAsAny(restored.get(), unresolved)) {
+        run.problem(ofRestored(unresolved, restored.get()));
       } else if (successor.isPresent()) {
         run.problem(ofReplaced(successor.get()));
-      } else if (!left.isEmpty()) {
+      } else if (!rivals.isEmpty()) {
 
-        long reach = standing.stream().mapToLong(Folder::lastRevision).max().orElseThrow();
-        run.problem(ofUnexplained(run, left, reach));
+        long lastRevision = unresolved.stream().mapToLong(Folder::lastRevision).max().orElseThrow();
+        run.problem(ofUnexplained(run, rivals, lastRevision));
       }
     } catch (Fault | IOException unread) {
       run.noteSkipped("the other histories could not be read", unread);
@@ -89,7 +87,17 @@ public final class ConflictingHistories {
     }
   }
 
-  /// {@return the clusters that were given up; none if the plans are damaged}
+  private static boolean hasSameRestoreAsAny(HistoryRecord own, List<Folder> folders) {
+    return folders.stream().flatMap(folder -> folder.record().stream()).anyMatch(own::hasRestoreOf);
+  }
+
+  private static boolean areAllAbandoned(List<Folder> folders, Set<Long> abandoned) {
+    return folders.stream()
+        .allMatch(folder -> folder.findClusterId().filter(abandoned::contains).isPresent());
+  }
+
+  /// {@return the ids of the clusters that the operator has abandoned; none if the recovery plans
+  /// cannot be read}
   static Set<Long> abandoned(RunState run) throws IOException {
     try {
       return run.job().recoveryRecords().abandoned(SameNameCheck.PATIENCE);
@@ -109,23 +117,24 @@ public final class ConflictingHistories {
         .findFirst();
   }
 
-  private static List<Folder> standing(Catalog catalog, List<String> noted) throws IOException {
+  private static List<Folder> unresolved(Catalog catalog, List<String> noted) throws IOException {
     ClusterGenerations generations = new ClusterGenerations(catalog);
     return catalog.folders().stream()
         .filter(folder -> noted.contains(folder.history()) && !generations.isReplaced(folder))
         .toList();
   }
 
-  /// {@return the furthest history of a cluster that was restored from one with this cluster's id}
+  /// Finds the backups of a restored cluster that was meant to replace a cluster with the running
+  /// cluster's id. Of several such histories, this returns the history with the highest revision.
   private static Optional<Folder> findSuccessor(
-      RunState run, Catalog catalog, List<Folder> standing) {
+      RunState run, Catalog catalog, List<Folder> unresolved) {
     Optional<Long> own = Optional.of(run.writer().head().clusterId());
     List<String> former =
         catalog.folders().stream()
             .filter(folder -> folder.findClusterId().equals(own))
             .map(Folder::history)
             .toList();
-    return standing.stream()
+    return unresolved.stream()
         .filter(folder -> !folder.findClusterId().equals(own))
         .filter(
             folder ->
@@ -145,10 +154,10 @@ public final class ConflictingHistories {
             + BackupHints.ACCEPT);
   }
 
-  /// {@return the problem of a cluster that was restored, without what those histories added}
-  private static Finding ofRestored(List<Folder> standing, HistoryRecord own) {
-    Folder furthest = Collections.max(standing, Comparator.comparingLong(Folder::lastRevision));
-    List<String> histories = standing.stream().map(Folder::history).distinct().sorted().toList();
+  /// {@return the problem that a restored cluster lacks writes which other histories have saved}
+  private static Finding ofRestored(List<Folder> unresolved, HistoryRecord own) {
+    Folder furthest = Collections.max(unresolved, Comparator.comparingLong(Folder::lastRevision));
+    List<String> histories = unresolved.stream().map(Folder::history).distinct().sorted().toList();
     return new Finding(
         Code.CLUSTER_CONTRADICTS_BACKUPS,
         "the running cluster lacks writes of history %s, saved up to revision %d, because it was restored from revision %d of history %s; the backups of both are kept"
@@ -164,11 +173,11 @@ public final class ConflictingHistories {
             + BackupHints.ACCEPT);
   }
 
-  private static Finding ofUnexplained(RunState run, List<String> histories, long reach) {
+  private static Finding ofUnexplained(RunState run, List<String> histories, long lastRevision) {
     return new Finding(
         Code.CLUSTER_CONTRADICTS_BACKUPS,
         "the running cluster does not continue history %s, saved up to revision %d: it is at revision %d, and no recorded restore explains that; the backups of both are kept"
-            .formatted(String.join(", ", histories), reach, run.writer().head().revision()),
+            .formatted(String.join(", ", histories), lastRevision, run.writer().head().revision()),
         "if it was wiped, stop its members and restore, which leaves out what it has written since; see what there is with: fireweed points REPO\n"
             + "hint: "
             + BackupHints.ACCEPT);

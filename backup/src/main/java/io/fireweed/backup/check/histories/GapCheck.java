@@ -19,24 +19,30 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// Compares a cluster that has compacted beyond the head with what any machine saved in that gap.
-/// No digest links the two sides of a gap, so without this check a member started with
-/// `--force-new-cluster` could pass for the cluster that it left.
+/// Checks that a cluster is still the saved cluster after a compaction has left a gap in this
+/// machine's backups. No digest links the two sides of a gap, so without this check a member
+/// started with `--force-new-cluster` could pass for the cluster that it left.
 ///
-/// Each folder that ends inside the gap is compared by the tip of its last revision, ticks
-/// included. If the compaction removed that revision, the folder is read from the newest row that
-/// is left. The two differ if a remaining row is another in the folder, if the folder has changed
-/// or deleted a key whose older row is left, or if a key was created before the folder's end and
-/// did not live there. A folder that cannot be decrypted is compared by the `written` of its head,
-/// which leaves out its ticks. So a command that builds a point after the hole compares again; a
+/// The cluster is compared with the last revision of each history that ends inside the gap, ticks
+/// included. If that revision is compacted, the history is read from the newest row that survived.
+/// Cluster and history differ in any of these cases:
+///
+/// - A surviving row is different in the history.
+/// - The history has changed or deleted a key whose older row survives in the cluster.
+/// - A key of the cluster was created before the history's end, but did not exist in the history.
+///
+/// A history that cannot be decrypted is compared by the digests of last writes in its head, which
+/// leave out its ticks. So a command that builds a restore point after the gap compares again; a
 /// standby skips the comparison of created keys.
 ///
-/// With the work directory or the identity, a new history also begins if a key's version or create
-/// revision does not fit the saved rows, or if no saved row is left and most keys without a lease
-/// are gone. One run exits with 3 if most keys are gone although a row is left. It also does so if
-/// nothing confirms a folder's last revision, and at most one of the last run's members is left.
+/// If the work directory or the decryption key is available, a new history also begins when a key's
+/// version or create revision does not fit the saved rows, or when no saved row survives and most
+/// keys without a lease are gone. If most keys are gone although a row survives, the run prints a
+/// note. The run reports a problem if nothing confirms a history's last revision, and at most one
+/// of the previous run's members is left.
 public record GapCheck(RunState run, ObservedCluster observed, OpenedSnapshot taken) {
-  /// {@return why a new history must begin in place of the hole}
+  /// {@return why the current history cannot continue after the gap, so that a new history must
+  /// begin}
   public Optional<String> findBreak() {
     try {
       return compare(new HistoryEnds(run.readCatalog(), run.workspace()));
@@ -60,7 +66,8 @@ public record GapCheck(RunState run, ObservedCluster observed, OpenedSnapshot ta
         continue;
       }
       uncompared.add(folder);
-      // A reader with the identity compares two folders, but not the two sides of a hole.
+      // In doubt, a new history is safer than a gap. A later reader with the decryption key
+      // compares two histories, but not the two sides of a gap within one history.
       if (folder.history().equals(head.history())) {
         if (found == SurvivingRowCheck.Finding.UNSHOWN && run.writer().isSetBack()) {
           return Optional.of(
@@ -91,8 +98,9 @@ public record GapCheck(RunState run, ObservedCluster observed, OpenedSnapshot ta
     return Optional.empty();
   }
 
-  /// Old copies never had the last keys, but a client may have deleted them too. So it is only a
-  /// note, and only after an election or if most keys are gone.
+  /// Adds a note if recently saved keys are missing after a gap. The members may run on old copies,
+  /// but a client may also have deleted the keys. So the note appears only after an election, or if
+  /// most keys are gone.
   private void noteMissingKeys(Head head) throws IOException {
     Optional<RowLedger.Gone> gone =
         taken
@@ -105,7 +113,8 @@ public record GapCheck(RunState run, ObservedCluster observed, OpenedSnapshot ta
     }
   }
 
-  /// {@return the folder's last revision, counting its ticks only if they were compacted}
+  /// {@return the revision at which a history ends for this comparison} The history's ticks count
+  /// only if the cluster has compacted some of their revisions.
   private long endOf(Folder folder) {
     return TickRun.findAfter(List.of(folder), folder.savedRevision())
         .filter(_ -> HistoryEnds.hasCompactedTicks(folder, taken))
@@ -113,15 +122,17 @@ public record GapCheck(RunState run, ObservedCluster observed, OpenedSnapshot ta
         .orElse(folder.savedRevision());
   }
 
-  /// A new work directory has no ledger until its first base.
+  /// {@return whether the work directory has the ledger of the saved rows} A new work directory has
+  /// no ledger until its first full snapshot.
   private boolean hasLedger(Head head) throws IOException {
     try (RowLedger ledger = new RowLedger()) {
       return run.workspace().loadLedger(ledger, head.position().link());
     }
   }
 
-  /// {@return the folders of this cluster that end inside the gap} This machine's folder counts
-  /// only if it has ticks there, or if its ledger was not compared.
+  /// {@return the histories of this cluster that end inside the gap} This machine's own history
+  /// counts only if it has ticks in the gap, or if the cluster could not be compared with a ledger
+  /// that this machine wrote.
   private List<Folder> endingInside(Catalog catalog, Head head) throws IOException {
     ClusterGenerations generations = new ClusterGenerations(catalog);
     boolean isOwnUncompared = run.writer().isHeadAdopted() || !hasLedger(head);

@@ -5,6 +5,7 @@ import io.fireweed.archive.catalog.ClusterGenerations;
 import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.catalog.Predecessor;
 import io.fireweed.archive.catalog.SurvivingRowCheck;
+import io.fireweed.archive.compare.Agreement;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.HistoryRecord;
 import io.fireweed.archive.object.ObjectName;
@@ -12,7 +13,6 @@ import io.fireweed.archive.object.RestoreRecord;
 import io.fireweed.backup.check.continuity.Continuity;
 import io.fireweed.backup.check.continuity.HistoryEnds;
 import io.fireweed.backup.check.continuity.LastTick;
-import io.fireweed.backup.connect.LinearizableRead;
 import io.fireweed.backup.fetch.snapshot.OpenedSnapshot;
 import io.fireweed.backup.job.BackupHints;
 import io.fireweed.format.fault.Code;
@@ -27,21 +27,23 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/// Works out which histories of all machines a new history continues, replaces or contradicts.
+/// Works out which saved histories a new history continues, replaces or contradicts. The comparison
+/// needs the running cluster, so the result is stored in a record for later readers.
 ///
-/// That needs the running cluster, so the result is stored in a record for later readers.
+/// A recorded restore explains the cluster if their cluster ids match and the cluster has the row
+/// of the restore's revision bump. For a restore without a bump, the cluster must have the last
+/// restored rows.
 ///
-/// A restore record explains the cluster if it has the cluster's id, and the cluster has the row of
-/// its bump, or without a bump its last rows.
+/// The old cluster may have saved more writes between the restore and this first backup. This
+/// concerns the restored history, and histories that earlier restores have made. Only a machine of
+/// the old cluster can then mark the history as replaced, with the work directory that saved its
+/// last revision. That run reports the later writes as a problem once, and monitoring shows them
+/// for a day. Any other history that has grown since the restore is also replaced only by one of
+/// its own machines, but without an alarm.
 ///
-/// The restored history, or one that an earlier restore has made, may have grown between the
-/// restore and this first backup. It is then replaced only by one of its own machines, with the
-/// work directory that saved its last revision. That run exits with 3, once, and monitoring reports
-/// those writes for a day. Any other history that has saved writes since the restore is also
-/// replaced only by one of its own machines, but without that alarm.
-///
-/// If this machine's own history was removed, the next one inherits its rivals, unless the cluster
-/// contradicts the removed head or has the last rows of a rival.
+/// If this machine's previous history was removed from the repository, the new history inherits its
+/// conflicts. It does not if the cluster contradicts the removed head, or has the last rows of a
+/// conflicting history.
 public final class HistoryRelations {
   private final Catalog catalog;
   private final HistoryEnds ends;
@@ -54,18 +56,21 @@ public final class HistoryRelations {
   private final List<Folder> uncompared = new ArrayList<>();
   private final Map<String, Long> contradicts = new HashMap<>();
 
-  /// The histories whose newest rows the cluster has. That proves no agreement, since a restored
-  /// cluster has them too.
-  private final Set<String> alike = new HashSet<>();
+  /// The histories whose newest rows the cluster has. This does not prove that they are backups of
+  /// the same cluster, since a restored cluster has these rows too.
+  private final Set<String> withSameLastRows = new HashSet<>();
 
-  /// What shows whether the cluster has the changes of users that another machine has saved.
+  /// The evidence for whether the cluster has the changes of users that other machines have saved.
   ///
-  /// @param appliedIndex read before the first base, which so has all changes up to there
+  /// @param appliedIndex a raft index read before the snapshot, so the snapshot has all changes up
+  ///     to it
   public record Users(LostUsers lost, long appliedIndex) {}
 
-  /// @param continuity with a reading that was taken after the catalog
-  /// @param taken the first base
-  /// @param isParentAdopted whether a clone of this machine may have written its head
+  /// Prepares the comparison of a cluster with all saved histories.
+  ///
+  /// @param continuity holds a read of the cluster that was made after the repository was listed
+  /// @param taken the first snapshot of the new history
+  /// @param isParentAdopted whether a clone of this machine may have written the previous head
   public HistoryRelations(
       HistoryEnds ends,
       Continuity continuity,
@@ -80,8 +85,10 @@ public final class HistoryRelations {
     this.continuity = continuity;
   }
 
-  /// @param parent this machine's head
-  /// @param continuesParent false if the cluster has contradicted that
+  /// Compares the cluster with every saved history, and returns the record of the new history.
+  ///
+  /// @param parent the head of this machine's previous history
+  /// @param continuesParent false if the cluster has contradicted the previous history
   /// @param removed this machine's last head, if its history is gone from the repository
   public HistoryRecord record(
       Optional<Head> parent,
@@ -92,7 +99,7 @@ public final class HistoryRelations {
       throws IOException {
     long revision = taken.revision();
     if (parent.isPresent()
-        && (!continuesParent || taken.contradictsWhatPassed(continuity.keys(), parent.get()))) {
+        && (!continuesParent || taken.contradictsSegmentBeyond(continuity.keys(), parent.get()))) {
       contradicts.put(parent.get().history(), parent.get().seenRevision());
     }
     for (Folder folder : catalog.folders()) {
@@ -133,7 +140,9 @@ public final class HistoryRelations {
             .toList());
   }
 
-  /// {@return whether it is an old copy, or a second start, of what a restore has made}
+  /// {@return whether the running cluster contradicts backups of the cluster that a restore
+  /// created} The running cluster is then an old copy of that cluster, or a second start from the
+  /// same restored files.
   private boolean contradictsClusterOf(ObjectName restore) {
     return catalog.folders().stream()
         .flatMap(folder -> folder.record().stream())
@@ -143,7 +152,8 @@ public final class HistoryRelations {
                     && record.restore().equals(Optional.of(restore)));
   }
 
-  /// A cluster that has started empty with the flags of a restored one has its id too.
+  /// Finds the recorded restore that created the running cluster. The cluster id is not enough,
+  /// because a cluster that starts empty with the same flags gets the same id.
   private Optional<Map.Entry<ObjectName, RestoreRecord>> findRestore(
       long clusterId, Optional<Head> parent) throws IOException {
     for (Map.Entry<ObjectName, RestoreRecord> one : catalog.restores().reversed().entrySet()) {
@@ -160,54 +170,82 @@ public final class HistoryRelations {
     return Optional.empty();
   }
 
-  /// Compares the restored revision, or after a compaction this machine's ledger if it ends there.
+  /// {@return whether the cluster may have the rows that a restore wrote} The restored revision is
+  /// compared. If it is compacted, this machine's ledger is compared, provided that the ledger ends
+  /// at that revision.
   private boolean hasRowsOf(RestoreRecord restore, Optional<Head> parent) throws IOException {
-    Optional<Boolean> hasTip =
-        taken.tip(continuity.keys(), restore.revision()).hasRowsOf(restore.last());
+    Agreement restoredRevision =
+        taken.tip(continuity.keys(), restore.revision()).compareRows(restore.last());
     Optional<Head> saved =
         parent.filter(
             head ->
-                head.position().hasRowsOf(restore.last()).orElse(false)
+                head.position().compareRows(restore.last()) == Agreement.SAME
                     && head.revision() == restore.revision());
-    return hasTip.isPresent()
-        ? hasTip.get()
-        : saved.isEmpty() || taken.goesOnFrom(ends.workspace(), saved.get());
+    if (restoredRevision != Agreement.UNKNOWN) {
+      return restoredRevision == Agreement.SAME;
+    }
+    return saved.isEmpty() || taken.goesOnFrom(ends.workspace(), saved.get());
   }
 
   private void classify(Folder folder) throws IOException {
-    LinearizableRead now = continuity.now();
-    Optional<LastTick> tick = LastTick.find(folder);
-    boolean isOther =
-        contradicts.containsKey(folder.id())
-            || folder.lastRevision() > now.revision()
-            || lacksUsersOf(folder)
-            || folder.findClusterId().filter(id -> id != now.member().clusterId()).isPresent()
-            || (tick.isPresent() && tick.get().isContradictedBy(now, continuity.keys(), taken))
-            || ends.lacksLastWrites(folder, taken)
-            || (HistoryEnds.hasCompactedTicks(folder, taken)
-                && ends.compare(folder, taken) == SurvivingRowCheck.Finding.DIFFERS);
-    Optional<Head> head = ends.findHead(folder).filter(last -> last.findPassedBy().isEmpty());
-    Optional<Boolean> isSame =
-        isOther
-            ? Optional.of(false)
-            : head.isPresent() ? continuity.continues(head.get(), taken) : Optional.empty();
-    if (isSame.orElse(false)) {
+    Agreement agreement = compareWithHead(folder);
+    if (agreement == Agreement.SAME) {
       agrees.add(folder.id());
-    } else if (isSame.isEmpty()) {
-      isSame =
-          switch (ends.compare(folder, taken)) {
-            case DIFFERS -> Optional.of(false);
-            case UNSHOWN -> Optional.empty();
-            case HAS_LAST_OBJECT, HAS_END -> Optional.of(true);
-          };
+    } else if (agreement == Agreement.UNKNOWN) {
+      agreement = compareWithLastWrites(folder);
     }
-    if (isSame.orElse(false)) {
-      alike.add(folder.id());
-    } else if (isSame.isPresent()) {
-      contradict(folder);
-    } else {
-      uncompared.add(folder);
+    switch (agreement) {
+      case SAME -> withSameLastRows.add(folder.id());
+      case DIFFERENT -> contradict(folder);
+      case UNKNOWN -> uncompared.add(folder);
     }
+  }
+
+  private Agreement compareWithHead(Folder folder) throws IOException {
+    boolean isOther = holdsOtherCluster(folder);
+    Optional<Head> head = ends.findHead(folder).filter(last -> last.findPassedBy().isEmpty());
+    if (isOther) {
+      return Agreement.DIFFERENT;
+    }
+    return head.isPresent() ? continuity.compareWith(head.get(), taken) : Agreement.UNKNOWN;
+  }
+
+  private Agreement compareWithLastWrites(Folder folder) throws IOException {
+    return switch (ends.compare(folder, taken)) {
+      case DIFFERS -> Agreement.DIFFERENT;
+      case UNSHOWN -> Agreement.UNKNOWN;
+      case HAS_LAST_OBJECT, HAS_END -> Agreement.SAME;
+    };
+  }
+
+  private boolean holdsOtherCluster(Folder folder) throws IOException {
+    Optional<LastTick> tick = LastTick.find(folder);
+    if (contradicts.containsKey(folder.id())
+        || isAheadOfCluster(folder)
+        || hasOtherClusterId(folder)) {
+      return true;
+    }
+    if (tick.isPresent()
+        && tick.get().isContradictedBy(continuity.now(), continuity.keys(), taken)) {
+      return true;
+    }
+    return ends.lacksLastWrites(folder, taken) || contradictsCompactedTicks(folder);
+  }
+
+  private boolean isAheadOfCluster(Folder folder) throws IOException {
+    return folder.lastRevision() > continuity.now().revision() || lacksUsersOf(folder);
+  }
+
+  private boolean hasOtherClusterId(Folder folder) {
+    return folder
+        .findClusterId()
+        .filter(id -> id != continuity.now().member().clusterId())
+        .isPresent();
+  }
+
+  private boolean contradictsCompactedTicks(Folder folder) throws IOException {
+    return HistoryEnds.hasCompactedTicks(folder, taken)
+        && ends.compare(folder, taken) == SurvivingRowCheck.Finding.DIFFERS;
   }
 
   private boolean lacksUsersOf(Folder folder) throws IOException {
@@ -223,12 +261,12 @@ public final class HistoryRelations {
     contradicts.merge(folder.id(), folder.knownRevision(), Math::max);
   }
 
-  /// If the repository has lost all histories, only this machine's last head can reveal a wiped
-  /// cluster.
+  /// Compares the cluster with this machine's last head, whose history is gone from the repository.
+  /// If the repository has lost all histories, only this head can reveal a wiped cluster.
   private void classifyRemoved(Head removed) throws IOException {
-    if (continuity.continues(removed, taken).orElse(true)) {
-      carryOver(removed.rivals());
-    } else if (alike.isEmpty() && uncompared.isEmpty() && contradicts.isEmpty()) {
+    if (continuity.compareWith(removed, taken) != Agreement.DIFFERENT) {
+      inheritRivals(removed.rivals());
+    } else if (withSameLastRows.isEmpty() && uncompared.isEmpty() && contradicts.isEmpty()) {
       problems.add(
           new Finding(
               Code.WRITES_MISSING,
@@ -238,18 +276,21 @@ public final class HistoryRelations {
     }
   }
 
-  /// Removing the backups of a cluster does not make it the one that it contradicted.
-  private void carryOver(List<String> rivals) {
-    if (rivals.stream().noneMatch(alike::contains)) {
+  /// Passes the conflicts of a removed history on to the new history. Deleting a cluster's own
+  /// backups does not resolve its conflicts with other backups.
+  private void inheritRivals(List<String> rivals) {
+    if (rivals.stream().noneMatch(withSameLastRows::contains)) {
       catalog.folders().stream()
           .filter(folder -> rivals.contains(folder.id()))
           .forEach(this::contradict);
     }
   }
 
-  /// An ended history has no head to compare, so the record of the machine that saw it end is used.
+  /// Copies the contradictions that other machines have recorded for this cluster. An ended history
+  /// has no head to compare, so the record of the machine that saw it end is used.
   private void inheritContradictions() {
-    // Any cluster seems to go on from an empty one, but not one that the empty one contradicted.
+    // Every cluster seems to continue the backup of an empty cluster. But if the empty cluster
+    // contradicted a history that the running cluster continues, they are different clusters.
     catalog.folders().stream()
         .filter(folder -> folder.head().filter(Continuity::isOfEmptyCluster).isPresent())
         .filter(
@@ -258,35 +299,37 @@ public final class HistoryRelations {
                     .anyMatch(
                         record -> agrees.stream().anyMatch(record.contradicts()::containsKey)))
         .forEach(this::contradict);
-    List<HistoryRecord> told =
+    List<HistoryRecord> records =
         catalog.folders().stream()
             .filter(folder -> folder.head().isPresent() && !contradicts.containsKey(folder.id()))
             .flatMap(folder -> folder.record().stream())
             .toList();
-    told.forEach(record -> record.contradicts().forEach(contradicts::putIfAbsent));
+    records.forEach(record -> record.contradicts().forEach(contradicts::putIfAbsent));
     agrees.forEach(contradicts::remove);
   }
 
-  /// {@return the histories that a restore replaces} Those exclude restores that the operator could
-  /// not know of, and other starts of this restore.
+  /// {@return the histories that a restore replaces, each with its last revision} A restore does
+  /// not replace clusters from restores that the operator could not know of, or other clusters
+  /// started from the same restore.
   private Map<String, Long> replacedBy(RestoreRecord restore, Optional<Head> parent)
       throws IOException {
     Map<String, Long> replaced = new HashMap<>();
     for (Folder folder : catalog.folders()) {
-      boolean isStranger =
+      boolean isUnrelated =
           folder
               .record()
               .filter(
                   record -> record.restore().isEmpty() && record.clusterId() != restore.clusterId())
               .isPresent();
       if (restore.saw().contains(folder.id())
-          || (isStranger && contradicts.containsKey(folder.id()))) {
+          || (isUnrelated && contradicts.containsKey(folder.id()))) {
         replaced.put(folder.id(), folder.lastRevision());
       }
     }
     agrees.forEach(replaced::remove);
-    // A cluster that went on after the restore was given up only if its own machines go over.
-    // Else this may be a rehearsal, which must not take its place on the day that it is down.
+    // An old cluster that kept writing after the restore counts as replaced only if one of its own
+    // machines now backs up the restored cluster. Otherwise the restore may be a rehearsal, which
+    // must not take the real cluster's place on a day when the real cluster is down.
     ClusterGenerations generations = new ClusterGenerations(catalog);
     List<Predecessor> predecessors = Predecessor.of(catalog, restore);
     for (Folder folder : catalog.folders()) {
@@ -308,10 +351,12 @@ public final class HistoryRelations {
     return replaced;
   }
 
-  /// An empty cluster stands at revision 1. The record of an earlier release may have no ends.
+  /// {@return whether a history has grown since a restore} An earlier release may not have recorded
+  /// where a history ended, and the history then counts as unchanged. A history that the restore
+  /// did not see has grown if it is beyond revision 1, where an empty cluster stands.
   private static boolean hasWrittenSince(RestoreRecord restore, Folder folder) {
-    long untold = restore.saw().contains(folder.id()) ? Long.MAX_VALUE : 1;
-    return folder.knownRevision() > restore.ends().getOrDefault(folder.id(), untold);
+    long assumedEnd = restore.saw().contains(folder.id()) ? Long.MAX_VALUE : 1;
+    return folder.knownRevision() > restore.ends().getOrDefault(folder.id(), assumedEnd);
   }
 
   private boolean hasSwitchedFrom(Optional<Head> parent, Folder old) {
@@ -320,11 +365,11 @@ public final class HistoryRelations {
         && catalog.kin(old).stream().anyMatch(folder -> folder.id().equals(parent.get().history()));
   }
 
-  /// Only the first history that finds such writes reports them. A run that was killed before it
-  /// wrote its head does not count.
+  /// Reports writes that the old cluster saved after the restore, unless another history has
+  /// reported them. A history does not count if its first run was killed before writing the head.
   private void reportLaterWrites(Predecessor old) {
     Folder furthest = old.furthest();
-    boolean isTold =
+    boolean isReported =
         catalog.folders().stream()
             .filter(folder -> folder.head().isPresent() || catalog.isContradicted(folder))
             .flatMap(folder -> folder.record().stream())
@@ -332,7 +377,7 @@ public final class HistoryRelations {
                 record ->
                     record.replaces().getOrDefault(furthest.id(), 0L) >= furthest.lastRevision());
     old.findLaterWrites()
-        .filter(_ -> !isTold)
+        .filter(_ -> !isReported)
         .ifPresent(
             text ->
                 problems.add(
@@ -344,7 +389,7 @@ public final class HistoryRelations {
   }
 
   /// {@return a note if the cluster could not be compared with any earlier backup}
-  public Optional<String> findDoubt() {
+  public Optional<String> findUncomparedNote() {
     // A history that ends at revision 1 has no key that the cluster could lack.
     List<String> open =
         uncompared.stream()
@@ -352,7 +397,7 @@ public final class HistoryRelations {
             .map(Folder::id)
             .filter(id -> !contradicts.containsKey(id))
             .toList();
-    return open.isEmpty() || !alike.isEmpty()
+    return open.isEmpty() || !withSameLastRows.isEmpty()
         ? Optional.empty()
         : Optional.of(
             "this cluster could not be compared with history "
@@ -360,7 +405,8 @@ public final class HistoryRelations {
                 + ", whose last revision it has compacted, or which another machine is just beginning; to compare them, with the identity if they are encrypted: fireweed verify REPO@latest");
   }
 
-  /// {@return the problems that the last [#record] found}
+  /// {@return the problems that were found while [#record] compared the cluster with the saved
+  /// histories}
   public List<Finding> problems() {
     return List.copyOf(problems);
   }

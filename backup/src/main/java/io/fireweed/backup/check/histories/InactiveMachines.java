@@ -1,6 +1,7 @@
 package io.fireweed.backup.check.histories;
 
 import io.fireweed.archive.catalog.Folder;
+import io.fireweed.archive.compare.Agreement;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.rows.LastWrites;
 import io.fireweed.archive.rows.RowLedger;
@@ -12,18 +13,20 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// The heads of machines that no longer back up, in a repository that the runs cannot decrypt.
+/// Compares the cluster with the last writes saved by machines that no longer back up, in an
+/// encrypted repository.
 ///
-/// No other run compares their last writes with the cluster, and `points` can do so only while
-/// those are recent. So each head is compared once with this machine's ledger, which costs the
-/// member nothing.
+/// No other run compares these writes, and `fireweed points` can do so only while they are recent.
+/// So the digests in each inactive machine's head are compared once with this machine's ledger,
+/// which costs the member nothing.
 ///
 /// A machine counts as inactive when it has missed three runs.
 record InactiveMachines(RunState run) {
-  /// A file in the `Workspace`: a line for each head that was compared.
+  /// The file in the work directory that lists the heads of inactive machines which were already
+  /// compared with the cluster.
   private static final String COMPARED = "compared";
 
-  /// {@return one of some folders whose last writes the saved cluster lacks}
+  /// {@return a history of an inactive machine whose last writes the running cluster lacks}
   ///
   /// @param silence how long a machine must have been inactive
   Optional<Folder> findContradicted(List<Folder> others, Duration silence) throws IOException {
@@ -45,14 +48,14 @@ record InactiveMachines(RunState run) {
               .filter(last -> last.revision() <= own.revision());
       if (written.isPresent()) {
         String line = own.history() + " " + folder.id() + " " + written.get().revision();
-        Optional<Boolean> differs =
-            kept.toUtf8().lines().anyMatch(line::equals)
-                ? Optional.of(false)
-                : contradict(written.get(), own);
-        if (differs.orElse(false)) {
+        boolean wasCompared = kept.toUtf8().lines().anyMatch(line::equals);
+        Agreement agreement = wasCompared ? Agreement.SAME : compareWithLedger(written.get(), own);
+        if (agreement == Agreement.DIFFERENT) {
           return Optional.of(folder);
         }
-        differs.ifPresent(_ -> compared.add(line));
+        if (agreement == Agreement.SAME) {
+          compared.add(line);
+        }
       }
     }
     Bytes lines = Bytes.ofUtf8(String.join("\n", compared));
@@ -62,12 +65,13 @@ record InactiveMachines(RunState run) {
     return Optional.empty();
   }
 
-  /// {@return nothing without a ledger}
-  private Optional<Boolean> contradict(LastWrites written, Head own) throws IOException {
+  /// Compares another machine's last saved writes with this machine's ledger. The result is unknown
+  /// if the ledger is lost.
+  private Agreement compareWithLedger(LastWrites written, Head own) throws IOException {
     try (RowLedger saved = new RowLedger()) {
       return run.workspace().loadLedger(saved, own.position().link())
-          ? Optional.of(written.contradict(run.keys(), saved))
-          : Optional.empty();
+          ? Agreement.sameIf(!written.contradict(run.keys(), saved))
+          : Agreement.UNKNOWN;
     }
   }
 }

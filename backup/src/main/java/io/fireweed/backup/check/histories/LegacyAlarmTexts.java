@@ -12,7 +12,8 @@ import java.util.regex.Pattern;
 final class LegacyAlarmTexts {
   private LegacyAlarmTexts() {}
 
-  /// {@return whether a head has the alarm that its cluster contradicts another repository's head}
+  /// {@return whether an earlier release left an alarm in the head, saying that the cluster
+  /// contradicts the backups in the second repository}
   static boolean isContradictedBy(Head other, Head own) {
     String start =
         "expected the cluster of history "
@@ -24,7 +25,8 @@ final class LegacyAlarmTexts {
         .anyMatch(alarm -> alarm.kind() == Alarm.Kind.RIVAL && alarm.text().startsWith(start));
   }
 
-  /// {@return the conflict that was stored without its code and histories}
+  /// Rebuilds a conflict between clusters from its message, for earlier releases that stored
+  /// neither its code nor its history ids.
   static NameConflict conflictOf(String message, String hint) {
     Code code =
         message.startsWith("expected one cluster under this name")

@@ -9,9 +9,10 @@ import io.fireweed.backup.state.run.ObservedCluster;
 import io.fireweed.format.wire.Bytes;
 import java.util.Optional;
 
-/// Whether a cluster lacks changes of users or roles that some machine's head has seen.
+/// Finds out whether a cluster lacks changes of users or roles that some machine's backup has seen.
 ///
-/// The heads are read first, then comes a linearizable read, and then this asks the member.
+/// Callers load the heads first and then make a linearizable read, so that a member which merely
+/// lags is not reported.
 public final class LostUsers {
   private final ObservedCluster observed;
   private final AnsweringMember member;
@@ -34,10 +35,10 @@ public final class LostUsers {
       revision = findRevision();
       hasAsked = true;
     }
-    return revision
-        .filter(
-            now -> now < saved || (now == saved && hasOthers(folder.head().orElseThrow(), saved)))
-        .isPresent();
+    if (revision.isEmpty() || revision.get() > saved) {
+      return false;
+    }
+    return revision.get() < saved || differAtSameRevision(folder.head().orElseThrow(), saved);
   }
 
   private Optional<Long> findRevision() {
@@ -46,9 +47,11 @@ public final class LostUsers {
         .or(() -> AuthState.findRevisionInMetrics(accounts, observed.cluster(), member));
   }
 
-  /// A forced member may have made as many changes as it has missed. Only then is that worth a
-  /// call for each user and role.
-  private boolean hasOthers(Head head, long saved) {
+  /// {@return whether the cluster has other users or roles than a backup with the same auth
+  /// revision} A member started with `--force-new-cluster` may have made as many changes as it has
+  /// missed. The check costs a call for each user and role, so it runs only if the cluster has
+  /// shrunk to one member.
+  private boolean differAtSameRevision(Head head, long saved) {
     if (observed.surroundings().members().size() > 1
         || head.addresses().size() < 2
         || !head.accountsSeen().equals(head.accounts())) {

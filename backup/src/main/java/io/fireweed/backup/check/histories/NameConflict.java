@@ -8,16 +8,17 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 
-/// What the last [SameNameCheck] found. It is kept in the work directory, so that a run which
-/// cannot list the repository repeats it.
+/// A conflict with another cluster of the same name, as [SameNameCheck] found it. The conflict is
+/// kept in the work directory, so that a run which cannot list the repository still reports it.
 ///
-/// @param histories those of the other clusters
+/// @param histories the ids of the other clusters' histories
 record NameConflict(Finding finding, List<String> histories) {
-  /// The file that is empty unless a check is due. After a conflict it holds the message, a newline
-  /// and the hint.
+  /// The file in the work directory that is not empty while a search for other clusters of the same
+  /// name is due. After a conflict it holds the message, a newline and the hint.
   static final String PENDING = "look-again";
 
-  /// The file with the code and the histories, separated by spaces.
+  /// The file in the work directory with the last conflict's code and history ids, separated by
+  /// spaces.
   private static final String FACTS = "conflict";
 
   NameConflict {

@@ -12,8 +12,9 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/// Raises an alarm if the cluster contradicts what this machine has saved to the other repository.
-/// This one may be all that is left when it is read.
+/// Raises an alarm in one repository if the cluster contradicts what this machine has saved to its
+/// second repository. The alarm is needed in both, because only one repository may be left at the
+/// time of a restore.
 public record OtherRepositoryAlarm(RunState run) {
   /// The note in the head that names the contradicted history and its last revision.
   private static final String CONTRADICTED = "contradicted";
@@ -24,7 +25,8 @@ public record OtherRepositoryAlarm(RunState run) {
       raise(List.of(), List.of());
       return;
     }
-    // A lost work directory ends no alarm.
+    // If the work directory has lost the second repository's head, nothing is compared, and an
+    // existing alarm stays.
     KeptHead.allOf(
             run.job().workDir(),
             run.job().cluster().name(),
@@ -61,15 +63,17 @@ public record OtherRepositoryAlarm(RunState run) {
     return List.of(head.history() + " " + head.revision());
   }
 
-  /// {@return whether a run found a conflict in the other repository} It is ignored if that
-  /// repository may merely lack the record of a restore.
+  /// {@return whether a backup to the second repository found histories that the cluster
+  /// contradicts} The conflict is ignored if the second repository may merely lack the record of a
+  /// restore.
   private boolean hasRivals(Head other) {
     return other.clusterId() == run.writer().head().clusterId()
         && !other.rivals().isEmpty()
         && (other.hasCertainRivals() || findRestored().isEmpty());
   }
 
-  /// Compares with the other repository's last head, for when that repository is unavailable.
+  /// {@return whether the cluster contradicts the last head that this machine wrote to the second
+  /// repository} This works even while the second repository is unavailable.
   private boolean contradicts(Head other) {
     Head own = run.writer().head();
     boolean wasContradicted =
@@ -80,7 +84,8 @@ public record OtherRepositoryAlarm(RunState run) {
         own.seenRevision() < other.revision()
             && saved.isAfter(Instant.EPOCH)
             && saved.isBefore(own.reached());
-    // The tips of this head move on, so an alarm that they have raised stays.
+    // A head keeps the digests of recent revisions only. Once the differing revision is too old to
+    // be compared, the alarm that it raised stays.
     boolean differs =
         other.clusterId() != own.clusterId()
             || isBehind
@@ -89,7 +94,9 @@ public record OtherRepositoryAlarm(RunState run) {
     return differs && !isRestoredSince(other.reached());
   }
 
-  /// The next run in the other repository then shows whether it was accepted there too.
+  /// {@return whether the operator has run `fireweed accept` for this cluster since the given time}
+  /// The next backup to the second repository then shows whether the cluster was accepted there
+  /// too.
   private boolean isAcceptedSince(Instant time) {
     try {
       return new Acceptances(run.job().repository(), run.job().cluster().name())

@@ -3,6 +3,7 @@ package io.fireweed.backup.check.histories;
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.catalog.Moment;
+import io.fireweed.archive.compare.Agreement;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.ObjectKind;
 import io.fireweed.archive.object.ObjectName;
@@ -23,22 +24,23 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Copies the record of a restore from the other repository. Without it, the restored cluster would
-/// count as an unrelated one here.
+/// Copies the record of a restore from the cluster's second repository. Without the record, the
+/// restored cluster would look unrelated to the backups in this repository.
 ///
-/// If several clusters have had the old id, and no rows show which was restored, nothing is copied.
-/// The new history then contradicts the old ones until the operator accepts it.
+/// If several clusters have had the old id, and no rows show which of them was restored, nothing is
+/// copied. The new history then contradicts the old histories until the operator accepts it.
 public final class RestoreRecordImport {
   private RestoreRecordImport() {}
 
-  /// {@return the catalog, with the record of the restore that made a cluster if either place has
-  /// it}
+  /// Copies the record of the restore that created a cluster, if only the second repository has it.
+  /// Returns the up-to-date catalog.
   public static Catalog adopt(RunState run, Catalog own, long clusterId, OpenedSnapshot taken)
       throws IOException {
     Collection<RestoreRecord> recorded = own.restores().values();
     List<RestoreRecord> known =
         recorded.stream().filter(record -> record.clusterId() == clusterId).toList();
-    // Restores with one token give one id, and only their bumps tell them apart.
+    // Restores with the same cluster token produce the same cluster id, so only their revision
+    // bumps distinguish them.
     if (own.folders().isEmpty() || known.stream().anyMatch(taken::hasBumpOf)) {
       return own;
     }
@@ -69,8 +71,9 @@ public final class RestoreRecordImport {
       return own;
     }
     RestoreRecord restore = made.get().record();
-    // Histories have other ids here. Those that began after the restore could not be chosen,
-    // nor could a later cluster that only this repository has.
+    // The two repositories use different history ids, so the histories that the operator could
+    // choose from are worked out anew. They exclude histories that began after the restore, and a
+    // later cluster that only this repository has.
     Catalog dated = own.reaching(new Moment.AtTime(restore.time()));
     List<Folder> seen =
         dated.folders().stream()
@@ -111,42 +114,55 @@ public final class RestoreRecordImport {
     return run.readCatalog();
   }
 
-  /// Where the id does not tell which history was restored, rows must.
+  /// Finds the history in this repository that holds the cluster whose backups were restored. If
+  /// several clusters have had the same id, the rows must match too.
   private static Optional<Folder> findOrigin(
       HistoryEnds ends, List<Folder> seen, RecoveryRecords.Restored made, OpenedSnapshot taken)
       throws IOException {
     boolean isDisputed = made.isDisputed() || ends.catalog().hasSeveralClusters(made.originId());
     List<Folder> fitting = new ArrayList<>();
     for (Folder folder : seen) {
-      if (folder.findClusterId().equals(Optional.of(made.originId()))
-          && (hasRowsOf(made.record(), ends, folder).orElse(!isDisputed)
-              || endsBefore(made.record(), ends, folder, taken))) {
+      if (!folder.findClusterId().equals(Optional.of(made.originId()))) {
+        continue;
+      }
+      Agreement rows = compareRestoredRevision(made.record(), ends, folder);
+      boolean mayBeOrigin = rows == Agreement.SAME || (rows == Agreement.UNKNOWN && !isDisputed);
+      if (mayBeOrigin || endsBefore(made.record(), ends, folder, taken)) {
         fitting.add(folder);
       }
     }
-    // Both sides have a point from before they parted.
+    // A restore point from before a split fits both sides. So the history is chosen whose end is
+    // closest to the end of the restored backups.
     return fitting.stream()
         .min(
             Comparator.comparingLong(
                 folder -> Math.abs(made.record().reached() - folder.lastRevision())));
   }
 
-  /// {@return whether a folder has the restored revision; nothing if it cannot tell}
-  private static Optional<Boolean> hasRowsOf(RestoreRecord restore, HistoryEnds ends, Folder folder)
-      throws IOException {
+  /// Compares the revision that was restored with the same revision in a history of this
+  /// repository.
+  private static Agreement compareRestoredRevision(
+      RestoreRecord restore, HistoryEnds ends, Folder folder) throws IOException {
     Position last = restore.last();
     Optional<Head> head = ends.findHead(folder);
     if (head.filter(one -> one.revision() == last.revision()).isPresent()) {
-      return head.orElseThrow().position().hasRowsOf(last);
+      return head.orElseThrow().position().compareRows(last);
     }
-    Optional<Boolean> byRows =
-        ends.catalog().findPosition(folder, last.revision()).flatMap(last::hasRowsOf);
-    return byRows.isPresent() || last.tip().isEmpty()
-        ? byRows
-        : head.flatMap(one -> one.tips().find(last.revision())).map(last.tip()::startsWith);
+    Agreement byRows =
+        ends.catalog()
+            .findPosition(folder, last.revision())
+            .map(last::compareRows)
+            .orElse(Agreement.UNKNOWN);
+    if (byRows != Agreement.UNKNOWN || last.tip().isEmpty()) {
+      return byRows;
+    }
+    return head.flatMap(one -> one.tips().find(last.revision()))
+        .map(tip -> Agreement.sameIf(last.tip().startsWith(tip)))
+        .orElse(Agreement.UNKNOWN);
   }
 
-  /// {@return whether it ends before the restored revision, with rows that the cluster has}
+  /// {@return whether a history ends before the restored revision, and the cluster has the
+  /// history's last rows}
   private static boolean endsBefore(
       RestoreRecord restore, HistoryEnds ends, Folder folder, OpenedSnapshot taken)
       throws IOException {
@@ -158,8 +174,10 @@ public final class RestoreRecordImport {
         };
   }
 
-  /// Two repositories seldom end at one revision. The operator gives up what either had by then,
-  /// except of the restored cluster, if its newest point was meant.
+  /// {@return the revision up to which the operator gave up each history by restoring} Two
+  /// repositories seldom end at the same revision, so the revisions are those that this repository
+  /// had at the time. If the newest point was restored, no writes of the source cluster were given
+  /// up, and its histories are left out.
   private static Map<String, Long> ends(
       RestoreRecord restore, List<Folder> seen, List<Folder> origins) {
     return seen.stream()

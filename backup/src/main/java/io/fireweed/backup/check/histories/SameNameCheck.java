@@ -36,28 +36,30 @@ import java.util.stream.Collectors;
 
 /// Looks for other clusters that were saved under the same name since this history began.
 ///
-/// The check lists all objects, so it runs only with a witness or after a sign of trouble.
+/// The check lists all objects, so it runs only together with a hash check or after a sign of
+/// trouble. The signs are an election, a pause between runs, a run that failed or was killed, and a
+/// head that a cloned machine has replaced. The check reports a history that contradicts this
+/// machine's history and that no restore has replaced. It also reports a recovery plan that has
+/// chosen the restore point for replacing this cluster.
 ///
-/// The signs are an election, a pause of the runs, a run that failed or was killed, and a head that
-/// a clone has replaced. The check reports a folder that contradicts this one and that no restore
-/// has replaced, and a plan that has fixed the point from which this cluster is replaced.
+/// A history with a higher revision or auth revision than the cluster belongs to a clone, or to the
+/// other side of a split. If only one member is left, the same holds for a history with other users
+/// at the same auth revision. Such histories are also looked for during the alarm of a split, in
+/// the run that ends the alarm, and in a run that finds at most one of several members left. A new
+/// history then begins, and records that it contradicts the other cluster's history. It contradicts
+/// this machine's previous history only if the other cluster's ticks are in this machine's folder.
 ///
-/// A history with a higher revision or auth revision than the cluster is a clone's, or that of the
-/// other side of a split. If only one member is left, so is one with other users at the same auth
-/// revision. Such histories are also looked for during the alarm of a split, in the run that ends
-/// it, and in a run that finds at most one of several members left. The new history then
-/// contradicts that one, but its own parent only if the ticks in question are in this machine's
-/// folder.
-///
-/// Ticks are listed before the linearizable read, so no clock is involved. Those with which another
-/// machine's folder ends are compared with the head's tips, and after a sign of trouble with a
-/// watch.
+/// Ticks are listed before the linearizable read, so no clock is involved. The last ticks of other
+/// machines are compared with the digests in this machine's head, and after a sign of trouble also
+/// with a watch.
 public final class SameNameCheck {
 
-  /// A cluster that was not saved for more runs than this may have been replaced meanwhile.
+  /// After a pause of more than this many backup intervals, the cluster may have been replaced
+  /// unnoticed.
   private static final int PAUSE_RUNS = 3;
 
-  /// The head is written after the look, and another repository that is down must not delay it.
+  /// How long the check waits for the second repository. The wait is short, because the head is
+  /// written only after the check.
   static final Duration PATIENCE = Duration.ofSeconds(2);
 
   private final RunState run;
@@ -68,43 +70,44 @@ public final class SameNameCheck {
   private boolean hasFailed;
   private boolean isNewTerm;
 
-  /// Made before the step saves.
+  /// Remembers the state from before a backup run, so it must be called before the run saves
+  /// anything.
   public SameNameCheck(RunState run) throws IOException {
     this.run = run;
     this.earlier = run.writer().findHead();
     this.pending = run.workspace().find(NameConflict.PENDING).orElse(Bytes.EMPTY);
     this.lastConflict = NameConflict.find(run.workspace());
-    // A run that is killed may leave objects beyond its head.
+    // The check is marked as due until this run ends, because a killed run may leave objects that
+    // its head does not name.
     if (pending.isEmpty()) {
       requestCheck(run);
     }
   }
 
-  /// Makes the next step run this check.
+  /// Makes the next backup run look for other clusters under the same name.
   public static void requestCheck(RunState run) throws IOException {
     run.workspace().keep(NameConflict.PENDING, Bytes.ofLong(1));
   }
 
   private boolean isDue() {
     Head head = run.writer().head();
-    return mayHaveBeenDown()
-        || run.writer().hasMetOtherHead()
-        || earlier
-            .filter(last -> last.history().equals(head.history()))
-            .filter(last -> last.witnessed().equals(head.witnessed()))
-            .filter(last -> last.rivals().equals(head.rivals()))
-            .isEmpty();
+    if (mayHaveBeenDown() || run.writer().hasMetOtherHead() || earlier.isEmpty()) {
+      return true;
+    }
+    Head last = earlier.get();
+    return !last.history().equals(head.history())
+        || !last.witnessed().equals(head.witnessed())
+        || !last.rivals().equals(head.rivals());
   }
 
-  /// Directories are swapped while members are down: then a run fails or is missed, or finds that
-  /// there was an election.
+  /// {@return whether the members may have been stopped since the previous run, so that their data
+  /// directories could have been swapped} The signs are a failed run, a missed run and an election.
   private boolean mayHaveBeenDown() {
     Instant now = run.writer().head().reached();
-    return !pending.isEmpty()
-        || isNewTerm
-        || earlier
-            .filter(last -> Duration.between(last.reached(), now).abs().compareTo(pause()) <= 0)
-            .isEmpty();
+    if (!pending.isEmpty() || isNewTerm || earlier.isEmpty()) {
+      return true;
+    }
+    return Duration.between(earlier.get().reached(), now).abs().compareTo(pause()) > 0;
   }
 
   private Duration pause() {
@@ -121,23 +124,25 @@ public final class SameNameCheck {
     return listed.orElseThrow();
   }
 
-  /// {@return why a new history must record that other machines have saved another cluster}
+  /// {@return why a new history must begin, in order to record that other machines have saved a
+  /// different cluster}
   ///
-  /// A linearizable read gives every revision that was saved of this cluster before it. Without a
-  /// record, readers would take a clone, or the other side of a split, for the newer part of this
-  /// one.
+  /// A linearizable read includes every revision that was saved from this cluster before the read,
+  /// so a higher saved revision belongs to another cluster. Without a record, readers would mistake
+  /// a clone, or the other side of a split, for the newer part of this cluster's backups.
   public Optional<String> findUnrecorded(ObservedCluster observed) throws IOException {
     Head head = run.writer().head();
     listed = Optional.empty();
     isNewTerm = observed.isNewTerm();
     if (head.isSplit() || earlier.filter(Head::isSplit).isPresent()) {
-      return findBeyond(observed, "the cluster was split, and");
+      return findHistoryWithOtherWrites(observed, "the cluster was split, and");
     }
     Optional<Head> last = earlier.filter(one -> one.history().equals(head.history()));
     try {
       return last.isPresent()
               && (isDue() || observed.hasLostMembers() || isClaimedBeyond(last.get()))
-          ? findBeyond(observed, "a clone or another side has saved under this name: this cluster")
+          ? findHistoryWithOtherWrites(
+              observed, "a clone or another side has saved under this name: this cluster")
           : Optional.empty();
     } catch (MemberFailure | Fault | IOException unread) {
       failed(unread);
@@ -150,8 +155,8 @@ public final class SameNameCheck {
     run.noteSkipped("the other histories could not be read", unread);
   }
 
-  /// {@return whether the cluster is idle below what an agent says to have stored} One that writes
-  /// gives readers rows to compare.
+  /// {@return whether the cluster is idle at a lower revision than an agent claims to have stored}
+  /// A cluster with new writes needs no such check, because readers can compare its rows.
   private boolean isClaimedBeyond(Head last) throws IOException {
     Head head = run.writer().head();
     return head.seenRevision() == last.seenRevision()
@@ -159,7 +164,8 @@ public final class SameNameCheck {
             > head.seenRevision();
   }
 
-  private Optional<String> findBeyond(ObservedCluster observed, String cause) throws IOException {
+  private Optional<String> findHistoryWithOtherWrites(ObservedCluster observed, String cause)
+      throws IOException {
     Catalog catalog = catalog();
     long revision = observed.now().member().revision();
     LostUsers lost = new LostUsers(observed, run.keys());
@@ -173,13 +179,13 @@ public final class SameNameCheck {
         others.stream()
             .filter(folder -> folder.lastRevision() > revision || lost.areIn(folder))
             .toList();
-    List<Folder> ticked = new ArrayList<>();
+    List<Folder> withOtherTicks = new ArrayList<>();
     for (Folder folder : others) {
       if (hasOtherTicks(folder, observed.now())) {
-        ticked.add(folder);
+        withOtherTicks.add(folder);
       }
     }
-    if (ahead.isEmpty() && ticked.isEmpty() && !run.keys().hasRecipient()) {
+    if (ahead.isEmpty() && withOtherTicks.isEmpty() && !run.keys().hasRecipient()) {
       return Optional.empty();
     }
     Predicate<Folder> isCurrent = Predicate.not(new ClusterGenerations(catalog)::isReplaced);
@@ -195,14 +201,16 @@ public final class SameNameCheck {
     }
     return new InactiveMachines(run)
         .findContradicted(others.stream().filter(isCurrent).toList(), pause())
-        .or(() -> ticked.stream().filter(isCurrent).findFirst())
+        .or(() -> withOtherTicks.stream().filter(isCurrent).findFirst())
         .map(
             folder ->
                 "%s lacked the last writes that history %s had saved"
                     .formatted(cause, folder.id()));
   }
 
-  /// Only one machine stores ticks, so the others' own backups may fit copies that lack those.
+  /// {@return whether the cluster contradicts the ticks with which a history ends} Only one machine
+  /// stores ticks. So a cluster that runs on old copies may match the other machines' backups and
+  /// still lack the writes in the ticks.
   private boolean hasOtherTicks(Folder folder, LinearizableRead now) throws IOException {
     Head head = run.writer().head();
     Optional<LastTick> tick =
@@ -212,43 +220,52 @@ public final class SameNameCheck {
       return false;
     }
     ObjectName name = tick.get().name();
-    return head.tips().find(name.to()).filter(name::contradicts).isPresent()
-        || (mayHaveBeenDown()
-            && earlier.filter(last -> last.revision() < name.to()).isPresent()
-            && tick.get().isContradictedBy(now, run.keys()));
+    if (head.tips().find(name.to()).filter(name::contradicts).isPresent()) {
+      return true;
+    }
+    return mayHaveBeenDown()
+        && endsAfterPreviousRun(name)
+        && tick.get().isContradictedBy(now, run.keys());
   }
 
-  /// {@return the histories of which no further record need tell}
+  private boolean endsAfterPreviousRun(ObjectName tick) {
+    return earlier.isPresent() && earlier.get().revision() < tick.to();
+  }
+
+  /// {@return the histories whose relation to this cluster is already recorded, so that they need
+  /// no further comparison}
   private Set<String> recorded(Catalog catalog, long revision) {
     Head head = run.writer().head();
     Set<String> recorded = new HashSet<>(head.rivals());
     for (Folder folder : catalog.folders()) {
-      Set<String> denied =
+      Set<String> contradicted =
           folder.record().map(record -> record.contradicts().keySet()).orElse(Set.of());
       if (folder.id().equals(head.history())) {
-        // A clone with this machine's id leaves its ticks here, and a killed run its segment.
+        // Even this machine's own history is compared if it is ahead of the cluster. A clone with
+        // this machine's id may have added ticks to it, or a killed run a segment.
         if (folder.lastRevision() <= revision) {
           recorded.add(folder.id());
         }
-        recorded.addAll(denied);
-      } else if (denied.contains(head.history())) {
+        recorded.addAll(contradicted);
+      } else if (contradicted.contains(head.history())) {
         recorded.add(folder.id());
       }
     }
     return recorded;
   }
 
-  /// Reports a second cluster, unless [ConflictingHistories] does. Every run then checks until it
-  /// is gone.
+  /// Reports a second cluster under the same name, unless [ConflictingHistories] already reports a
+  /// conflict. After a report, every run repeats the check until the second cluster is gone.
   public void check() throws IOException {
     Optional<NameConflict> conflict = Optional.empty();
     try {
       if (!hasFailed && isDue() && run.writer().head().rivals().isEmpty()) {
-        Optional<NameConflict> beside = findBeside();
+        Optional<NameConflict> beside = findSecondCluster();
         conflict =
             beside.isPresent()
                 ? beside
-                : findPlan(catalog()).map(finding -> new NameConflict(finding, List.of()));
+                : findConflictWithPlan(catalog())
+                    .map(finding -> new NameConflict(finding, List.of()));
       }
     } catch (Fault | IOException unread) {
       failed(unread);
@@ -264,11 +281,12 @@ public final class SameNameCheck {
     }
   }
 
-  private Optional<NameConflict> findBeside() throws IOException {
+  private Optional<NameConflict> findSecondCluster() throws IOException {
     Head head = run.writer().head();
     List<Folder> others = new ClusterGenerations(catalog()).contradicting(head);
-    // A history that an earlier run has told of, or that is dated after now, is older than this
-    // read.
+    // The head lists the restored histories that certainly began before this run read the old
+    // cluster, whatever the clocks say. These are histories that an earlier run has reported, and
+    // histories dated in the future.
     List<String> beside =
         others.stream()
             .flatMap(folder -> folder.record().stream())
@@ -307,8 +325,9 @@ public final class SameNameCheck {
     return Optional.of(new NameConflict(finding, others.stream().map(Folder::history).toList()));
   }
 
-  /// A head alone would not do: a clone with this machine's id replaces it, as a later history
-  /// does.
+  /// Stores a marker that this cluster still runs beside the cluster that was restored to replace
+  /// it. A note in the head is not enough, because a later history or a clone of this machine
+  /// overwrites the head.
   private void flagBeside(List<Folder> others) throws IOException {
     Head head = run.writer().head();
     for (HistoryRecord record : others.stream().flatMap(one -> one.record().stream()).toList()) {
@@ -319,8 +338,9 @@ public final class SameNameCheck {
     }
   }
 
-  /// Until the new cluster is backed up, only the plan tells of it.
-  private Optional<Finding> findPlan(Catalog catalog) throws IOException {
+  /// {@return a problem if a recovery plan has replaced or abandoned the running cluster} Until the
+  /// replacing cluster is backed up, the plan is the only evidence of it.
+  private Optional<Finding> findConflictWithPlan(Catalog catalog) throws IOException {
     long cluster = run.writer().head().clusterId();
     try {
       if (run.job().recoveryRecords().isRecovered(cluster, PATIENCE, run.clock().instant())) {
@@ -337,7 +357,8 @@ public final class SameNameCheck {
         | NotFoundException
         | RefusedException
         | UnsupportedException unread) {
-      // Reading them again would not help, so the next run is not asked to.
+      // Reading the recovery plans again would fail in the same way, so no repeat of the check is
+      // requested.
       run.noteSkipped("the recovery plans could not be read", unread);
       return Optional.empty();
     }
@@ -354,7 +375,8 @@ public final class SameNameCheck {
         : Optional.empty();
   }
 
-  /// {@return whether this history began with another cluster's extract, under an id used before}
+  /// {@return whether the cluster was restored from another cluster's extracted snapshot, and got a
+  /// cluster id that older backups already have}
   private boolean hasOldIdFromExtract(Catalog catalog, long cluster) throws IOException {
     Optional<RestoreRecord> restore =
         ConflictingHistories.findRecord(run, catalog)

@@ -22,16 +22,21 @@ import java.util.stream.Stream;
 
 /// Compares the current member list with the lists that earlier runs have seen.
 ///
-/// If a removed member is back while a listed one is silent, the silent one is `apart`, and the
-/// head keeps both of its lists as they are.
+/// If a removed member serves again while a member that had stayed is silent, the silent member
+/// counts as the other side of a split. The recorded lists of current and removed members then stay
+/// unchanged.
 ///
-/// @param seen for the next head
-/// @param forced silent members that had removed some of those who serve now
+/// @param seen the member lists to record in the next head
+/// @param forced the silent members that had removed some of the members which serve now
 record MembershipCheck(SeenMembers seen, List<Long> forced) {
-  /// A file in the `Workspace`.
+  /// The file in the work directory with the raft term in which the member list was last compared
+  /// with other machines' heads.
   private static final String TERM = "members-term";
 
-  /// @param agreeing the members that are of one cluster with the saved one
+  /// Looks for members that were removed earlier and now serve again.
+  ///
+  /// @param agreeing the members that are known to be in the same cluster as the member that was
+  ///     backed up
   static MembershipCheck of(RunState run, ObservedCluster observed, Set<Long> agreeing)
       throws IOException {
     LiveCluster cluster = observed.cluster();
@@ -40,8 +45,8 @@ record MembershipCheck(SeenMembers seen, List<Long> forced) {
     boolean hasSilent =
         cluster.listOf(own).stream().anyMatch(member -> !agreeing.contains(member.getID()));
 
-    // Other machines' heads cost a full listing. Once a term is enough, since returning members
-    // hold an election.
+    // Reading the other machines' heads costs a full listing of the repository. Once in each raft
+    // term is enough, since returning members hold an election.
     Bytes term = Bytes.ofLong(observed.now().status().getRaftTerm());
     Optional<List<SeenMembers>> read =
         hasSilent && !run.workspace().find(TERM).equals(Optional.of(term))
@@ -51,7 +56,8 @@ record MembershipCheck(SeenMembers seen, List<Long> forced) {
     Set<Long> members;
     try {
       if (!others.isEmpty()) {
-        // After this read, the member knows of every removal that those heads do.
+        // After this linearizable read, the member has applied every removal that the other
+        // machines have recorded.
         long _ = own.revision();
       }
       members = LiveCluster.listedBy(own).stream().map(Member::getID).collect(Collectors.toSet());
@@ -81,7 +87,8 @@ record MembershipCheck(SeenMembers seen, List<Long> forced) {
     try {
       run.workspace().keep(TERM, term);
     } catch (IOException full) {
-      // The next run compares again.
+      // If the raft term cannot be written to the work directory, the next run merely repeats the
+      // comparison of member lists.
     }
   }
 

@@ -17,27 +17,32 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/// Finds members that cannot be compared, because they refuse what the saved member accepts.
+/// Finds members that refuse the login or TLS connection which the backed-up member accepts.
 ///
-/// Users and roles are replicated. So a login that one member takes while another refuses it shows
-/// two clusters, and the one that refuses may be the one that counts.
+/// Users and roles are replicated. So a login that one member accepts and another refuses reveals
+/// two clusters, and the refusing cluster may be the real one.
 ///
-/// @param own the member that was saved
-/// @param seen the members of this run and of earlier ones
-/// @param addresses where those were
+/// @param own the member that was backed up
+/// @param seen the members that this run and earlier runs have seen
+/// @param addresses the client URLs of these members
 record RefusedLogins(
     LiveCluster cluster, AnsweringMember own, SeenMembers seen, Set<String> addresses) {
-  /// @param member its id, if it tells one that the runs know
+  /// An endpoint that refuses the backup's login or TLS connection.
+  ///
+  /// @param member the id in the endpoint's metrics, if the backups know a member with that id
   record Refusal(Endpoint endpoint, Optional<Long> member, String words) {}
 
-  /// @param denying those that have told their status, and then refused a read
+  /// {@return the endpoints whose refusal of the login or of TLS indicates a split}
+  ///
+  /// @param denying the endpoints that gave their status, and then refused a read
   List<Refusal> all(Set<Endpoint> denying) {
     List<Refusal> all = new ArrayList<>();
     for (Endpoint endpoint : cluster.asked()) {
       Optional<Fault> failure = cluster.findFailure(endpoint);
       if (denying.contains(endpoint) || failure.filter(CallWords::isDenied).isPresent()) {
         findOfLogin(endpoint).ifPresent(all::add);
-      } else if (failure.filter(CallWords::isDistrusted).isPresent() && wasLeftOut(endpoint)) {
+      } else if (failure.filter(CallWords::isDistrusted).isPresent()
+          && isOfRemovedMember(endpoint)) {
         all.add(new Refusal(endpoint, Optional.empty(), "TLS"));
       }
     }
@@ -48,7 +53,8 @@ record RefusedLogins(
   private Optional<Refusal> findOfLogin(Endpoint endpoint) {
     Optional<Long> member =
         new MemberMetrics(endpoint, cluster.options().tls()).findFollower().filter(seen::knows);
-    // Anybody may have the address of a removed member by now.
+    // A refusal from an unknown server at a former member's address is ignored, because the address
+    // may belong to somebody else by now.
     if (member.isEmpty() && !isConfigured(endpoint) && cluster.advertiserCount(endpoint) != 1) {
       return Optional.empty();
     }
@@ -56,18 +62,22 @@ record RefusedLogins(
         member
             .map(id -> cluster.listOf(own).stream().anyMatch(one -> one.getID() == id))
             .orElse(true);
-    // Asked between two refusals, the saved member rules out a change of users during this run.
-    return (findReadFailure(own.endpoint()).isPresent()
-            ? Optional.<Fault>empty()
-            : findReadFailure(endpoint))
-        .filter(CallWords::isDenied)
-        .filter(denial -> !isListed || !mayBeUnheard(denial))
-        .map(_ -> new Refusal(endpoint, member.filter(id -> id != own.id()), "login"));
+    // The backed-up member must accept the login between two refusals of the other endpoint. This
+    // rules out that users were changed during this run.
+    if (findReadFailure(own.endpoint()).isPresent()) {
+      return Optional.empty();
+    }
+    Optional<Fault> denial = findReadFailure(endpoint).filter(CallWords::isDenied);
+    if (denial.isEmpty() || (isListed && mayHaveReceivedNoLogin(denial.get()))) {
+      return Optional.empty();
+    }
+    return Optional.of(new Refusal(endpoint, member.filter(id -> id != own.id()), "login"));
   }
 
-  /// No password goes to a plain port beside TLS, and a certificate names a user only to members
-  /// with `--client-cert-auth`.
-  private boolean mayBeUnheard(Fault denial) {
+  /// {@return whether a member may have refused only because no user name reached it} No password
+  /// is sent to a plain port when other endpoints use TLS, and a certificate names a user only to
+  /// members with `--client-cert-auth`.
+  private boolean mayHaveReceivedNoLogin(Fault denial) {
     return CallWords.isAbout(denial, EtcdError.USER_EMPTY)
         && AuthState.isEnabled(cluster.options(), own);
   }
@@ -85,18 +95,27 @@ record RefusedLogins(
     }
   }
 
-  /// Certificates may differ within a cluster. But a member that was removed ends, unless the
-  /// removal was forced.
-  private boolean wasLeftOut(Endpoint endpoint) {
+  /// {@return whether an endpoint with a TLS failure seems to be a removed member that still runs}
+  /// A TLS failure alone proves nothing, since certificates may differ within a cluster. But a
+  /// removed member shuts down, unless `--force-new-cluster` removed it.
+  private boolean isOfRemovedMember(Endpoint endpoint) {
     return isConfigured(endpoint)
         && !seen.removed().isEmpty()
         && LiveCluster.endpoints(addresses).anyMatch(endpoint::equals)
-        && cluster.listOf(own).stream()
-            .allMatch(
-                member -> cluster.answering().stream().anyMatch(one -> one.id() == member.getID()))
-        && cluster.answering().stream()
-            .map(AnsweringMember::endpoint)
-            .noneMatch(one -> one.host().equals(endpoint.host()) && one.port() == endpoint.port());
+        && haveAllListedMembersAnswered()
+        && !hasAnsweredAtPortOf(endpoint);
+  }
+
+  private boolean haveAllListedMembersAnswered() {
+    return cluster.listOf(own).stream()
+        .allMatch(
+            member -> cluster.answering().stream().anyMatch(one -> one.id() == member.getID()));
+  }
+
+  private boolean hasAnsweredAtPortOf(Endpoint endpoint) {
+    return cluster.answering().stream()
+        .map(AnsweringMember::endpoint)
+        .anyMatch(one -> one.host().equals(endpoint.host()) && one.port() == endpoint.port());
   }
 
   private boolean isConfigured(Endpoint endpoint) {

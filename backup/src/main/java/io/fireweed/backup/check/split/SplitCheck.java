@@ -45,9 +45,9 @@ import java.util.stream.Collectors;
 /// removed members. Members that serve reads must agree on the member list, the leader and the
 /// revision.
 ///
-/// After a split, runs go on saving from the members in the head's `side`, as long as those have a
-/// leader. A member that is `apart`, or that was added during the alarm, may extend the history
-/// only if it agrees with a member of that side.
+/// After a split, runs keep saving from the same side, as long as it has a leader. A member of the
+/// other side, or a member that was added during the alarm, may extend the history only if it
+/// agrees with a member of the saved side.
 public final class SplitCheck {
 
   private static final int MAX_ADDRESSES = 64;
@@ -61,7 +61,7 @@ public final class SplitCheck {
   private final Set<Long> agreeing = new HashSet<>();
   private final Set<Long> apart = new TreeSet<>();
 
-  /// @param own the member that was saved
+  /// Prepares the comparison of all members with `own`, the member that was backed up.
   private SplitCheck(LiveCluster cluster, AnsweringMember own) {
     this.cluster = cluster;
     this.own = own;
@@ -70,7 +70,8 @@ public final class SplitCheck {
     involved.add(own.endpoint());
   }
 
-  /// {@return the disagreements among those that answer}
+  /// {@return a problem for each answering member that is not in the same cluster as the given
+  /// member}
   public static List<Finding> find(LiveCluster cluster, AnsweringMember own) throws IOException {
     SplitCheck split = new SplitCheck(cluster, own);
     split.checkAnswering(cluster.answering());
@@ -78,10 +79,11 @@ public final class SplitCheck {
     return split.problems();
   }
 
-  /// Asks also where earlier runs saw members, and notes all in the head.
+  /// Looks for a split among the current members and at the addresses of former members, and
+  /// records the result in the head.
   ///
   /// @param earlier the head with which the run began
-  /// @param stopped this machine's member, if that is down
+  /// @param stopped this machine's member, if it is stopped
   public static void check(
       RunState run,
       ObservedCluster observed,
@@ -125,7 +127,7 @@ public final class SplitCheck {
     run.writer().flagSplit(earlier);
   }
 
-  /// Notes where the members are, for a run that compares none of them.
+  /// Records the members' addresses in the head, for a run that does not check for a split.
   public static void noteAddresses(RunState run, ObservedCluster observed) {
     SplitCheck split = new SplitCheck(observed.cluster(), observed.now().member());
     run.writer()
@@ -133,8 +135,9 @@ public final class SplitCheck {
             head -> head.withAddresses(split.addresses(head.addresses(), run.clock().instant())));
   }
 
-  /// {@return where other machines have saved a cluster of one since this one did} It may have
-  /// moved there, and its old directory may have been started again.
+  /// {@return the addresses at which other machines have backed up this single-member cluster since
+  /// this machine last did} The member may have moved there, while its old directory was started
+  /// again here.
   private static List<String> seenByOthers(RunState run, Head own) {
     try {
       return run.readCatalog().folders().stream()
@@ -190,8 +193,10 @@ public final class SplitCheck {
     }
   }
 
-  /// A member of this cluster would soon follow its leader, so only those of others count. A
-  /// port that takes the connection and gives no answer is that of a member which is starting.
+  /// Asks the peer ports of silent members, and reports a member of another cluster that has a
+  /// higher revision. A member with this cluster's id is ignored, because it will soon follow the
+  /// leader. A port that accepts the connection and does not answer belongs to a member that is
+  /// starting.
   private void checkPeerOnly(long revision) throws IOException {
     List<Endpoint> foreignMembers =
         cluster.foreignMembers().stream().map(AnsweringMember::endpoint).toList();
@@ -254,7 +259,8 @@ public final class SplitCheck {
     }
   }
 
-  /// Certificates may differ within a cluster, so this is no alarm.
+  /// Notes the endpoints that could not be compared because of a TLS failure. Certificates may
+  /// differ within a cluster, so this raises no alarm.
   private void noteDistrusted() {
     for (Endpoint endpoint : cluster.options().endpoints()) {
       cluster
@@ -277,8 +283,8 @@ public final class SplitCheck {
     }
   }
 
-  /// Carries over the members that an earlier run found on the other side. If this run saved that
-  /// side, the two sides swap.
+  /// Keeps track of the members that an earlier run found on the other side of a split. If this run
+  /// has saved that other side, the two sides swap roles.
   private void carryOver(Head earlier, Head now) {
     boolean goesOn = earlier.history().equals(now.history());
     boolean hasChangedSides =
@@ -288,7 +294,8 @@ public final class SplitCheck {
     Set<Long> others = hasChangedSides ? earlier.side() : earlier.apart();
     if (goesOn || earlier.isSplit()) {
       reportStillSilent(others);
-      // One that this side does not list is no alarm, but may return with a quorum of its own.
+      // A member of the other side raises no alarm once the saved side no longer lists it. It is
+      // still remembered, because it may return with a quorum of its own.
       others.stream().filter(id -> !agreeing.contains(id)).forEach(apart::add);
     }
   }
@@ -300,7 +307,8 @@ public final class SplitCheck {
         .collect(Collectors.toCollection(TreeSet::new));
   }
 
-  /// The alarm stays while such a member is silent: it has its own writes, and may start again.
+  /// Keeps the alarm of a split while a member that once disagreed is listed but silent. The member
+  /// has writes of its own, and may start again.
   private void reportStillSilent(Set<Long> foundApart) {
     for (Member member : cluster.listOf(own)) {
       long id = member.getID();

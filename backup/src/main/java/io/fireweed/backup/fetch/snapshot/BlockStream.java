@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
 
-/// Writes a file block by block: while one is on its way to the disk, the next is filled.
+/// Writes a file block by block: while one block is on its way to the disk, the next is filled.
 ///
 /// The writes bypass the page cache, because one large flush at the end would delay other users of
 /// the disk, such as a member's WAL. For the same reason a snapshot is verified only when it is
@@ -26,7 +26,9 @@ final class BlockStream extends OutputStream {
   private ByteBuffer other = SequentialFile.allocateBlock();
   private Optional<Future<Boolean>> underWay = Optional.empty();
 
-  /// @param writer of one thread; to be ended before the file is closed
+  /// Creates a stream that writes its blocks in the background.
+  ///
+  /// @param writer an executor with one thread, which must be shut down before the file is closed
   BlockStream(SequentialFile file, ExecutorService writer, Progress progress) {
     this.progress = progress;
     this.file = file;
@@ -73,7 +75,8 @@ final class BlockStream extends OutputStream {
     }
   }
 
-  /// Writes the rest. {@return the file, not yet durable} Nothing may be written after this.
+  /// Writes the last block, and returns the file, which is not synced yet. Nothing may be written
+  /// afterwards.
   DiskFile finish() throws IOException {
     awaitWritten();
     file.append(filling.flip());

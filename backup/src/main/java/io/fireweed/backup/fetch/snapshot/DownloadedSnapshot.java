@@ -18,14 +18,16 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
-/// A member's db, streamed into a file whose digest is right and that is on disk.
+/// A member's snapshot in a local file, which is synced and has the right SHA-256.
 ///
-/// @param examination of its pages and rows, without a HashKV; the caller decides on it
+/// @param examination the result of checking the pages and rows, without a HashKV; the caller
+///     decides what to do about damage
 public record DownloadedSnapshot(SnapshotTransfer transfer, Examination examination) {
-  /// Saves a snapshot. After a failure the file may be there, and is the caller's to delete.
+  /// Downloads a member's snapshot into a file. After a failure the file may exist, and the caller
+  /// must delete it.
   ///
   /// @param limit how long the whole transfer may take
-  /// @param target must not exist
+  /// @param target the file, which must not exist
   public static DownloadedSnapshot save(
       EtcdClient client, Endpoint member, Duration limit, Disk disk, Path target, Progress progress)
       throws IOException {

@@ -21,17 +21,19 @@ import java.util.zip.CRC32C;
 
 /// Recognizes a cluster that another tool has restored from a file of `fireweed extract --bump`.
 ///
-/// The record of an extract lacks the cluster id, which that tool chooses. The first backup, or
-/// a `node` command, stores the record again with the id. From then on it is an ordinary restore,
-/// and no other cluster can claim it. Machines that do so together write the same file.
+/// The record of an extract lacks the cluster id, which the other tool chooses. The first backup,
+/// or a `node` command, claims the record by storing it again with the id. From then on the record
+/// describes an ordinary restore, and no other cluster can claim it. Machines that claim it at the
+/// same time write the same file.
 ///
-/// The extract's bump identifies the cluster, unless the tool has bumped again, as those of
-/// OpenShift and HyperShift do. The db must then have exactly the extract's rows below its bump. It
-/// keeps them until it compacts a revision that has changed one.
+/// The extract's revision bump identifies the cluster, unless the tool has bumped again, as the
+/// tools of OpenShift and HyperShift do. The db must then have exactly the extract's rows below its
+/// bump. The db keeps these rows until it compacts a revision that has changed one of their keys.
 public final class ExtractClaim {
   private ExtractClaim() {}
 
-  /// {@return whether a db comes from an unclaimed extract, whose record is now completed}
+  /// If a db was restored from an extracted snapshot whose record has no cluster id yet, stores the
+  /// record with the given id. Returns whether it did.
   public static boolean claim(Catalog catalog, long clusterId, ReadTx db) throws IOException {
     List<Map.Entry<ObjectName, RestoreRecord>> all =
         List.copyOf(catalog.restores().reversed().entrySet());
@@ -57,20 +59,23 @@ public final class ExtractClaim {
     return true;
   }
 
-  /// {@return the record of an extract that fits a db, completed with the db's cluster and bump}
+  /// {@return the record of an extracted snapshot, completed with the cluster id and revision bump
+  /// of the db that was restored from it}
   static RestoreRecord claimedBy(RestoreRecord extract, long clusterId, ReadTx db) {
     return extract.claimedBy(clusterId, findBump(extract.revision(), db).orElseThrow());
   }
 
-  /// {@return whether the restored revision is followed by the recorded bump, and by no other}
+  /// {@return whether a db has exactly the revision bump that a restore recorded, directly after
+  /// the restored revision}
   static boolean hasBumpOf(RestoreRecord restore, ReadTx db) {
     return findBump(restore.revision(), db).equals(Optional.of(restore.startRevision()));
   }
 
-  /// {@return whether a db has the keys of an extract, and a bump beyond the extract's}
+  /// {@return whether a db has the rows of an extracted snapshot, followed by a larger revision
+  /// bump than the extract had}
   ///
-  /// A claimed extract fits whatever the bump. Otherwise a second restore of its file could claim
-  /// an older extract of the same point.
+  /// An extract that a cluster has already claimed matches with any bump. Otherwise a second
+  /// restore of its file could claim an older extract of the same point.
   static boolean hasFurtherBump(RestoreRecord extract, Keys keys, ReadTx db) {
     return !extract.exported().isEmpty()
         && findBump(extract.revision(), db)
@@ -79,7 +84,8 @@ public final class ExtractClaim {
         && digest(keys, db, extract.revision()).equals(extract.exported());
   }
 
-  /// {@return what stands for the rows of a db up to a revision, without those of bumps}
+  /// {@return a digest of a db's rows up to a revision, without the empty rows that mark revision
+  /// bumps}
   public static Bytes digest(Keys keys, ReadTx db, long revision) {
     CRC32C checksum = new CRC32C();
     Cursor rows = db.requireBucket(EtcdBucket.KEY.bytes()).cursor();
@@ -92,8 +98,9 @@ public final class ExtractClaim {
     return keys.digest("exported", Bytes.ofLong(checksum.getValue())).slice(0, Long.BYTES);
   }
 
-  /// {@return the last of the bumps that directly follow a revision} The row of an earlier bump
-  /// stays only until the member has started and compacted.
+  /// {@return the target of the last revision bump that directly follows a revision} Of several
+  /// bumps in a row only the last is reliable, because a member removes the earlier marks when it
+  /// starts and compacts.
   private static Optional<Long> findBump(long revision, ReadTx db) {
     Optional<Long> bump = Optional.empty();
     Cursor rows = db.requireBucket(EtcdBucket.KEY.bytes()).cursor();

@@ -22,17 +22,18 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// Takes a snapshot without harming the member: at the speed of the local disk, or not at all.
+/// Downloads a snapshot, and cancels the download if it stalls.
 ///
-/// While a snapshot is read the member cannot use old pages again, and its db grows towards the
-/// quota. So the connection is closed when no byte was taken for a while, whoever is at fault.
+/// While a snapshot is read, the member cannot reuse freed pages, and its db grows towards the
+/// quota. So the connection is closed when no byte has moved for a while, whether the network or
+/// the local disk is at fault.
 public final class GuardedDownload {
   private static final Duration STALL_LIMIT = Duration.ofSeconds(15);
   private static final long MIN_BYTES_A_SECOND = 2_000_000;
 
   private GuardedDownload() {}
 
-  /// {@return a snapshot whose digest, pages and rows are sound}
+  /// Downloads a member's snapshot, and verifies its digest, pages and rows.
   public static DownloadedSnapshot take(
       AnsweringMember member, Disk disk, Path target, Progress progress) throws IOException {
     AtomicLong movedNanos = new AtomicLong(System.nanoTime());
@@ -40,7 +41,8 @@ public final class GuardedDownload {
     long size = member.first().getDbSize();
     ScheduledExecutorService watchdog = Executors.newSingleThreadScheduledExecutor();
     try (EtcdClient own = member.client().to(List.of(member.endpoint()))) {
-      // Another connection, which a load balancer could lead to another member.
+      // The member's id is checked again, because a load balancer could lead this new connection to
+      // another member.
       StatusResponse _ = new AnsweringMember(own, member.endpoint(), member.first()).status();
       movedNanos.set(System.nanoTime());
       Future<?> _ =
@@ -78,7 +80,8 @@ public final class GuardedDownload {
           ? stalled(member)
           : AnsweringMember.translated(fault);
     } catch (RejectedExecutionException closed) {
-      // The disk was at fault, and its reader has come back to a connection that is gone.
+      // The local disk stalled for so long that the watchdog closed the connection before the
+      // download could continue.
       throw stalled(member);
     } finally {
       watchdog.shutdownNow();

@@ -37,9 +37,10 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// A sound snapshot on the local disk, opened to become a base and to give segments.
+/// A verified snapshot on the local disk, opened for reading. It can be compared with the backups,
+/// stored as a base, and used as the source of segments.
 public final class OpenedSnapshot implements AutoCloseable {
-  private final DownloadedSnapshot live;
+  private final DownloadedSnapshot downloaded;
   private final Instant time;
   private final Examination.Contents contents;
   private final SnapshotImage image;
@@ -48,24 +49,28 @@ public final class OpenedSnapshot implements AutoCloseable {
   private final RowLedger ledger = new RowLedger();
   private boolean isLedgerFilled;
 
-  /// Why the ledger has only some of the rows, and must not be used.
+  /// The failure that interrupted reading the snapshot's rows into the ledger. An incomplete ledger
+  /// must not be used.
   private Optional<RuntimeException> ledgerFailure = Optional.empty();
 
-  /// @param time when it had arrived
-  public OpenedSnapshot(DownloadedSnapshot live, Disk disk, Instant time) throws IOException {
-    this.live = live;
+  /// Opens a downloaded snapshot, which must be undamaged.
+  ///
+  /// @param time when the download ended
+  public OpenedSnapshot(DownloadedSnapshot downloaded, Disk disk, Instant time) throws IOException {
+    this.downloaded = downloaded;
     this.time = time;
-    this.contents = live.examination().requireSound();
-    this.image = SnapshotImage.open(disk, live.examination().file());
+    this.contents = downloaded.examination().requireSound();
+    this.image = SnapshotImage.open(disk, downloaded.examination().file());
     this.tx = image.db().read();
     this.compactRevision = Math.max(0, MetaRows.compactMainIfReadable(tx));
   }
 
   public Path file() {
-    return live.examination().file();
+    return downloaded.examination().file();
   }
 
-  /// {@return its revision, read from its own bytes: the cluster went on after it was asked}
+  /// {@return the revision in the snapshot's own db, which may be higher than the revision that the
+  /// member reported before the download}
   public long revision() {
     return Math.max(1, contents.status().revision());
   }
@@ -74,7 +79,7 @@ public final class OpenedSnapshot implements AutoCloseable {
     return compactRevision;
   }
 
-  /// {@return the ledger of its rows} The first call reads them all.
+  /// {@return the ledger with the checksums of the snapshot's rows} The first call reads all rows.
   public RowLedger ledger() {
     if (ledgerFailure.isPresent()) {
       throw ledgerFailure.get();
@@ -91,7 +96,8 @@ public final class OpenedSnapshot implements AutoCloseable {
     return ledger;
   }
 
-  /// {@return whether what a compaction has left fits the ledger of a head; true without one}
+  /// {@return whether the snapshot's rows that survived compaction match this machine's ledger of
+  /// saved rows; true if the ledger is lost}
   public boolean goesOnFrom(Workspace workspace, Head head) throws IOException {
     try (RowLedger saved = new RowLedger()) {
       return !workspace.loadLedger(saved, head.position().link())
@@ -105,7 +111,8 @@ public final class OpenedSnapshot implements AutoCloseable {
         && !saved.goneIn(ledger(), revision).areAsIfWiped();
   }
 
-  /// {@return the keys of a head of which it has no trace; nothing without their ledger}
+  /// {@return how many saved keys are missing from the snapshot without a recorded deletion; empty
+  /// if the ledger of saved rows is lost}
   public Optional<RowLedger.Gone> findGone(Workspace workspace, Head head) throws IOException {
     try (RowLedger saved = new RowLedger()) {
       return workspace.loadLedger(saved, head.position().link())
@@ -118,7 +125,8 @@ public final class OpenedSnapshot implements AutoCloseable {
     return head.revision() <= revision() && LivingRows.differ(head, keys, ledger());
   }
 
-  /// The row of a bump outlives every compaction, until another bump replaces it.
+  /// {@return whether a restore bumped the db to the given revision} The row that marks a bump
+  /// outlives every compaction, until another bump replaces it.
   public boolean wasBumpedTo(long revision) {
     return tx.requireBucket(EtcdBucket.KEY.bytes())
         .find(new BumpRecord(Revision.of(revision)).rowKey().segment())
@@ -130,8 +138,8 @@ public final class OpenedSnapshot implements AutoCloseable {
     return ExtractClaim.hasBumpOf(restore, tx);
   }
 
-  /// {@return the record of an unclaimed extract as its cluster would claim it, if this has the
-  /// extract's keys below a further bump}
+  /// Checks whether this snapshot's cluster was restored from an extract by a tool that bumped the
+  /// revision again. If so, returns the extract's record, completed with the cluster's id and bump.
   public Optional<RestoreRecord> findBumpedAgain(RestoreRecord extract, long clusterId, Keys keys) {
     return extract.isExtract() && ExtractClaim.hasFurtherBump(extract, keys, tx)
         ? Optional.of(ExtractClaim.claimedBy(extract, clusterId, tx))
@@ -142,14 +150,14 @@ public final class OpenedSnapshot implements AutoCloseable {
     return ExtractClaim.claim(catalog, clusterId, tx);
   }
 
-  /// {@return whether a member is in it, or was removed from it}
+  /// {@return whether the snapshot lists a member as current or as removed}
   public boolean knows(MemberId member) {
     return Stream.of(EtcdBucket.MEMBERS, EtcdBucket.MEMBERS_REMOVED)
         .flatMap(name -> tx.findBucket(name.bytes()).stream())
         .anyMatch(rows -> rows.find(member.key().segment()).isPresent());
   }
 
-  /// {@return the release of its cluster, as far as the db tells it}
+  /// {@return the etcd release that the snapshot's db records; 3.4 if it records none}
   public EtcdRelease release() {
     MetaRows rows = MetaRows.of(tx);
     return rows.clusterVersion()
@@ -175,8 +183,9 @@ public final class OpenedSnapshot implements AutoCloseable {
     return survivors.compare(folder, ledger(), Optional.of(tx));
   }
 
-  /// {@return whether its rows differ even up to the last witness that agreed}
-  public boolean hasOtherPast(Workspace workspace, Head head) throws IOException {
+  /// {@return whether, after a failed hash check, the snapshot differs even from saved rows that an
+  /// earlier hash check had confirmed}
+  public boolean differsFromProvenRows(Workspace workspace, Head head) throws IOException {
     Optional<Long> agreed = head.findAgreedBeforeDissent();
     try (RowLedger saved = new RowLedger()) {
       return agreed.isPresent()
@@ -185,8 +194,10 @@ public final class OpenedSnapshot implements AutoCloseable {
     }
   }
 
-  /// {@return whether its rows after a head give another link than the segment that passed that}
-  public boolean contradictsWhatPassed(Keys keys, Head head) throws IOException {
+  /// {@return whether the snapshot contradicts a stored segment that is newer than this machine's
+  /// head} Such a segment exists after the work directory was rolled back. The snapshot's rows must
+  /// then produce the chain digest in the segment's name.
+  public boolean contradictsSegmentBeyond(Keys keys, Head head) throws IOException {
     Optional<ObjectName> segment =
         head.findPassedBy()
             .filter(name -> name.kind() == ObjectKind.SEGMENT && name.to() > head.revision());
@@ -215,9 +226,9 @@ public final class OpenedSnapshot implements AutoCloseable {
     return Chain.tip(keys, rows(), revision, this::compactRevision);
   }
 
-  /// {@return where a chain stands that begins with this}
+  /// {@return the first position of a new chain of digests that begins with this snapshot}
   public Position start(Keys keys) throws IOException {
-    return tip(keys, revision()).withLink(keys.digest("base", live.transfer().sha256()));
+    return tip(keys, revision()).withLink(keys.digest("base", downloaded.transfer().sha256()));
   }
 
   public Label label(Position position) {
@@ -225,11 +236,13 @@ public final class OpenedSnapshot implements AutoCloseable {
         position
             .into(Label.of(ObjectKind.BASE, Math.max(1, compactRevision()), revision(), 0, time))
             .with("keys", contents.status().userKeyCount())
-            .with("bytes", live.transfer().sizeBytes())
-            .with("content", live.transfer().sha256())
+            .with("bytes", downloaded.transfer().sizeBytes())
+            .with("content", downloaded.transfer().sha256())
             .withAll(
                 "crc32c",
-                live.transfer().crc32c().stream().mapToObj(Integer::toUnsignedString).toList()),
+                downloaded.transfer().crc32c().stream()
+                    .mapToObj(Integer::toUnsignedString)
+                    .toList()),
         tx);
   }
 

@@ -14,16 +14,17 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// A machine's turn to take a snapshot or to ask for a scan, so that a cluster serves one at a
-/// time.
+/// A machine's turn to take a snapshot or to ask for a hash scan, so that a cluster serves one
+/// machine at a time.
 ///
-/// It is an empty object `turn-<end in milliseconds>-<owner>`. Only the cluster's load depends on
-/// it, never what is saved: so no store needs to lock, and nobody waits long.
+/// A turn is an empty object `turn-<end in milliseconds>-<owner>` in the store. Turns affect only
+/// the cluster's load, never what is saved. So the store needs no locks, and no machine waits long.
 public final class SnapshotTurn implements AutoCloseable {
   private static final Pattern NAME = Pattern.compile(".*/turn-(\\d{1,18})-([0-9a-f]+)");
   private static final Duration PAUSE = Duration.ofMillis(250);
 
-  /// How many turns of others a machine waits for, before it goes ahead all the same.
+  /// A machine waits for at most this many turns of other machines, and then takes its snapshot
+  /// anyway.
   private static final int MAX_TURNS_AHEAD = 4;
 
   private final ObjectStore store;
@@ -33,7 +34,9 @@ public final class SnapshotTurn implements AutoCloseable {
   private final InstantSource clock;
   private Optional<String> claim = Optional.empty();
 
-  /// @param owner hexadecimal, the same in every run of a machine
+  /// Prepares a turn to take a snapshot, without claiming it yet.
+  ///
+  /// @param owner a hexadecimal id that is the same in every run of this machine
   public SnapshotTurn(
       ObjectStore store, String cluster, String owner, long dbBytes, InstantSource clock) {
     this.store = store;
@@ -43,7 +46,8 @@ public final class SnapshotTurn implements AutoCloseable {
     this.clock = clock;
   }
 
-  /// {@return whether it is this machine's turn now}
+  /// Tries to claim the turn to take a snapshot or a scan, without waiting. Returns whether this
+  /// machine has the turn.
   public boolean tryToTake() throws IOException {
     if (claim.isEmpty()) {
       if (!rivals().isEmpty()) {
@@ -60,14 +64,15 @@ public final class SnapshotTurn implements AutoCloseable {
     }
     String own = claim.get();
     List<String> rivals = rivals();
-    // Of two that claimed at once the later steps back, and the earlier waits until it has.
+    // If two machines claim the turn at once, the machine with the later claim withdraws, and the
+    // other waits until it has.
     if (rivals.stream().anyMatch(rival -> rival.compareTo(own) < 0)) {
       close();
     }
     return rivals.isEmpty();
   }
 
-  /// {@return whether another owner has the turn}
+  /// {@return whether another machine currently has the turn to take a snapshot or a scan}
   public boolean isTaken() throws IOException {
     return !rivals().isEmpty();
   }
@@ -99,7 +104,8 @@ public final class SnapshotTurn implements AutoCloseable {
     try {
       store.delete(name);
     } catch (Fault | IOException kept) {
-      // Credentials may forbid every deletion. The turn then ends by its time.
+      // The credentials may forbid deletions. The claim of the turn then expires at the time in its
+      // name.
     }
   }
 

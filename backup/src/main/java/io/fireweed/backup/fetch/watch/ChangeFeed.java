@@ -3,6 +3,7 @@ package io.fireweed.backup.fetch.watch;
 import io.fireweed.api.rpc.WatchCreateRequest;
 import io.fireweed.api.rpc.WatchResponse;
 import io.fireweed.api.rpc.mvcc.Event;
+import io.fireweed.archive.compare.Agreement;
 import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.object.Position;
 import io.fireweed.archive.rows.Chain;
@@ -40,23 +41,25 @@ import java.util.function.Consumer;
 /// A watch that stays open at one member and fills a [Journal]. It also makes one linearizable read
 /// a second, because a watch alone cannot distinguish an idle member from one that is cut off.
 ///
-/// The feed never reconnects, so all its rows come from one etcd process. Once a step has found
-/// that the member continues the saved history, that holds until the feed ends.
+/// The feed never reconnects, so all its rows come from one etcd process. Once a backup run has
+/// found that the member continues the saved history, that holds until the feed ends.
 public final class ChangeFeed implements AutoCloseable {
   private static final Duration READ_EVERY = Duration.ofSeconds(1);
   private static final Duration READ_LIMIT = Duration.ofSeconds(3);
 
-  /// Responses are left to gather for so long.
+  /// The pause between two reads from the watch, so that its responses are handled in batches.
   private static final Duration GATHER = Duration.ofMillis(40);
 
-  /// After so many reads that were ahead of a watch that did not move, it counts as stuck.
+  /// The watch counts as stuck if it delivers nothing while more than this many reads in a row show
+  /// a newer revision.
   private static final int MAX_STUCK_READS = 10;
 
-  /// Reads are remembered for an hour.
+  /// The number of linearizable reads whose times are remembered, which is enough for an hour.
   private static final int MAX_READS = 3600;
 
-  /// Those of saved revisions are remembered for five minutes. Only a capture that has turned to
-  /// its spool asks for them, and an hour of them takes 0.4 MB for each cluster.
+  /// For revisions that are already saved, only this many read times (five minutes) are remembered.
+  /// They are needed only while backups go to the spool, and an hour of them takes 0.4 MB for each
+  /// cluster.
   private static final int MAX_SAVED_READS = 300;
 
   private final AnsweringMember member;
@@ -68,10 +71,12 @@ public final class ChangeFeed implements AutoCloseable {
   private final CountDownLatch ended = new CountDownLatch(1);
   private final AtomicBoolean isEnding = new AtomicBoolean();
 
-  /// Whether the last response left nothing to be told. Only the thread that watches uses it.
+  /// Whether the watch had reached the member's current revision with its last response. Only the
+  /// thread that reads the watch uses this field.
   private boolean isCaughtUp;
 
-  /// By revision, the last time at which the cluster was found not to be beyond it.
+  /// For each revision, the last time at which a linearizable read returned it as the cluster's
+  /// current revision.
   private final NavigableMap<Long, Read> reads = new ConcurrentSkipListMap<>();
 
   /// When a read began, by the machine's clock and by [System#nanoTime].
@@ -96,9 +101,9 @@ public final class ChangeFeed implements AutoCloseable {
     this.watch = member.guarded(() -> member.client().gatherAt(member.endpoint(), request));
   }
 
-  /// {@return a feed from the member's current revision on, with its own connection}
+  /// Opens a watch from the member's current revision on, over a connection of its own.
   ///
-  /// @param whenEnded receives the cause, unless the feed was closed on purpose
+  /// @param whenEnded receives the reason when the watch ends, unless it was closed on purpose
   static ChangeFeed open(
       AnsweringMember at, Path directory, InstantSource clock, Consumer<String> whenEnded)
       throws IOException {
@@ -115,7 +120,7 @@ public final class ChangeFeed implements AutoCloseable {
       return feed;
     } catch (SnapshotNeeded compacted) {
       own.close();
-      throw new MemberFailure(compacted.told());
+      throw new MemberFailure(compacted.reason());
     } catch (IOException | RuntimeException failure) {
       own.close();
       throw failure;
@@ -161,7 +166,8 @@ public final class ChangeFeed implements AutoCloseable {
     }
   }
 
-  /// What came before a response that ends the watch is kept.
+  /// Appends the events of watch responses to the journal. If a response cancels the watch, the
+  /// events before it are still appended.
   private void take(List<WatchResponse> responses) throws IOException {
     List<Row> rows = new ArrayList<>();
     long revision = journal.newest();
@@ -181,9 +187,9 @@ public final class ChangeFeed implements AutoCloseable {
             && (response.getHeader().getRevision() > revision + 1 || !isCaughtUp)) {
           firstLate = revision + 1;
         }
-        List<Row> told = rows(response, revision);
-        rows.addAll(told);
-        revision = told.isEmpty() ? revision : told.getLast().main();
+        List<Row> received = rows(response, revision);
+        rows.addAll(received);
+        revision = received.isEmpty() ? revision : received.getLast().main();
         isCaughtUp = response.getHeader().getRevision() <= revision;
       }
     } finally {
@@ -200,23 +206,24 @@ public final class ChangeFeed implements AutoCloseable {
     long revision = after;
     long sub = 0;
     for (Event event : response.getEventsList()) {
-      long told = event.getKv().getModRevision();
-      if (told == revision + 1) {
-        revision = told;
+      long received = event.getKv().getModRevision();
+      if (received == revision + 1) {
+        revision = received;
         sub = 0;
-      } else if (told != revision || rows.isEmpty()) {
+      } else if (received != revision || rows.isEmpty()) {
         throw new MemberFailure(
-            member + " sent revision " + told + " instead of " + (revision + 1));
+            member + " sent revision " + received + " instead of " + (revision + 1));
       }
       rows.add(WatchRows.row(event, new Revision(revision, sub++)));
     }
     return rows;
   }
 
-  /// A watch that is behind is served from the db, where a compaction silently removes the
-  /// deletions of its own revision.
+  /// Throws if a compaction may have removed events before the watch delivered them. A watch that
+  /// is behind is served from the db, where a compaction silently removes the deletions of its own
+  /// revision.
   ///
-  /// @param firstLate the first revision that may have come from there; 0 for none
+  /// @param firstLate the first revision that may have been served from the db; 0 for none
   private void requireWhole(long firstLate) {
     if (firstLate > 0 && member.findKey(Bytes.of(new byte[1]), firstLate - 1).isEmpty()) {
       throw new SnapshotNeeded(
@@ -253,15 +260,16 @@ public final class ChangeFeed implements AutoCloseable {
     return revision;
   }
 
-  /// {@return whether the cluster is known not to have a revision, or to have other rows there}
+  /// {@return whether the cluster provably lacks a revision that an agent claims to have stored, or
+  /// has other rows in that revision}
   public boolean lacks(Position claimed, Keys keys) throws IOException {
     if (claimed.revision() > journal.newest()) {
       return findRevisionNow().filter(now -> now < claimed.revision()).isPresent();
     }
     try {
-      return !Chain.tip(keys, journal.reader(Duration.ZERO), claimed.revision(), () -> 0)
-          .hasRowsOf(claimed)
-          .orElse(true);
+      return Chain.tip(keys, journal.reader(Duration.ZERO), claimed.revision(), () -> 0)
+              .compareRows(claimed)
+          == Agreement.DIFFERENT;
     } catch (Journal.Gone saved) {
       return false;
     }
@@ -278,27 +286,27 @@ public final class ChangeFeed implements AutoCloseable {
   /// {@return the last [System#nanoTime] at which no write beyond a revision had been acknowledged}
   public Optional<Long> findLastNanosAt(long revision) {
     Optional<Read> next = Optional.ofNullable(reads.higherEntry(revision)).map(Map.Entry::getValue);
-    // The watch gives the times between two reads, unless the later read found it behind.
+    // The arrival time of a watch event is more exact than the reads, which come once a second. It
+    // is ignored if the event arrived only after a read had already shown a newer revision.
     Optional<Instant> seen =
         Optional.ofNullable(journal.times().times().floorEntry(revision))
             .map(Map.Entry::getValue)
             .filter(time -> next.map(Read::time).filter(time::isAfter).isEmpty());
     return Optional.ofNullable(reads.floorEntry(revision))
         .map(Map.Entry::getValue)
-        .map(
-            read ->
-                read.nanos()
-                    + seen.map(time -> Duration.between(read.time(), time))
-                        // A larger distance from the read means that the clock was changed.
-                        .filter(
-                            later ->
-                                later.isPositive()
-                                    && later.compareTo(READ_EVERY.plus(READ_LIMIT)) <= 0)
-                        .map(later -> Math.min(later.toNanos(), System.nanoTime() - read.nanos()))
-                        .orElse(0L));
+        .map(read -> read.nanos() + seen.map(time -> nanosBetween(read, time)).orElse(0L));
   }
 
-  /// Forgets what is needed only for the revisions before a saved one.
+  private static long nanosBetween(Read read, Instant seen) {
+    Duration distance = Duration.between(read.time(), seen);
+    // An event cannot be dated further from the last read unless the system clock was changed.
+    if (!distance.isPositive() || distance.compareTo(READ_EVERY.plus(READ_LIMIT)) > 0) {
+      return 0;
+    }
+    return Math.min(distance.toNanos(), System.nanoTime() - read.nanos());
+  }
+
+  /// Frees the buffered rows and most read times of revisions that are now saved.
   void release(long saved) throws IOException {
     journal.release(saved);
     NavigableMap<Long, Read> old = reads.headMap(saved, false);
@@ -334,14 +342,15 @@ public final class ChangeFeed implements AutoCloseable {
     return leases;
   }
 
-  /// {@return whether this call has ended it}
+  /// Ends the watch. Returns false if it had already been ended.
   private boolean end() {
     if (isEnding.getAndSet(true)) {
       return false;
     }
     ended.countDown();
     watch.close();
-    // A call that another thread is just beginning would find no network thread.
+    // The client is closed after a delay, because a call that another thread is just beginning
+    // would otherwise find no network thread.
     Thread.ofPlatform()
         .daemon()
         .start(
@@ -352,7 +361,7 @@ public final class ChangeFeed implements AutoCloseable {
     return true;
   }
 
-  /// Ends the watch. The journal can still be read.
+  /// Ends the watch. The revisions that it has delivered can still be read from the journal.
   @Override
   public void close() {
     boolean _ = end();

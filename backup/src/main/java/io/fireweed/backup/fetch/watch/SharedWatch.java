@@ -10,20 +10,23 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
 
-/// The one lasting watch of a cluster, for the captures of all its repositories. A step opens it
-/// at the member that it saves from.
+/// The single long-lived watch of a cluster, which the backups to all of its repositories share. A
+/// backup run opens the watch at the member from which it saves.
 public final class SharedWatch {
   private final InstantSource clock;
   private final Consumer<String> whenEnded;
 
-  /// For each user, the watch that it reads and the revision that it has saved.
+  /// For each repository's backup, the watch that it reads and the revision up to which it has
+  /// saved.
   private final Map<Object, Map.Entry<ChangeFeed, Long>> needs = new HashMap<>();
 
   private final Object opening = new Object();
   private volatile Optional<ChangeFeed> current = Optional.empty();
 
-  /// @param whenEnded receives the reason why a watch has ended; each capture should then take a
-  ///     step
+  /// Creates a shared watch that is not open yet.
+  ///
+  /// @param whenEnded receives the reason when a watch ends; a backup run to each repository should
+  ///     then follow
   public SharedWatch(InstantSource clock, Consumer<String> whenEnded) {
     this.clock = clock;
     this.whenEnded = whenEnded;
@@ -33,9 +36,10 @@ public final class SharedWatch {
     return current.filter(ChangeFeed::isAlive);
   }
 
-  /// {@return the watch at a member, which takes the place of one elsewhere}
+  /// {@return the watch at the given member, which is opened if necessary} A watch at another
+  /// member is closed.
   ///
-  /// @param directory for the journal of a new one
+  /// @param directory where a new watch buffers its revisions
   public ChangeFeed at(Object user, AnsweringMember member, Path directory) throws IOException {
     synchronized (opening) {
       Optional<ChangeFeed> old = current;
@@ -59,7 +63,8 @@ public final class SharedWatch {
         .anyMatch(need -> !need.getKey().equals(user) && need.getValue().getKey().equals(feed));
   }
 
-  /// Records that a user needs only the revisions of this feed after `after`.
+  /// Records that one repository's backup needs only the watch's revisions after `after`. Revisions
+  /// that no backup needs are freed.
   public synchronized void keep(Object user, ChangeFeed feed, long after) throws IOException {
     Map.Entry<ChangeFeed, Long> before = needs.put(user, Map.entry(feed, after));
     if (before != null && !before.getKey().equals(feed)) {
@@ -68,7 +73,8 @@ public final class SharedWatch {
     tidy(feed);
   }
 
-  /// Keeps nothing for a user. The watch ends with its last one.
+  /// Stops buffering revisions for one repository's backup. The watch is closed when no backup uses
+  /// it any more.
   public synchronized void leave(Object user) throws IOException {
     Map.Entry<ChangeFeed, Long> before = needs.remove(user);
     Optional<ChangeFeed> last = current.filter(_ -> needs.isEmpty());

@@ -16,7 +16,7 @@ public final class SnapshotNeeded extends RuntimeException {
             + savedRevision);
   }
 
-  public String told() {
+  public String reason() {
     return String.valueOf(getMessage());
   }
 }

@@ -23,14 +23,15 @@ import java.util.function.LongUnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// The granted TTLs of the leases in ticks. A tick waits only briefly for them, so a late answer
-/// goes into the next tick. A reader guesses a missing TTL and says so.
+/// Looks up the granted TTLs of the leases that the keys in a tick use. A tick waits only briefly,
+/// so a late answer goes into the next tick. A restore guesses a missing TTL, and reports that it
+/// did.
 public final class TickLeases implements Anchor.LeaseTimes {
   private static final int MAX_CALLS = 256;
   private static final int CALLS_AT_ONCE = 8;
   private static final Duration LIMIT = Duration.ofMillis(150);
 
-  /// An id may be granted anew, with another time.
+  /// How long a lease's TTL is cached. The same lease id may be granted again with another TTL.
   private static final Duration MEMORY = Duration.ofSeconds(30);
 
   private final LongUnaryOperator grantedSeconds;
@@ -39,7 +40,9 @@ public final class TickLeases implements Anchor.LeaseTimes {
   private List<Long> overdue = List.of();
   private long forgottenNanos = System.nanoTime();
 
-  /// @param isConnected false once nothing more may be asked
+  /// Prepares to ask a member for the TTLs of leases.
+  ///
+  /// @param isConnected returns false once the connection is closing and no more calls may be made
   TickLeases(AnsweringMember member, BooleanSupplier isConnected) {
     this(
         id ->
@@ -90,7 +93,7 @@ public final class TickLeases implements Anchor.LeaseTimes {
         granted.put(id, grantedSeconds.applyAsLong(id));
       }
     } catch (MemberFailure | Fault | RejectedExecutionException silent) {
-      // The keys matter more.
+      // The tick is stored without the missing TTLs, because saving its keys in time matters more.
     } finally {
       askers.countDown();
     }

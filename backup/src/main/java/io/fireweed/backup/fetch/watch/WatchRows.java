@@ -24,7 +24,8 @@ import java.util.Optional;
 /// Reads revisions from one watch over all keys, and converts the events into the member's rows.
 ///
 /// A response ends with a whole revision unless it is marked as a fragment. Responses without
-/// events are passed over: 3.4 sends notices of progress ahead of the events that they speak of.
+/// events are ignored, because etcd 3.4 can send a progress notification before the events that it
+/// covers.
 ///
 /// Fragments are asked for only when a response was too large. Go's etcd measures a fragment anew
 /// for each event that it adds, so that 50,000 deletions cost a member 12 s instead of 0.3.
@@ -32,31 +33,39 @@ public final class WatchRows implements RowSource, AutoCloseable {
 
   private static final Duration LOOK_AGAIN = Duration.ofSeconds(1);
 
-  /// Longer than a dead connection takes to show.
+  /// How long to wait for a watch event. This is longer than it takes to detect a dead connection.
   private static final int MAX_SILENT_SECONDS = 40;
 
   private final LinearizableRead now;
   private final long from;
 
-  /// A compaction may leave no event of `from`, and no later one would show that.
+  /// Whether the watch may rightly deliver nothing. That happens if the saved revision is still the
+  /// newest and has only deletions, which a compaction can remove.
   private final boolean mayStaySilent;
 
   private final BeforeFragments beforeFragments;
 
-  /// It begins at the first revision that is read.
+  /// The watch, which is opened only when the first revision is read, and starts at that revision.
   private Optional<MemberWatch> watch = Optional.empty();
 
   private final Deque<Event> events = new ArrayDeque<>();
   private boolean isFragment;
 
-  /// Lets the caller choose a snapshot before fragments are requested.
+  /// Lets the caller switch to a snapshot before an oversized watch response is requested in
+  /// fragments.
   @FunctionalInterface
   public interface BeforeFragments {
-    /// @throws SnapshotNeeded if fragments from that revision on are too expensive
+    /// Is called before the watch is reopened with fragmented responses.
+    ///
+    /// @throws SnapshotNeeded if fragments from the given revision on would cost the member too
+    ///     much
     void at(long revision) throws IOException;
   }
 
-  /// @param saved whose revision can be told again, as far as a compaction has left it
+  /// Prepares a watch over the revisions from the last saved revision on.
+  ///
+  /// @param saved the last saved revision, which can be read again as far as a compaction has left
+  ///     its rows
   public WatchRows(LinearizableRead now, Position saved) {
     this(now, saved, _ -> {});
   }
@@ -79,26 +88,31 @@ public final class WatchRows implements RowSource, AutoCloseable {
     return member.guarded(() -> member.client().watchAt(member.endpoint(), request));
   }
 
-  /// @throws Overtaken if the watch ends at a compaction, or tells nothing
+  /// Passes the rows of one revision from the watch to the sink.
+  ///
+  /// @throws SnapshotNeeded if the revision is compacted, or the watch does not deliver it in time
   @Override
   public void read(long revision, Sink sink) throws IOException {
     for (long sub = 0; sub == 0 || isFragment || !events.isEmpty(); sub++) {
       if (!awaitEvent(revision)) {
         return;
       }
-      long told = events.element().getKv().getModRevision();
-      if (told > revision) {
+      long received = events.element().getKv().getModRevision();
+      if (received > revision) {
         return;
       }
-      if (told < revision) {
+      if (received < revision) {
         throw new MemberFailure(
-            now.member() + " repeated revision " + told + " instead of sending " + revision);
+            now.member() + " repeated revision " + received + " instead of sending " + revision);
       }
       sink.take(row(events.remove(), new Revision(revision, sub)));
     }
   }
 
-  /// @throws NewerEtcdException if the event would become a row that means something else
+  /// Converts a watch event into the row that the member has in its db.
+  ///
+  /// @throws NewerEtcdException if the event has an unknown type or field, so that the row could be
+  ///     wrong
   static Row row(Event event, Revision revision) {
     if (event.getType() == Event.EventType.UNRECOGNIZED
         || !event.getKv().getUnknownFields().asMap().isEmpty()) {
@@ -113,7 +127,8 @@ public final class WatchRows implements RowSource, AutoCloseable {
         : Row.of(RevisionKey.put(revision), event.getKv().toByteArray());
   }
 
-  /// {@return false if none is to come}
+  /// Waits for the next watch event. Returns false if the awaited revision has no event left to
+  /// deliver.
   private boolean awaitEvent(long awaited) throws IOException {
     long compacted = now.compactRevision();
     for (int silent = 0; events.isEmpty(); silent++) {

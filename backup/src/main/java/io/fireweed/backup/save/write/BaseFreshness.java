@@ -11,37 +11,38 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// The current users, recipients and etcd release. A change of any of them needs a new base, and
-/// causes no watch event.
+/// The current users, encryption recipients and etcd release. A change of any of them causes no
+/// watch event, and needs a new full snapshot (base).
 ///
-/// A run that finds other users writes a segment that says so, even without rows, and then takes a
-/// base. It also takes a base if the head has no `roster`. With etcd 3.4, a new history begins if
-/// the metrics or a snapshot have a lower auth revision than the head's `base-users`.
+/// A run that finds changed users writes a segment that says so, even without rows, and then takes
+/// a base. It also takes a base if the head has no digest of the users. With etcd 3.4, a new
+/// history begins if the metrics or a snapshot show a lower auth revision than the last base had.
 ///
-/// @param accounts see [AuthState]
-/// @param roster see [AuthState#findRoster]
-/// @param counted see [AuthState#findRevisionInMetrics]
-/// @param recipients a digest of them; nothing without encryption
-/// @param release the oldest among the members, such as `3.5`
+/// @param accounts the description of users and roles that [AuthState] makes
+/// @param roster a digest of the users and roles, if `accounts` is only an auth revision
+/// @param authRevisionInMetrics the auth revision, if only the member's metrics report it
+/// @param recipients a digest of the encryption recipients; empty without encryption
+/// @param release the oldest etcd release among the members, such as `3.5`
 public record BaseFreshness(
     String accounts,
     Optional<String> roster,
-    Optional<Long> counted,
+    Optional<Long> authRevisionInMetrics,
     Optional<String> recipients,
     String release) {
-  /// In place of a digest: no one set of recipients reads the base and all after it.
+  /// Stored instead of the digest of the encryption recipients, when the last full snapshot and
+  /// later backups were encrypted to different recipients.
   private static final String MIXED = "mixed";
 
   public static BaseFreshness of(
       String accounts,
-      Optional<Long> counted,
+      Optional<Long> authRevisionInMetrics,
       AnsweringMember member,
       Keys keys,
       Surroundings around) {
     return new BaseFreshness(
         accounts,
         AuthState.findRoster(accounts, member, keys),
-        counted,
+        authRevisionInMetrics,
         keys.findRecipientsDigest(),
         around.versions().values().stream()
             .map(version -> version.replaceFirst("^(\\d+\\.\\d+).*", "$1"))
@@ -49,12 +50,15 @@ public record BaseFreshness(
             .orElse(""));
   }
 
-  /// {@return this for a base amid changes of users, of which the roster may have seen some}
+  /// {@return a copy without the digest of users and roles} It is used if users changed while a
+  /// snapshot was taken, because the digest may then not match the snapshot.
   public BaseFreshness withoutRoster() {
-    return new BaseFreshness(accounts, Optional.empty(), counted, recipients, release);
+    return new BaseFreshness(
+        accounts, Optional.empty(), authRevisionInMetrics, recipients, release);
   }
 
-  /// {@return the label of a base that is taken now}
+  /// Adds the current users, encryption recipients and etcd release to the label of a new full
+  /// snapshot.
   public Label into(Label base) {
     return base.with("accounts", accounts)
         .withAll("roster", roster.map(digest -> accounts + " " + digest).stream().toList())
@@ -62,11 +66,11 @@ public record BaseFreshness(
         .with("release", release);
   }
 
-  /// {@return the text that describes the current users and roles, for comparison with a head's
-  /// base}
+  /// {@return the text that describes the current users and roles, for comparison with the last
+  /// full snapshot}
   ///
-  /// Readers compare it among machines and releases, so it has the roster or the count only where
-  /// nothing else would show the change.
+  /// Readers compare this text among machines and releases. So the digest of the users, or the auth
+  /// revision from the metrics, is appended only if nothing else would show a change.
   public String accountsSeen(Head head) {
     if (!head.accounts().equals(accounts)) {
       return accounts;
@@ -74,8 +78,9 @@ public record BaseFreshness(
     if (head.findRoster().isPresent() && !head.findRoster().equals(roster)) {
       return accounts + ":" + roster.orElse("");
     }
-    // Metrics that fail once do not take back what they have shown.
-    return counted
+    // If the metrics cannot be read this time, the auth revision that they showed earlier still
+    // counts.
+    return authRevisionInMetrics
         .or(head::findCountedAuthRevision)
         .filter(now -> head.findBaseUsers().filter(base -> base.authRevision() < now).isPresent())
         .map(now -> accounts + ":" + now)
@@ -85,31 +90,34 @@ public record BaseFreshness(
   /// {@return whether the auth revision went back, as when an old copy is started}
   public boolean isBehind(Head head) {
     Optional<Long> saved =
-        counted.isPresent()
+        authRevisionInMetrics.isPresent()
             ? head.findCountedAuthRevision().or(head::findKnownAuthRevision)
             : head.findAuthRevision();
-    return counted
+    return authRevisionInMetrics
         .or(() -> Head.findAuthRevision(accounts))
         .flatMap(now -> saved.filter(then -> now < then))
         .isPresent();
   }
 
-  /// {@return the head before anything is encrypted to the recipients of now}
+  /// Marks in the head that the encryption recipients have changed, if they have. Call this before
+  /// anything is encrypted to the new recipients.
   public Head noted(Head head) {
     return head.findRecipients().isEmpty() || head.findRecipients().equals(recipients)
         ? head
         : head.withRecipients(MIXED);
   }
 
-  /// {@return why the head's base is outdated}
+  /// {@return why a new full snapshot is needed: the users, the encryption recipients or the etcd
+  /// release have changed}
   public Optional<String> findReason(Head head) {
-    return AuthState.findChange(head.accounts(), accountsSeen(head))
-        .or(
-            () ->
-                roster
-                    .filter(_ -> head.findRoster().isEmpty())
-                    .map(_ -> "the last one does not tell its users and roles"))
-        .or(() -> findOtherRecipients(head))
+    Optional<String> userChange = AuthState.findChange(head.accounts(), accountsSeen(head));
+    if (userChange.isPresent()) {
+      return userChange;
+    }
+    if (roster.isPresent() && head.findRoster().isEmpty()) {
+      return Optional.of("the last one does not tell its users and roles");
+    }
+    return findOtherRecipients(head)
         .or(
             () ->
                 head.findRelease()
@@ -126,7 +134,8 @@ public record BaseFreshness(
                 : "the recipients changed");
   }
 
-  /// {@return an alarm for each change that the newest base lacks}
+  /// {@return an alarm for each change of users or encryption recipients that no full snapshot has
+  /// saved yet}
   static List<String> alarms(Head head) {
     return Stream.concat(
             AuthState.findChange(head.accounts(), head.accountsSeen()).stream(),

@@ -61,13 +61,15 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
 
-/// Writes one machine's folder in the order of `docs/internals/repository.md`, and keeps its head.
+/// Writes one machine's backups in the order that `docs/internals/repository.md` prescribes, and
+/// maintains the machine's status file, the head.
 ///
-/// A machine that was set back has an old head in its work directory. The store's head is taken if
-/// it is of the same history, and has saved or seen more. Without such a head, an object beyond the
-/// machine's head begins a new history. That contradicts the old one if the cluster is behind the
-/// folder, or if its rows do not give the link of the furthest segment. An agent makes the same
-/// check before it stores its spool.
+/// A machine that was rolled back has an old head in its work directory. The store's head is used
+/// instead if it belongs to the same history and has saved or seen more. If the store has no such
+/// head, but has objects beyond the machine's head, a new history begins. The new history
+/// contradicts the old history if the cluster is behind these objects, or if its rows do not
+/// produce the chain digest of the last segment. An agent makes the same check before it uploads
+/// its spool.
 public final class HistoryWriter {
   private static final long SEGMENT_BYTES = 64L << 20;
   private static final String ADOPTED = "adopted";
@@ -83,7 +85,8 @@ public final class HistoryWriter {
   private final List<StoredObject> stored = new ArrayList<>();
   private Optional<Head> head = Optional.empty();
 
-  /// Whether the head was taken from the store, where a clone with this machine's id writes too.
+  /// Whether the head was loaded from the store instead of the work directory, so that a clone with
+  /// this machine's id may have written it.
   private boolean isHeadAdopted;
 
   /// Whether the history is ahead of the work directory, as after a rollback of this machine.
@@ -92,30 +95,31 @@ public final class HistoryWriter {
   /// This machine's last head, if its history is gone from the repository.
   private Optional<Head> removed = Optional.empty();
 
-  /// The store's head that is used instead of the removed one.
+  /// The head from the store that this run continues, because the history of the machine's own head
+  /// was removed from the repository.
   private Optional<Head> standIn = Optional.empty();
 
   /// The segments that wait until the base which they need has been uploaded.
-  private Optional<List<PackedObject>> held = Optional.empty();
+  private Optional<List<PackedObject>> waitingSegments = Optional.empty();
 
-  /// Whether the last head that was to be stored has been.
+  /// Whether the last attempt to write the head succeeded.
   private boolean isPublished;
 
-  /// Whether the store has answered that there is no head to go on from.
+  /// Whether the store was reachable but had no history of this machine to continue.
   private boolean isFirst;
 
-  /// Receives a note if a head about to be replaced is not of [#knownHistories]. Empty if that
-  /// check is off.
+  /// Receives a note if the store's head turns out to be written by a clone of this machine. Empty
+  /// if the writer does not look for clones.
   private Optional<Consumer<String>> cloneNotes = Optional.empty();
 
   /// The histories of all heads that this writer has read or written.
   private final Set<String> knownHistories = new HashSet<>();
 
-  /// The revision up to which segments are saved, and the metadata that goes into them.
+  /// The revision up to which segments are to be saved, and the metadata that goes into them.
   ///
-  /// @param time when the cluster stood at `revision`; the epoch if that is not known
-  /// @param compactRevision asked after rows were read: a compaction at a revision takes its
-  ///     deletions from a watch of 3.4, without a word
+  /// @param time when the cluster stood at `revision`; the epoch if the time is unknown
+  /// @param compactRevision is asked after the rows were read, because a watch of etcd 3.4 silently
+  ///     omits the deletions of a revision at which the member compacts
   public record Goal(
       LinearizableRead now,
       long revision,
@@ -124,28 +128,33 @@ public final class HistoryWriter {
       LongSupplier compactRevision,
       Notes notes) {}
 
-  /// What is noted of rows on their way into a segment.
+  /// Observes the rows that are written into a segment, and supplies the times of their revisions.
   public interface Notes {
     void take(Row row);
 
-    /// {@return when they were written, as far as that was watched}
+    /// {@return when the revisions were written, as far as an agent's watch has seen them arrive}
     RevisionTimes times();
   }
 
-  /// Gives the surroundings of a segment, once its rows are known.
+  /// Supplies the leases, members and alarms that are stored with a segment, once the segment's
+  /// rows are known.
   @FunctionalInterface
   public interface SurroundingsSource {
-    /// @param leases those that keys of the segment hang on
+    /// {@return the leases, members and alarms to store with a segment}
+    ///
+    /// @param leases the ids of the leases to which the segment's keys are attached
     Surroundings of(Set<Long> leases) throws IOException;
   }
 
-  /// Where it writes.
+  /// Where backups are written: to the repository's store, or to the local spool while the store is
+  /// unavailable.
   public enum Place {
     STORE,
     SPOOL
   }
 
-  /// The cluster has other rows than a tick, which was reported as stored.
+  /// Thrown if the cluster's rows differ from a tick that was already stored for the same
+  /// revisions.
   public static final class TickMismatch extends RuntimeException {
     private static final long serialVersionUID = 1;
 
@@ -166,9 +175,10 @@ public final class HistoryWriter {
     this.clock = clock;
   }
 
-  /// Loads the head that this machine wrote last, or the store's head if that is further.
+  /// Loads the head that this machine wrote last, or the store's head if the store's is more
+  /// advanced.
   ///
-  /// @return whether the work directory is behind the store, as when its machine was set back
+  /// @return whether the work directory is behind the store, as after a rollback of this machine
   public boolean resume(Consumer<String> notes) throws IOException {
     List<Head> heads = new ArrayList<>();
     try {
@@ -199,7 +209,8 @@ public final class HistoryWriter {
       String path = machinePath + one.history() + "/";
       boolean isForeign = kept.stream().noneMatch(own -> own.newest().equals(one.newest()));
       isSetBack = (isOfOneHistory && isForeign) || one.findPassedBy().isPresent();
-      // A run that fails keeps that head too, so the work directory has to remember.
+      // The work directory records that this head came from the store. Even a failed run keeps a
+      // local copy of the head, which would then look like this machine's own.
       if (isForeign) {
         workspace.keep(ADOPTED, Bytes.ofUtf8(one.history()));
       }
@@ -222,7 +233,8 @@ public final class HistoryWriter {
     return false;
   }
 
-  /// A run that saves nothing may still have seen more.
+  /// {@return whether the store's head is more advanced than the local head} If both name the same
+  /// newest object, a head is more advanced if it has seen a higher revision or a later split.
   private static boolean isFurther(Head stored, Head kept) {
     int order = ObjectName.ORDER.compare(stored.newest(), kept.newest());
     return order != 0
@@ -231,14 +243,16 @@ public final class HistoryWriter {
             || (stored.isSplit() && stored.written().isAfter(kept.written()));
   }
 
-  /// Without a head of that history in the store, only its folder tells how far it went.
+  /// Marks the local head as outdated if its history has newer objects in the store. The objects
+  /// must be listed for this when the store has no head of that history.
   private Head checkedAgainstFolder(Head kept) throws IOException {
     List<ObjectName> beyond =
         listed(kept).keySet().stream()
             .filter(name -> name.kind() == ObjectKind.BASE || name.kind() == ObjectKind.SEGMENT)
             .filter(name -> name.to() > kept.revision())
             .toList();
-    // The links of the furthest that goes on from the head can be computed without an identity.
+    // The last segment that is chained to the head is preferred, because the digest in its name can
+    // be compared with the cluster without a decryption key.
     Set<ObjectName.Joint> joints = new HashSet<>(Set.of(kept.newest().end()));
     Optional<ObjectName> furthest =
         beyond.stream().filter(name -> name.kind() == ObjectKind.BASE).findFirst();
@@ -251,7 +265,8 @@ public final class HistoryWriter {
     return furthest.map(kept::passedBy).orElse(kept);
   }
 
-  /// {@return the objects of a head's history, at least from its base on}
+  /// {@return the stored objects of a history with their sizes, at least from its last full
+  /// snapshot on}
   private NavigableMap<ObjectName, Long> listed(Head of) throws IOException {
     Moment base = new Moment.AtRevision(of.base().to());
     return new TreeMap<>(
@@ -260,10 +275,11 @@ public final class HistoryWriter {
             .objects());
   }
 
-  /// Has the store's head read again before it is replaced, since a clone may write it amid a step.
+  /// Makes the writer read the store's head again before replacing it, since a clone of this
+  /// machine may write the head during a run.
   ///
-  /// The write is not conditional, so a clone that writes just after the read shows only in a
-  /// listing.
+  /// The write is not conditional. If a clone writes just after the read, only a listing of the
+  /// repository reveals it.
   public void watchForClones(Consumer<String> notes) {
     cloneNotes = Optional.of(notes);
   }
@@ -280,21 +296,22 @@ public final class HistoryWriter {
         cloneNotes.get().accept(CLONE);
       }
     } catch (Fault | IOException unread) {
-      // The head matters more, and its write shows a store that fails.
+      // A failed search for clones must not keep the head from being written. If the store is down,
+      // that write reports it.
     }
   }
 
-  /// Goes on from a head without asking the store.
+  /// Sets the head after which the writer saves, without reading the store.
   public void continueFrom(Head last) {
     head = Optional.of(last);
   }
 
   /// {@return whether the store lists a base and every segment from it to the head}
   public boolean isUnbroken() throws IOException {
-    return reach().findBase(head().newest().end()).isPresent();
+    return readChainIndex().findBase(head().newest().end()).isPresent();
   }
 
-  private ChainIndex reach() throws IOException {
+  private ChainIndex readChainIndex() throws IOException {
     NavigableMap<ObjectName, Long> objects = listed(head());
     objects.put(head().newest(), 0L);
     objects.put(head().base(), 0L);
@@ -309,28 +326,31 @@ public final class HistoryWriter {
     return isPublished;
   }
 
-  /// {@return whether the store has not even taken the head that tells of a failure}
+  /// {@return whether the store seems unavailable, because a failed run could not even record its
+  /// failure in the head}
   public boolean isStoreAway() {
     return !isPublished && !(isFirst && head.isEmpty());
   }
 
-  /// {@return whether the head names a base that is not stored yet}
+  /// {@return whether a full snapshot is still being uploaded, for which new segments have to wait}
   public boolean isAwaitingBase() {
-    return held.isPresent();
+    return waitingSegments.isPresent();
   }
 
   public boolean isHeadAdopted() {
     return isHeadAdopted;
   }
 
-  /// Notes that this machine has saved the cluster of its head.
+  /// Records that this machine has itself backed up the cluster, so that a head loaded from the
+  /// store now counts as its own.
   public void confirmHead() throws IOException {
     if (isHeadAdopted) {
       workspace.keep(ADOPTED, Bytes.EMPTY);
     }
   }
 
-  /// {@return whether it has met the heads of several histories, as a clone of this machine writes}
+  /// {@return whether the writer has seen heads of several histories, which happens when a clone of
+  /// this machine writes too}
   public boolean hasMetOtherHead() {
     return knownHistories.size() > 1;
   }
@@ -355,14 +375,16 @@ public final class HistoryWriter {
     return List.copyOf(stored);
   }
 
-  /// Stores the head, if there is one.
+  /// Writes the head, with the run's failure if there is one. Nothing is written before the first
+  /// backup, or while the head names a full snapshot that is still being uploaded.
   public void publish(String failure) throws IOException {
-    if (head.isPresent() && held.isEmpty()) {
+    if (head.isPresent() && waitingSegments.isEmpty()) {
       change(last -> last.needingBase(BaseFreshness.alarms(last), clock.instant()));
       Bytes bytes = head().label(clock.instant(), failure).encode(repository.keys());
       isPublished = false;
       try {
-        // Until a run has saved a cluster, the kept head is all that tells of the lost history.
+        // If this machine's history was removed from the repository, the local head is the only
+        // evidence of it. So the local head is not overwritten until a run has saved the cluster.
         if (place == Place.STORE
             && !standIn.map(Head::reached).equals(Optional.of(head().reached()))) {
           workspace.keep(Head.NAME, bytes);
@@ -378,7 +400,7 @@ public final class HistoryWriter {
   /// Stores a marker of a split, so that losing the head does not end the alarm. The marker is
   /// written in every run, so that no lifecycle rule of a bucket expires it.
   ///
-  /// @param earlier the head that had the flag, if it told of a split
+  /// @param earlier the previous run's head, whose marker is deleted if the split has ended
   public void flagSplit(Optional<Head> earlier) {
     try {
       if (head().isSplit()) {
@@ -387,14 +409,15 @@ public final class HistoryWriter {
         repository.store().delete(machinePath + earlier.get().history() + "/" + Catalog.SPLIT);
       }
     } catch (Fault | IOException refused) {
-      // The head comes next and matters more. A flag that stays counts only without a head.
+      // A failure to update the marker of a split must not keep the head from being written.
+      // Readers use a leftover marker only if the head is missing.
     }
   }
 
-  /// Stores the revisions after the head's, up to the goal.
+  /// Stores all unsaved revisions up to the goal, as one or more segments.
   ///
-  /// @throws Overtaken if the source cannot give them all
-  /// @throws TickMismatch if they are not those of the ticks
+  /// @throws SnapshotNeeded if the source cannot deliver all revisions
+  /// @throws TickMismatch if the revisions differ from ticks that are already stored
   public void saveSegments(RowSource source, Goal goal) throws IOException {
     do {
       saveSegment(source, goal);
@@ -425,10 +448,7 @@ public final class HistoryWriter {
             throw new SnapshotNeeded(
                 "revision " + (chain.revision() + 1) + " had no event, as after a revision bump");
           }
-          if (tick.isPresent()
-              && tick.get().to() == chain.revision()
-              && (tick.get().contradicts(chain.position().tip())
-                  || (isLinked && !chain.link().toHex().startsWith(tick.get().end().link())))) {
+          if (tick.isPresent() && contradictsTick(chain, tick.get(), isLinked)) {
             throw new TickMismatch(chain.revision());
           }
         }
@@ -461,11 +481,21 @@ public final class HistoryWriter {
           change(
               LastWrites.of(repository.keys(), piece, before.revision(), after.revision())::into);
         }
-        if (held.isEmpty()) {
+        if (waitingSegments.isEmpty()) {
           ticks.cover(head().history(), name);
         }
       }
     }
+  }
+
+  private static boolean contradictsTick(Chain chain, ObjectName tick, boolean isLinked) {
+    if (tick.to() != chain.revision()) {
+      return false;
+    }
+    if (tick.contradicts(chain.position().tip())) {
+      return true;
+    }
+    return isLinked && !chain.link().toHex().startsWith(tick.end().link());
   }
 
   private Label segmentLabel(Position before, Position after, Goal goal) {
@@ -498,7 +528,8 @@ public final class HistoryWriter {
         .withAll("keys", keys.stream().map(String::valueOf).toList());
   }
 
-  /// Records why the revisions between the head's and `next` cannot be saved.
+  /// Stores the record of a gap, which says why the revisions between the last saved revision and
+  /// `next` could not be saved.
   public void saveHole(long next, String cause) throws IOException {
     ObjectName _ =
         repository.put(
@@ -512,11 +543,11 @@ public final class HistoryWriter {
                 .with("cause", cause));
   }
 
-  /// A base to store.
+  /// A full snapshot that is ready to be stored.
   ///
-  /// @param early has compressed the snapshot while it arrived
-  /// @param begun if it is the first of a new history
-  /// @param settling further changes of the head that take effect with this base
+  /// @param early the compression that ran while the snapshot was downloaded, if any
+  /// @param begun the record of the new history, if this snapshot begins one
+  /// @param settling further changes of the head that take effect with this snapshot
   public record Base(
       Label label,
       Path snapshot,
@@ -524,7 +555,8 @@ public final class HistoryWriter {
       Optional<HistoryRecord> begun,
       UnaryOperator<Head> settling) {}
 
-  /// Stores a base and reads it back. The stored head names it only then.
+  /// Uploads a full snapshot and verifies it by reading it back. Only then may the stored head
+  /// refer to the snapshot.
   public void saveBase(Base base, SlowStoreWork slow) throws IOException {
     Optional<Head> before = head;
     Head start =
@@ -555,13 +587,10 @@ public final class HistoryWriter {
                               "parent-newest",
                               before.stream().map(last -> last.newest().text()).toList()));
       Callable<StoredObject> upload = () -> upload(path, record, packed);
-      if (record.isEmpty()
-          && start.position().equals(after.position())
-          && start.accounts().equals(after.accounts())
-          && start.accountsSeen().equals(after.accountsSeen())
-          && start.findBaseWanted().isEmpty()) {
-        // The old base serves until the new one is there. The next segment shares its serial, so
-        // that none is missed if it never arrives.
+      if (record.isEmpty() && isOldBaseUsable(start, after)) {
+        // Segments can still be restored from the old base while the new base is uploaded. The next
+        // segment gets the same serial number as the new base, so that no number is missing if the
+        // upload fails.
         stored.add(slow.await(upload));
         change(
             last ->
@@ -569,9 +598,16 @@ public final class HistoryWriter {
                     ? base.settling().apply(last.after(packed.name(), label))
                     : last.withBase(packed.name(), label));
       } else {
-        holdingSegments(after, upload, slow);
+        uploadBaseBeforeSegments(after, upload, slow);
       }
     }
+  }
+
+  private static boolean isOldBaseUsable(Head before, Head after) {
+    return before.position().equals(after.position())
+        && before.accounts().equals(after.accounts())
+        && before.accountsSeen().equals(after.accountsSeen())
+        && before.findBaseWanted().isEmpty();
   }
 
   private StoredObject upload(String path, Optional<Label> record, PackedObject base)
@@ -584,7 +620,8 @@ public final class HistoryWriter {
       base.requireStoredIn(repository, path);
       return object;
     } catch (Fault | IOException failure) {
-      // Otherwise each run that fails here would leave an empty history behind.
+      // The record of a new history is deleted if its first snapshot was not stored. Otherwise each
+      // failed upload would leave an empty history behind.
       try {
         if (recorded.isPresent() && !store.exists(path + base.name())) {
           store.delete(path + recorded.get());
@@ -596,12 +633,12 @@ public final class HistoryWriter {
     }
   }
 
-  private void holdingSegments(Head after, Callable<StoredObject> upload, SlowStoreWork slow)
-      throws IOException {
+  private void uploadBaseBeforeSegments(
+      Head after, Callable<StoredObject> upload, SlowStoreWork slow) throws IOException {
     List<PackedObject> segments = new ArrayList<>();
     Optional<Head> safe = head;
     head = Optional.of(after);
-    held = Optional.of(segments);
+    waitingSegments = Optional.of(segments);
     try {
       stored.add(slow.await(upload));
       safe = Optional.of(after);
@@ -616,13 +653,14 @@ public final class HistoryWriter {
       safe = head;
     } finally {
       head = safe;
-      held = Optional.empty();
+      waitingSegments = Optional.empty();
     }
   }
 
-  /// Stores a witness, unless the last one says the same of an idle cluster.
+  /// Stores the result of a hash check as a witness, unless the same result for the same revision
+  /// is already stored.
   ///
-  /// @param of the object at whose end it was taken
+  /// @param of the base or segment whose last revision was hashed
   public void saveWitness(MemberHashCheck hashCheck, ObjectName of, Bytes link) throws IOException {
     Optional<ObjectName> same =
         head().named().stream()
@@ -642,16 +680,18 @@ public final class HistoryWriter {
     }
   }
 
-  /// Stores a proof, if a segment between the base and the head holds its revision.
+  /// Stores the proof that a member's hash of an earlier compaction matches the saved rows. Nothing
+  /// is stored unless a segment since the last full snapshot contains the hashed revision.
   public void saveProof(MemberHashCheck hashCheck) throws IOException {
     long revision = hashCheck.witness().revision();
     Optional<ObjectName> segment =
-        reach().find(head().newest().end()).stream()
+        readChainIndex().find(head().newest().end()).stream()
             .flatMap(route -> route.segments().stream())
             .filter(name -> name.from() < revision && revision <= name.to())
             .findFirst();
     if (segment.isPresent()) {
-      // The age of the proven point is that of its revision, however late the proof comes.
+      // The proof is dated like the backup that it confirms, so that a late proof does not make the
+      // restore point look newer.
       Instant time = segment.get().time().orElseGet(() -> head().base().timeOrEpoch());
       ObjectName name =
           put(
@@ -661,7 +701,8 @@ public final class HistoryWriter {
     }
   }
 
-  /// Stores the HashKV that the saved rows have at the head after a compaction.
+  /// Stores a checksum of the saved rows: the HashKV that they have at the last saved revision
+  /// after the given compaction.
   public void saveChecksum(long compactRevision, int hash) throws IOException {
     ObjectName _ =
         put(
@@ -671,14 +712,16 @@ public final class HistoryWriter {
   }
 
   private ObjectName put(Label label, InputStream body) throws IOException {
-    if (held.isPresent()) {
+    if (waitingSegments.isPresent()) {
       Room.require(
           workspace.scratch(),
           SEGMENT_BYTES,
           "segments that wait for their base",
           "free some, or name another disk as backup.work-dir");
-      held.get().add(PackedObject.of(label, body, repository.keys(), workspace.scratch()));
-      return held.get().getLast().name();
+      waitingSegments
+          .get()
+          .add(PackedObject.of(label, body, repository.keys(), workspace.scratch()));
+      return waitingSegments.get().getLast().name();
     }
     stored.add(repository.put(path(), label, body, workspace.scratch()));
     return stored.getLast().name();

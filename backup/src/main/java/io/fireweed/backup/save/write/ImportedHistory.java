@@ -35,35 +35,36 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.FutureTask;
 import java.util.function.Predicate;
 
-/// A history that consists of one snapshot, which no backup of Fireweed has taken.
+/// Stores a snapshot that another tool has taken, as a history of its own.
 ///
-/// It is stored as the first backup of a machine is, with a record, a base and a head, so every
+/// The history looks like a machine's first backup, with a record, a base and a head, so every
 /// release can read it. All three have the snapshot's time. No member is asked for a hash, so the
 /// base is never proven.
 ///
-/// A snapshot has no cluster id. The id of the history stands in for it, see
-/// [HistoryRecord#isImport]. That id follows from the cluster's name and the snapshot, so an import
-/// that was killed before it wrote the head can be repeated.
+/// A snapshot has no cluster id, so the history's id is used instead; see [HistoryRecord#isImport].
+/// The id is derived from the cluster's name and the snapshot, so an import that was killed before
+/// it wrote the head can be repeated.
 ///
-/// @param cluster the name under which it is stored
+/// @param cluster the cluster name under which the snapshot is stored
 public record ImportedHistory(Repository repository, String cluster) {
-  /// The folder that takes the place of a machine's.
+  /// The folder name that imported snapshots have in the repository in place of a machine's id.
   private static final String MACHINE = "imported";
 
-  /// Stands for the users and roles. It equals nothing that a backup can find in a cluster.
+  /// The placeholder that describes the users and roles of an imported snapshot. It never equals
+  /// the description of a running cluster's users.
   private static final String ACCOUNTS = "imported";
 
-  /// What was stored.
+  /// The result of importing a snapshot.
   ///
-  /// @param voters those that the snapshot lists
+  /// @param voters the voting members that the snapshot lists
   public record Stored(String history, StoredObject base, List<MemberRow> voters) {
     public Stored {
       voters = List.copyOf(voters);
     }
   }
 
-  /// Refuses a place that is no repository, keys that cannot write to it, and a cluster that has
-  /// backups in it. An unfinished import is left to [#store].
+  /// Refuses the import if the repository does not exist, if the keys cannot write to it, or if it
+  /// already has backups of the cluster. [#store] deals with the remains of an unfinished import.
   public void requireFree() throws IOException {
     if (!repository.isInitialized()) {
       throw new NotFoundException(
@@ -74,7 +75,10 @@ public record ImportedHistory(Repository repository, String cluster) {
     requireNoBackups(folder -> folder.machine().equals(MACHINE));
   }
 
-  /// @param isRepeated whether a folder without a head is that of this import
+  /// Refuses the import if the repository already has backups of the cluster.
+  ///
+  /// @param isRepeated recognizes the folder of an unfinished earlier attempt at this import, which
+  ///     is ignored
   private void requireNoBackups(Predicate<Folder> isRepeated) throws IOException {
     Optional<Folder> saved =
         Catalog.readRecent(repository, cluster + "/").folders().stream()
@@ -139,7 +143,7 @@ public record ImportedHistory(Repository repository, String cluster) {
   }
 
   private Label label(OpenedSnapshot taken) throws IOException {
-    // Without a patch number, the version claims no more than the db shows.
+    // A db reveals only etcd's major and minor version, so the stored version has no patch number.
     String release = taken.release().label();
     return taken
         .label(taken.start(repository.keys()))
@@ -166,7 +170,8 @@ public record ImportedHistory(Repository repository, String cluster) {
         List.of());
   }
 
-  /// {@return the head with what a backup at the snapshot's time would have noted of the members}
+  /// Adds the members' names and addresses to the head, as a backup at the snapshot's time would
+  /// have done.
   private static Head describe(Head head, List<MemberRow> members, Instant time) {
     Map<String, Instant> addresses = new TreeMap<>();
     members.forEach(member -> member.clientUrls().forEach(url -> addresses.put(url, time)));
@@ -176,7 +181,8 @@ public record ImportedHistory(Repository repository, String cluster) {
         .withNotes(Head.VOTER, voters(members).stream().map(MemberRow::name).distinct().toList());
   }
 
-  /// A member that has never started has no name.
+  /// {@return the voting members, sorted by name} Members that have never started have no name, and
+  /// are left out.
   private static List<MemberRow> voters(List<MemberRow> members) {
     return members.stream()
         .filter(member -> member.role() == MemberRow.Role.VOTER && !member.name().isEmpty())
@@ -184,7 +190,8 @@ public record ImportedHistory(Repository repository, String cluster) {
         .toList();
   }
 
-  /// No revisions arrive during the upload, so nothing else needs this thread.
+  /// Runs the upload on the calling thread, because an import has no new revisions to save
+  /// meanwhile.
   private static <T> T onThisThread(Callable<T> work) throws IOException {
     FutureTask<T> task = new FutureTask<>(work);
     task.run();

@@ -3,15 +3,17 @@ package io.fireweed.backup.save.write;
 import java.io.IOException;
 import java.util.concurrent.Callable;
 
-/// Runs what keeps the store busy for long, and sees to it that revisions are saved meanwhile.
+/// Runs a long operation on the store, such as an upload, and keeps saving new revisions meanwhile.
 ///
-/// A base over a thin line takes longer than a cluster keeps its revisions. Without this, each base
-/// would be followed by a hole and the next base.
+/// Over a slow connection, uploading a full snapshot (base) takes longer than a cluster keeps its
+/// revisions. Each base would otherwise be followed by a gap, which needs the next base.
 ///
-/// While the first base is uploaded, or one that follows a hole or a change of users, new revisions
-/// wait in the work directory. No witness is taken during an upload, so `points` may not list the
-/// last revisions before a base as proven; `verify` computes the exact range.
+/// New revisions wait in the work directory during the upload of a first base, or of a base that
+/// follows a gap or a change of users. No hash check is made during an upload, so `fireweed points`
+/// may not list the last revisions before a base as proven; `fireweed verify` computes the exact
+/// range.
 public interface SlowStoreWork {
-  /// {@return what the work gives} It runs on another thread, and may use only the store.
+  /// Runs a long operation and returns its result. The operation runs on another thread, so it may
+  /// use only the store.
   <T> T await(Callable<T> work) throws IOException;
 }

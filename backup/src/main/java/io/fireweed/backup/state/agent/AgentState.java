@@ -15,7 +15,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/// What an agent keeps between steps: its watch, and the head from which that is known to continue.
+/// What an agent keeps in memory between backup runs: above all its open watch, and the saved state
+/// from which the watch is known to continue.
 public final class AgentState {
   private final SharedWatch watch;
   private final Path directory;
@@ -26,10 +27,12 @@ public final class AgentState {
   private volatile Optional<Joined> joined = Optional.empty();
   private volatile List<DivergedMember> divergedMembers = List.of();
 
-  /// A watch that goes on from a head.
+  /// An open watch, together with the saved state that its revisions directly follow.
   public record Joined(ChangeFeed feed, Anchor anchor) {}
 
-  /// @param directory for the journal
+  /// Creates the state of an agent that has no watch yet.
+  ///
+  /// @param directory where the revisions that the watch delivers are buffered
   public AgentState(
       SharedWatch watch,
       Path directory,
@@ -52,7 +55,8 @@ public final class AgentState {
     return watch.findAlive().filter(feed -> feed.isAt(member)).isPresent();
   }
 
-  /// {@return the watch at a member} To be called before that is read.
+  /// {@return the agent's watch at a member, which is opened if necessary} Call this before reading
+  /// the member's revision, so that the watch covers all later revisions.
   public ChangeFeed attach(AnsweringMember member) throws IOException {
     ChangeFeed feed = watch.at(this, member, directory);
     if (joined.isEmpty()) {
@@ -61,16 +65,17 @@ public final class AgentState {
     return feed;
   }
 
-  /// {@return whether a watch gives what follows a head, so that nothing need be compared}
+  /// {@return whether a watch has stayed open since the given head was saved, so that the cluster
+  /// need not be compared with the backup again}
   public boolean goesOn(ChangeFeed feed, Head head) {
     return feed.isAlive()
         && feed.journal().goesOnFrom(head.revision())
         && joined.filter(last -> last.feed().equals(feed) && isAt(last.anchor(), head)).isPresent();
   }
 
-  /// Records a stored head that the watched member was found to continue.
+  /// Records that the watched member continues a stored head, so that ticks can follow that head.
   ///
-  /// The result holds while the watch is open, since the member cannot have restarted.
+  /// This stays true while the watch is open, since a restart of the member would end the watch.
   public void join(ChangeFeed feed, Head head, OwnTicks ticks) throws IOException {
     if (feed.isAlive() && feed.journal().goesOnFrom(head.revision())) {
       ticks.turnTo(head.history());
@@ -82,7 +87,8 @@ public final class AgentState {
     }
   }
 
-  /// Redirects the ticks to the store or the spool, from the same head on.
+  /// Switches the destination of new ticks between the store and the spool. The ticks still follow
+  /// the same head.
   public void turnTo(OwnTicks ticks) throws IOException {
     Optional<Joined> last = joined;
     if (last.isPresent()) {
@@ -96,7 +102,8 @@ public final class AgentState {
     }
   }
 
-  /// {@return the anchor of a watch that has told revisions after a head, even if it has ended}
+  /// {@return the watch that has delivered revisions after the given head, even if the watch has
+  /// ended since}
   public Optional<Anchor> findBeyond(Head head) {
     return joined
         .map(Joined::anchor)
@@ -134,7 +141,7 @@ public final class AgentState {
     return deletions;
   }
 
-  /// {@return the members that differed at the last witness}
+  /// {@return the members whose data differed from the others' at the last hash check}
   public List<DivergedMember> divergedMembers() {
     return divergedMembers;
   }

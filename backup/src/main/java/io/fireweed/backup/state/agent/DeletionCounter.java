@@ -19,23 +19,23 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/// Counts the deletes that go into segments, and finds each [DeletionBurst] among them.
+/// Counts the deletions that are backed up, and reports each mass deletion as a [DeletionBurst].
 ///
-/// A delete event does not say whether its key had a lease. The ledger does, and is read only when
-/// the deletions would otherwise be a burst.
+/// Keys with a lease do not count, but a delete event does not say whether its key had a lease. The
+/// ledger of saved rows has that information, and is read only when a threshold is reached.
 public final class DeletionCounter {
   private static final Duration WINDOW = Duration.ofMinutes(1);
 
-  /// What follows a burst within so long is taken for the same accident.
+  /// Further mass deletions within this time after a reported one count as the same accident.
   private static final Duration QUIET = Duration.ofMinutes(10);
 
-  /// The longest prefix first.
+  /// One counter of deletions for each configured key prefix, with the longest prefix first.
   private final List<Counter> counters;
 
   private final List<DeletionBurst> found = new ArrayList<>();
   private String history = "";
 
-  /// The deletes of one revision, by their places in it.
+  /// The deletions within one revision, identified by their sub-revisions.
   private static final class Deleted {
     final BitSet subs = new BitSet();
     Instant time = Instant.MAX;
@@ -63,7 +63,7 @@ public final class DeletionCounter {
             .toList();
   }
 
-  /// Notes a row of a history. The same may come again.
+  /// Counts a row if it is a deletion. A row that is passed in twice counts once.
   public void note(String of, Row row) {
     if (!of.equals(history)) {
       history = of;
@@ -85,25 +85,25 @@ public final class DeletionCounter {
     }
   }
 
-  /// Looks for bursts among the noted rows, once those are saved.
+  /// Looks for mass deletions among the counted rows, once these rows are saved.
   ///
-  /// @param times of some revisions; the others are taken to have come evenly between them
+  /// @param times when some revisions were written; the times of the others are interpolated
   public void detectBursts(
       Workspace workspace, Head head, NavigableMap<Long, Instant> times, Instant now)
       throws IOException {
-    boolean isSifted = false;
+    boolean areLeasedDropped = false;
     for (Counter counter : counters) {
       counter.byRevision.forEach(
           (revision, deleted) ->
               deleted.time =
                   deleted.time.equals(Instant.MAX)
-                      ? between(times, revision).orElse(now)
+                      ? interpolateTime(times, revision).orElse(now)
                       : deleted.time);
     }
     for (Counter counter : counters) {
-      if (!isSifted && findStart(counter).isPresent()) {
+      if (!areLeasedDropped && findStart(counter).isPresent()) {
         dropLeased(workspace, head);
-        isSifted = true;
+        areLeasedDropped = true;
       }
       Optional<Long> start = findStart(counter);
       if (start.isPresent()) {
@@ -128,7 +128,8 @@ public final class DeletionCounter {
     }
   }
 
-  private static Optional<Instant> between(NavigableMap<Long, Instant> times, long revision) {
+  private static Optional<Instant> interpolateTime(
+      NavigableMap<Long, Instant> times, long revision) {
     Map.Entry<Long, Instant> after = times.ceilingEntry(revision);
     Map.Entry<Long, Instant> before = times.lowerEntry(revision);
     if (after == null || before == null) {
@@ -142,7 +143,7 @@ public final class DeletionCounter {
                 (long) (share * Duration.between(before.getValue(), after.getValue()).toMillis())));
   }
 
-  /// {@return the first revision of the first minute with too many}
+  /// {@return the revision that starts the first minute in which the deletions reach the threshold}
   private static Optional<Long> findStart(Counter counter) {
     Deque<Map.Entry<Long, Deleted>> window = new ArrayDeque<>();
     long count = 0;
@@ -161,8 +162,8 @@ public final class DeletionCounter {
     return Optional.empty();
   }
 
-  /// Ignores the deletions of leased keys. Without a ledger all count, since a needless pin costs
-  /// little.
+  /// Removes the deletions of leased keys from the counts. If the ledger is lost, all deletions
+  /// count, since a false alarm only pins a restore point needlessly.
   private void dropLeased(Workspace workspace, Head head) throws IOException {
     long first =
         counters.stream()
@@ -185,7 +186,7 @@ public final class DeletionCounter {
         counter -> counter.byRevision.values().removeIf(deleted -> deleted.subs.isEmpty()));
   }
 
-  /// {@return the bursts found since the last call}
+  /// {@return the mass deletions found since the last call}
   public List<DeletionBurst> take() {
     List<DeletionBurst> taken = List.copyOf(found);
     found.clear();

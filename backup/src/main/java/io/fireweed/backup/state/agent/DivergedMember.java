@@ -4,10 +4,11 @@ import io.fireweed.format.schema.MemberId;
 import io.fireweed.format.wire.Bytes;
 import java.util.List;
 
-/// A member whose HashKV is not that of the others.
+/// A member whose HashKV differs from the other members' hashes.
 ///
-/// @param revision the first at which it differs; if `isCompacted`, the oldest that can be asked
-/// @param keys some that differ there; they must not go into a head or a metric
+/// @param revision the first revision at which it differs; if `isCompacted`, the difference may be
+///     older
+/// @param keys some keys that differ at that revision; they must not appear in a head or a metric
 public record DivergedMember(
     MemberId member,
     String name,
@@ -19,7 +20,7 @@ public record DivergedMember(
     keys = List.copyOf(keys);
   }
 
-  /// {@return what is wrong, without keys}
+  /// {@return a message that says which member differs and since when, without naming any keys}
   public String told() {
     return "the data of member %s (%s) differs from %s %s"
         .formatted(

@@ -33,7 +33,7 @@ final class DivergenceSearch {
   private static final int MAX_KEYS = 10;
   private static final int PAGE_KEYS = 100;
 
-  /// So many keys are read of each member at most.
+  /// The search for differing keys reads at most this many pages of keys from each member.
   private static final int MAX_PAGES = 10_000;
 
   private final AnsweringMember sound;
@@ -44,30 +44,31 @@ final class DivergenceSearch {
     this.suspect = suspect;
   }
 
-  /// {@return the members that differ from the majority} Without a majority, each is compared with
-  /// another.
+  /// {@return the members whose hash differs from the majority's} If groups are equally large, the
+  /// members of each group are reported.
   ///
-  /// @param heard one member's hash, which is already known
-  /// @param known earlier results, kept for members that still differ or are silent, since a search
-  ///     costs many hashes
-  static List<DivergedMember> find(LiveCluster cluster, Witness heard, List<DivergedMember> known)
-      throws IOException {
+  /// @param reference one member's hash, which is already known
+  /// @param known earlier results, which are reused for members that still differ or are silent,
+  ///     since a search costs many hashes
+  static List<DivergedMember> find(
+      LiveCluster cluster, Witness reference, List<DivergedMember> known) throws IOException {
     Map<Integer, List<AnsweringMember>> groups = new HashMap<>();
     for (AnsweringMember member : cluster.voters()) {
-      (member.id() == heard.member()
-              ? Optional.of(heard)
-              : MemberHashCheck.ask(member, heard.revision()))
-          .filter(witness -> witness.compactRevision() == heard.compactRevision())
+      (member.id() == reference.member()
+              ? Optional.of(reference)
+              : MemberHashCheck.ask(member, reference.revision()))
+          .filter(witness -> witness.compactRevision() == reference.compactRevision())
           .ifPresent(
               witness ->
                   groups.computeIfAbsent(witness.hash(), _ -> new ArrayList<>()).add(member));
     }
     List<AnsweringMember> compared = groups.values().stream().flatMap(List::stream).toList();
-    // While no key lives, etcd hashes whatever a compaction has not removed yet.
+    // Different hashes of a db without live keys prove nothing, because etcd then hashes whatever
+    // rows a compaction has not removed yet.
     if (compared.size() < 2
         || (groups.size() > 1
-            && heard.compactRevision() > 1
-            && compared.stream().allMatch(one -> isEmpty(one, heard.revision())))) {
+            && reference.compactRevision() > 1
+            && compared.stream().allMatch(one -> isEmpty(one, reference.revision())))) {
       return known;
     }
     List<Member> listed = cluster.listOf(compared.getFirst());
@@ -91,7 +92,7 @@ final class DivergenceSearch {
             old.isPresent()
                 ? old.get()
                 : new DivergenceSearch(larger.orElseThrow().getFirst(), suspect)
-                    .search(heard, listed));
+                    .search(reference, listed));
       }
     }
     return List.copyOf(found);
@@ -105,12 +106,12 @@ final class DivergenceSearch {
     }
   }
 
-  private DivergedMember search(Witness heard, List<Member> listed) throws IOException {
-    long differing = heard.revision();
+  private DivergedMember search(Witness reference, List<Member> listed) throws IOException {
+    long differing = reference.revision();
     boolean isCompacted = true;
     List<Bytes> keys = List.of();
     try {
-      long equal = Math.min(differing, heard.compactRevision() + 1);
+      long equal = Math.min(differing, reference.compactRevision() + 1);
       if (areEqualAt(equal)) {
         while (equal + 1 < differing) {
           long middle = (equal + differing) >>> 1;
@@ -127,7 +128,8 @@ final class DivergenceSearch {
         keys = keysAt(differing);
       }
     } catch (MemberFailure | SnapshotNeeded unfinished) {
-      // That they differ is known all the same.
+      // The member is still reported as different, although the search for the revision and keys
+      // could not finish.
     }
     return new DivergedMember(
         new MemberId(suspect.id()),
@@ -157,7 +159,7 @@ final class DivergenceSearch {
         .orElse(member.endpoint().toString());
   }
 
-  /// {@return the keys that the two have written differently at one revision}
+  /// {@return the keys that the two compared members wrote differently in one revision}
   private List<Bytes> keysWritten(long revision) throws IOException {
     return differing(written(sound, revision), written(suspect, revision));
   }
@@ -174,7 +176,7 @@ final class DivergenceSearch {
     return values;
   }
 
-  /// {@return the first keys that read differently at one revision}
+  /// {@return the first keys whose state at a revision differs between the two compared members}
   private List<Bytes> keysAt(long revision) {
     ByteString from = AnsweringMember.LOWEST_KEY;
     for (int page = 0; page < MAX_PAGES; page++) {

@@ -14,8 +14,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
 
-/// Limits the snapshots that the clusters of one agent take at once, so that the heap and the work
-/// directory hold.
+/// Limits the snapshots that the clusters of one agent take at once, so that neither memory nor
+/// disk space runs out.
 ///
 /// Small and large dbs have a queue each, so a small db never waits for minutes. Each queue has
 /// more than one slot, so one cluster that hangs stops no other. Each repository has its own
@@ -27,18 +27,19 @@ public final class SnapshotSlots {
 
   private final BiPredicate<Path, Long> fits;
 
-  /// In the order of their arrival. Guarded by this.
+  /// The running and waiting snapshots, in the order of their arrival. Access is synchronized on
+  /// this object.
   private final List<Slot> queue = new ArrayList<>();
 
-  /// Which queue a db is in.
+  /// The size class of a db. Snapshots of small and large dbs wait in separate queues.
   public enum Size {
     SMALL,
     LARGE
   }
 
-  /// What one snapshot needs.
+  /// The resources that one snapshot needs.
   ///
-  /// @param roomBytes in `directory`, for the snapshot and its packed copy
+  /// @param roomBytes the disk space in `directory` for the snapshot and its compressed copy
   public record Need(Size size, Path directory, long roomBytes) {}
 
   private static final class Slot {
@@ -60,29 +61,30 @@ public final class SnapshotSlots {
     this.fits = fits;
   }
 
-  /// A slot that is held until it is closed.
+  /// The permission to take one snapshot. Closing it lets the next waiting snapshot begin.
   public interface Held extends Closeable {
-    /// Reserves more room, if the work directory can spare it. Returns whether it did.
+    /// Reserves more disk space for this snapshot. Returns false if the work directory cannot spare
+    /// the space.
     boolean tryReserve(long moreBytes);
   }
 
-  /// The use of the slots by one cluster.
+  /// One cluster's access to the agent's queue for snapshots.
   ///
-  /// @param isStopping ends a wait
+  /// @param isStopping returns true when the agent shuts down, which ends any wait
   public record User(SnapshotSlots slots, BooleanSupplier isStopping) {
-    /// {@return a user that never waits}
+    /// {@return access to a queue that no other cluster shares, so that a snapshot never waits}
     public static User alone() {
       return new User(new SnapshotSlots(), () -> false);
     }
 
-    /// {@return whether [#take] would have to wait now}
+    /// {@return whether a snapshot would now have to wait for the snapshots of other clusters}
     public boolean wouldWait(Need need) {
       return !slots.admits(new Slot(need));
     }
 
-    /// Waits for a slot. {@return the slot}
+    /// Waits until this cluster may take a snapshot, and returns the permission.
     ///
-    /// @param progress gets signs of life meanwhile
+    /// @param progress is updated regularly during the wait
     public Held take(Need need, Progress progress) throws IOException {
       return slots.take(new Slot(need), isStopping, progress);
     }
@@ -125,7 +127,8 @@ public final class SnapshotSlots {
     }
   }
 
-  /// The snapshots for a second repository may need as much again, and are not in this queue.
+  /// Reserves more disk space if twice the total of all reservations is free. The snapshots for a
+  /// second repository may need as much again, and are not in this queue.
   private synchronized boolean reserve(Slot slot, long moreBytes) {
     long allBytes = moreBytes + queue.stream().mapToLong(other -> other.roomBytes).sum();
     boolean isSpare = fits.test(slot.need.directory(), 2 * allBytes);
@@ -138,8 +141,9 @@ public final class SnapshotSlots {
     notifyAll();
   }
 
-  /// A snapshot that is alone is always admitted, and finds out by itself whether it has room.
-  /// Those under way count with their whole need, since they may have written nothing yet.
+  /// {@return whether a snapshot may begin now} The first snapshot in a queue always may, and
+  /// checks the disk space itself. Running snapshots count with all the space that they need, since
+  /// they may have written nothing yet.
   private synchronized boolean admits(Slot slot) {
     List<Slot> ahead =
         queue.stream()
@@ -147,11 +151,13 @@ public final class SnapshotSlots {
             .filter(other -> other.need.size() == slot.need.size())
             .toList();
     int limit = slot.need.size() == Size.SMALL ? SMALL_AT_ONCE : LARGE_AT_ONCE;
-    return ahead.isEmpty()
-        || (ahead.size() < limit
-            && ahead.stream().allMatch(other -> other.isHeld)
-            && fits.test(
-                slot.need.directory(),
-                slot.need.roomBytes() + ahead.stream().mapToLong(other -> other.roomBytes).sum()));
+    if (ahead.isEmpty()) {
+      return true;
+    }
+    if (ahead.size() >= limit || !ahead.stream().allMatch(other -> other.isHeld)) {
+      return false;
+    }
+    long reservedBytes = ahead.stream().mapToLong(other -> other.roomBytes).sum();
+    return fits.test(slot.need.directory(), slot.need.roomBytes() + reservedBytes);
   }
 }

@@ -10,19 +10,20 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.SequencedMap;
 
-/// Copies of new revisions in the [Spool], for a store that is silent and has not failed yet.
+/// Copies new revisions into the local [Spool] while the store does not respond but has not failed
+/// yet.
 ///
-/// That store may only be slow, and more uploads would slow it further. So while the watch can
-/// still deliver these revisions the usual way, the copies are held back, and deleted once the
-/// store has caught up. When the watch or the process ends, they become ordinary contents of the
-/// spool.
+/// The store may only be slow, and more uploads would slow it further. So while the watch can still
+/// deliver these revisions the usual way, the copies are not uploaded, and are deleted once the
+/// store has caught up. When the watch or the process ends, the copies become ordinary contents of
+/// the spool.
 public final class SpooledTickCopies {
   private final Spool spool;
   private final OwnTicks held;
   private final Path scratch;
   private TickWriter writer;
 
-  /// The anchor of the last copy.
+  /// The watch and the head from which revisions were last copied into the spool.
   private Optional<Anchor> source = Optional.empty();
 
   public SpooledTickCopies(Spool spool, String machinePath, Path scratch) {
@@ -32,7 +33,8 @@ public final class SpooledTickCopies {
     this.writer = new TickWriter(scratch);
   }
 
-  /// Copies all that follows the head of an anchor, so that no tick in the store is relied on.
+  /// Copies all revisions since the last regular backup into the spool, so that the copies depend
+  /// on no tick in the store.
   public synchronized void write(Anchor anchor) throws IOException {
     if (!isFrom(anchor)) {
       held.beginEmpty(anchor.head().history());
@@ -43,10 +45,11 @@ public final class SpooledTickCopies {
     writer.write(source.get());
   }
 
-  /// Deletes the copies that the store has made needless. {@return whether there were any copies}
+  /// Deletes the copies in the spool whose revisions have reached the store.
   ///
-  /// @param joined nothing unless new revisions go to the store
+  /// @param joined the agent's watch; empty unless its revisions go to the store
   /// @param stored the newest revision in the store's segments and ticks
+  /// @return whether the spool had any copies
   public synchronized boolean settle(Optional<AgentState.Joined> joined, long stored)
       throws IOException {
     if (held.paths().isEmpty()) {
@@ -69,7 +72,8 @@ public final class SpooledTickCopies {
     return true;
   }
 
-  /// {@return the objects of the spool that are not held back}
+  /// {@return the spool's objects, except for copies of revisions that are still on their usual way
+  /// to the store}
   public synchronized SequencedMap<String, ObjectName> objectsToUpload() throws IOException {
     SequencedMap<String, ObjectName> objects = spool.objects();
     held.paths().forEach(objects::remove);

@@ -9,36 +9,40 @@ import java.util.LongSummaryStatistics;
 import java.util.Optional;
 import java.util.stream.LongStream;
 
-/// Decides whether a snapshot is the cheaper way for a member to deliver the unsaved changes.
+/// Decides whether a snapshot costs a member less than a watch over the unsaved changes.
 ///
-/// That is so if the backup is 100,000 revisions behind, or an eighth of the db within the bounds
-/// below. It is also so after many new leases, or many keys that were created or deleted in one
-/// response of over 8 MiB, unless the db is large for their number. Without disk space for the
-/// snapshot, the run asks for the watch all the same, and prints a note.
+/// A snapshot is cheaper if the backup is 100,000 revisions behind, or behind by an eighth of the
+/// db (at least 64 MiB, at most 256 MiB). It is also cheaper after many new leases, or after many
+/// keys were created or deleted in one response of over 8 MiB, unless the db is large for their
+/// number. Without disk space for the snapshot, the run uses the watch all the same, and prints a
+/// note.
 public record Backlog(Workspace workspace, LinearizableRead now) {
-  /// A member needs three to four times a watch's backlog in memory. A backlog up to the lower
-  /// bound is always accepted, and up to the upper bound if the db is eight times as large.
+  /// Unsaved changes up to this size are always fetched by a watch. For a large db the limit grows
+  /// to an eighth of the db, up to [#MAX_WATCHED_BYTES]. The member needs three to four times the
+  /// size of the changes in memory.
   private static final long MIN_WATCHED_BYTES = 64L << 20;
 
   private static final long MAX_WATCHED_BYTES = 256L << 20;
   private static final int DB_BYTES_A_WATCHED_BYTE = 8;
 
-  /// So much of a snapshot costs a member about as much as a call, or a small event in a fragment.
+  /// Sending this many bytes of a snapshot costs a member about as much as one call, or as one
+  /// small event in a fragmented watch response.
   private static final long DB_BYTES_A_CALL = 32 << 10;
 
   private static final int MANY_LEASES = 2_000;
   private static final int MANY_KEYS = 10_000;
 
-  /// {@return why a snapshot is cheaper than asking for the leases}
+  /// {@return why a snapshot is cheaper than asking for the TTL of each new lease}
   public Optional<String> findSnapshotReason(LeaseTtls leases) {
-    return Optional.of(leases.unknownCount() + " leases were new")
-        .filter(
-            _ ->
-                leases.unknownCount() >= MANY_LEASES
-                    && costMoreThanSnapshot(leases.unknownCount()));
+    int count = leases.unknownCount();
+    if (count >= MANY_LEASES && costMoreThanSnapshot(count)) {
+      return Optional.of(count + " leases were new");
+    }
+    return Optional.empty();
   }
 
-  /// {@return why a snapshot is cheaper, before anything is asked for}
+  /// {@return why a snapshot is cheaper than a watch, judging by the new leases and the growth of
+  /// the db}
   public Optional<String> findSnapshotReason(Head head, LeaseTtls leases) throws IOException {
     if (findSnapshotReason(leases).isPresent()) {
       return findSnapshotReason(leases);
@@ -50,11 +54,14 @@ public record Backlog(Workspace workspace, LinearizableRead now) {
       return Optional.empty();
     }
     long behind = inUse - then.get().usedBytes() + compactedBytes(head, then.get());
-    return Optional.of("the backup was about " + behind / 1_000_000 + " MB behind")
-        .filter(_ -> behind > limit);
+    if (behind > limit) {
+      return Optional.of("the backup was about " + behind / 1_000_000 + " MB behind");
+    }
+    return Optional.empty();
   }
 
-  /// New rows take the room of those that were compacted, and the db does not grow.
+  /// {@return how many bytes of saved rows were compacted since the previous run} New rows reuse
+  /// that space, so the growth of the db alone underestimates the unsaved changes.
   private long compactedBytes(Head head, Head.Fill then) throws IOException {
     if (now.compactRevision() <= then.compactRevision()) {
       return 0;
@@ -70,9 +77,10 @@ public record Backlog(Workspace workspace, LinearizableRead now) {
     }
   }
 
-  /// {@return why a snapshot is cheaper than fragments from that revision on}
+  /// {@return why a snapshot is cheaper than a fragmented watch from the given revision on}
   ///
-  /// Fragments are expensive only if they hold many small events, which the number of keys shows.
+  /// Fragments are expensive only if they hold many small events, which shows as a large change in
+  /// the number of keys.
   public Optional<String> findMassChange(long revision) {
     LongSummaryStatistics counts =
         LongStream.of(revision - 1, (revision + now.revision()) / 2, now.revision())
@@ -82,15 +90,18 @@ public record Backlog(Workspace workspace, LinearizableRead now) {
             .mapToLong(Long::longValue)
             .summaryStatistics();
     long changed = counts.getCount() == 0 ? 0 : counts.getMax() - counts.getMin();
-    return Optional.of(changed + " keys came or went at once")
-        .filter(_ -> changed >= MANY_KEYS && costMoreThanSnapshot(changed));
+    if (changed >= MANY_KEYS && costMoreThanSnapshot(changed)) {
+      return Optional.of(changed + " keys came or went at once");
+    }
+    return Optional.empty();
   }
 
   private boolean costMoreThanSnapshot(long callCount) {
     return callCount * DB_BYTES_A_CALL > now.status().getDbSize();
   }
 
-  /// {@return what the next run measures from}
+  /// {@return the db's used size and compact revision, from which the next run estimates the size
+  /// of the unsaved changes}
   public Head.Fill fill() {
     return new Head.Fill(now.status().getDbSizeInUse(), now.compactRevision());
   }

@@ -42,14 +42,17 @@ public final class LeaseTtls {
 
   private final AnsweringMember member;
 
-  /// Only the leader knows the times: a follower passes each call on to it.
+  /// The leader, which is asked for the TTLs of leases directly, because a follower would forward
+  /// each call to it.
   private final AnsweringMember leader;
 
   private final NavigableSet<Long> listed = new TreeSet<>();
   private final NavigableMap<Long, Long> granted = new ConcurrentSkipListMap<>();
   private final Set<Long> asked = ConcurrentHashMap.newKeySet();
 
-  /// @param known the granted seconds by id, as of the last run
+  /// Lists the cluster's current leases.
+  ///
+  /// @param known the granted TTLs in seconds by lease id, as the previous run knew them
   LeaseTtls(LiveCluster cluster, LinearizableRead now, Map<Long, Long> known) {
     this.member = now.member();
     this.leader =
@@ -64,7 +67,8 @@ public final class LeaseTtls {
     learn(known);
   }
 
-  /// Takes the times of the listed leases from elsewhere.
+  /// Accepts the TTLs of current leases from a snapshot or an earlier run, so that the member need
+  /// not be asked for them.
   public void learn(Map<Long, Long> times) {
     times.forEach(
         (id, seconds) -> {
@@ -78,12 +82,12 @@ public final class LeaseTtls {
     return listed.size() - granted.size();
   }
 
-  /// {@return the granted seconds by id, as far as they are known}
+  /// {@return the granted TTL in seconds by lease id, for the leases whose TTL is known}
   SortedMap<Long, Long> granted() {
     return new TreeMap<>(granted);
   }
 
-  /// Asks for the unknown ones, and for those whose turn it is.
+  /// Asks for the TTLs of all new leases, and again for a rotating share of the known leases.
   public void refresh(Workspace workspace) throws IOException {
     long last = workspace.find(LAST_ASKED).map(bytes -> bytes.longAt(0)).orElse(0L);
     List<Long> share =
@@ -99,7 +103,8 @@ public final class LeaseTtls {
     }
   }
 
-  /// Asks for those among them that are listed, once in a run.
+  /// Asks for the TTLs of the given leases, except for leases that the cluster did not list or that
+  /// were already asked for.
   public void ask(Collection<Long> ids) throws IOException {
     try {
       askAt(leader, ids);

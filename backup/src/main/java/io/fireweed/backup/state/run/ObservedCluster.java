@@ -1,6 +1,7 @@
 package io.fireweed.backup.state.run;
 
 import io.fireweed.archive.catalog.Folder;
+import io.fireweed.archive.compare.Agreement;
 import io.fireweed.archive.compare.Budget;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.ObjectName;
@@ -39,13 +40,14 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/// The state of the cluster as one attempt read it, and whether it continues the saved history.
+/// The state of the cluster as one attempt read it, and the decision whether the cluster continues
+/// the saved history.
 ///
 /// The HashKV of a large db is compared with the ledger only in a new raft term, or if the last
-/// successful run ended 1.5 times `backup.every` ago. A member that has delivered damaged rows
-/// since the last witness then causes a new history too. Otherwise only the next witness finds a
-/// difference, and the snapshot that follows is a contradiction if it has other rows up to the last
-/// witness that agreed.
+/// successful run ended 1.5 times `backup.every` ago. A mismatch then begins a new history, even if
+/// its cause is a member that has delivered damaged rows since the last hash check. At other times
+/// only the next hash check finds a difference, and causes a snapshot. The snapshot contradicts the
+/// history if it differs in rows that an earlier hash check had confirmed.
 public final class ObservedCluster {
   private static final String SURROUNDINGS = "surroundings";
   private static final String TERM = "term";
@@ -65,17 +67,18 @@ public final class ObservedCluster {
   private final boolean hasAuthStatus;
   private final List<MemberRow> formerMembers;
 
-  /// The head at the start of this attempt.
+  /// The state of this machine's backups before this attempt saved anything.
   private final Optional<Head> firstHead;
 
-  /// As they were surveyed, or as a later base has them.
+  /// The cluster's leases, members and alarms, as the member reported them or as a later snapshot
+  /// contains them.
   private Surroundings surroundings;
 
   /// Why a new history begins, if one does.
   private Optional<String> newHistoryCause;
 
-  /// Whether the cluster continues the head, and the new history only records a conflict with
-  /// others.
+  /// Whether the cluster does continue this machine's previous history, so that a new history
+  /// begins only to record a conflict with other histories.
   private boolean continuesParent;
 
   public ObservedCluster(RunState run, LiveCluster cluster, AnsweringMember member)
@@ -87,7 +90,7 @@ public final class ObservedCluster {
     Optional<AgentState> agentState = run.findAgentState();
     this.feed =
         agentState.isPresent() ? Optional.of(agentState.get().attach(member)) : Optional.empty();
-    long ticked =
+    long lastTickRevision =
         firstHead
             .flatMap(head -> run.ticks().findBeyond(head, Long.MAX_VALUE))
             .map(ObjectName::to)
@@ -97,21 +100,7 @@ public final class ObservedCluster {
     this.continuity = new Continuity(run.keys(), now);
     this.backlog = new Backlog(run.workspace(), now);
     this.lastRow = new LastRow(run.workspace());
-    this.newHistoryCause =
-        writer
-            .findHead()
-            .map(continuity::findContradiction)
-            .orElse(Optional.of("it was this machine's first backup"));
-    if (newHistoryCause.isEmpty() && now.revision() < ticked) {
-      newHistoryCause =
-          Optional.of("the revision went back from " + ticked + " to " + now.revision());
-    }
-    if (newHistoryCause.isEmpty()) {
-      newHistoryCause = findOtherSide(cluster, member, writer.head());
-    }
-    if (newHistoryCause.isEmpty()) {
-      newHistoryCause = findReturn(run, continuity);
-    }
+    this.newHistoryCause = findEvidentBreak(run, cluster, continuity, lastTickRevision);
     if (cluster.wasBeyond(now.revision())) {
       run.distrust(cluster, member, member + " lacks revisions that the others have");
     } else if (newHistoryCause.isPresent() && writer.findHead().isPresent()) {
@@ -134,7 +123,8 @@ public final class ObservedCluster {
             surroundings,
             () -> firstHead.isPresent() ? firstHead : findNewestHead(run));
     String accounts = accountsNow();
-    // Without users there is no password, and the first shows in the lists.
+    // The metrics are read to notice changed passwords, so they are skipped for a cluster without
+    // users. Its first user will show in the list of users.
     Optional<Long> counted =
         firstHead
             .flatMap(Head::findBaseUsers)
@@ -145,7 +135,7 @@ public final class ObservedCluster {
     agentState.ifPresent(
         _ -> run.progress().update("reading the cluster", ordinal, 0, Progress.Unit.ITEMS));
     if (newHistoryCause.isEmpty() && freshness.isBehind(writer.head())) {
-      lacksUsers();
+      recordLostUsers();
     }
     firstHead
         .flatMap(Head::findPassedBy)
@@ -155,6 +145,27 @@ public final class ObservedCluster {
                     "its history had gone on to revision "
                         + name.to()
                         + " without this work directory"));
+  }
+
+  /// {@return why a new history must begin, as far as the first read of the cluster shows}
+  private static Optional<String> findEvidentBreak(
+      RunState run, LiveCluster cluster, Continuity continuity, long lastTickRevision)
+      throws IOException {
+    Optional<Head> head = run.writer().findHead();
+    if (head.isEmpty()) {
+      return Optional.of("it was this machine's first backup");
+    }
+    Optional<String> contradiction = continuity.findContradiction(head.get());
+    if (contradiction.isPresent()) {
+      return contradiction;
+    }
+    LinearizableRead now = continuity.now();
+    if (now.revision() < lastTickRevision) {
+      return Optional.of(
+          "the revision went back from " + lastTickRevision + " to " + now.revision());
+    }
+    Optional<String> otherSide = findOtherSide(cluster, now.member(), head.get());
+    return otherSide.isPresent() ? otherSide : findReturnOfFormerCluster(run, continuity);
   }
 
   public LiveCluster cluster() {
@@ -189,14 +200,16 @@ public final class ObservedCluster {
     return surroundings;
   }
 
-  /// {@return whether at most one is left of the several members that the last run saw}
+  /// {@return whether the previous run saw several members, of which at most one is still in the
+  /// cluster}
   public boolean hasLostMembers() {
     List<MemberId> ids = surroundings.members().stream().map(MemberRow::id).toList();
     return formerMembers.size() > 1
         && formerMembers.stream().map(MemberRow::id).filter(ids::contains).count() <= 1;
   }
 
-  /// {@return whether the cluster is taken to go on from the head}
+  /// {@return whether the cluster still counts as the saved cluster, because no check has asked for
+  /// a new history}
   public boolean continuesHead() {
     return newHistoryCause.isEmpty();
   }
@@ -209,16 +222,16 @@ public final class ObservedCluster {
     return continuesParent;
   }
 
-  /// Asks for a new history, whose record tells which others the cluster contradicts.
+  /// Requests a new history, whose record will name the histories that the cluster contradicts.
   public void beginNewHistory(String cause) {
     continuesParent |= newHistoryCause.isEmpty();
     newHistoryCause = newHistoryCause.or(() -> Optional.of(cause));
   }
 
-  /// Begins a new history if the member has other keys at the head's revision.
+  /// Requests a new history if the member's keys at the last saved revision differ from the backup.
   public void compareKeys() throws IOException {
     if (continuesHead() && hasOtherKeys()) {
-      readsDifferently(writer.head().revision());
+      recordDifferenceAt(writer.head().revision());
     }
   }
 
@@ -230,15 +243,20 @@ public final class ObservedCluster {
     if (!now.member().isSmall()) {
       return mayHaveBeenDown() && hashesUnlikeLedger(head);
     }
-    return continuity.hashesDifferently(head)
-        || (!hasHashedRows() && continuity.listsDifferently(head, run.workspace()))
-        || (run.findAgentState().isPresent()
-            && head.findLiving().isEmpty()
-            && continuity.hasOtherRecentRevisions(head));
+    if (continuity.hashesDifferently(head)) {
+      return true;
+    }
+    if (!hasHashedRows() && continuity.listsDifferently(head, run.workspace())) {
+      return true;
+    }
+    return run.findAgentState().isPresent()
+        && head.findLiving().isEmpty()
+        && continuity.hasOtherRecentRevisions(head);
   }
 
-  /// Hashing a large db in every run would harm its member. But directories are swapped only while
-  /// members are down, and that makes a run fail or be missed, and brings an election.
+  /// {@return whether a late run or an election suggests that the members were stopped since the
+  /// previous run} Data directories can be swapped only then. A large db is hashed only in this
+  /// case, because a hash in every run would harm its member.
   private boolean mayHaveBeenDown() throws IOException {
     return hasPassed(
             run.job().schedule().every().multipliedBy(3).dividedBy(2).plus(writer.head().run()),
@@ -251,14 +269,15 @@ public final class ObservedCluster {
     return isNewTerm;
   }
 
-  /// After a hash mismatch a base follows anyway. While a first base is uploaded, the ledger has no
-  /// start yet, and loading it would discard the rest.
+  /// {@return whether the member's hash differs from the ledger of saved rows} The comparison is
+  /// skipped if a new full snapshot follows anyway. It is also skipped while a first snapshot is
+  /// uploaded, because loading the incomplete ledger would discard it.
   private boolean hashesUnlikeLedger(Head head) throws IOException {
     try {
       return head.findBaseWanted().isEmpty()
           && !writer.isAwaitingBase()
           && !run.hasTakenSnapshot()
-          && !continuity.hashesAsLedger(head, run.workspace()).orElse(true);
+          && continuity.compareHashWithLedger(head, run.workspace()) == Agreement.DIFFERENT;
     } catch (MemberFailure slow) {
       run.noteSkipped("the keys were not compared before the next witness", slow);
       return false;
@@ -269,41 +288,48 @@ public final class ObservedCluster {
     return Bytes.ofLong(now.status().getRaftTerm());
   }
 
-  /// etcd gives no hash at its compact revision once it has gone on. A list of keys does then.
+  /// {@return whether the last saved revision has a confirmed digest of its keys, and the member
+  /// can still hash that revision} etcd gives no hash at its compact revision once it has newer
+  /// writes, and a list of keys is compared instead.
   private boolean hasHashedRows() {
     return writer.head().findLiving().isPresent()
         && now.compactRevision() < writer.head().revision();
   }
 
-  /// {@return why a snapshot should show that members were removed} Saving does not depend on it.
-  public Optional<String> findDoubtOfMembers() throws IOException {
+  /// {@return the reason for a snapshot that checks whether vanished members were properly removed}
+  /// The backup goes on without this check if disk space is short or the snapshot keeps failing.
+  public Optional<String> findReasonToCheckRemovals() throws IOException {
     return vanished().areAny() && hasRoomForSnapshot() && vanished().countTry(run.workspace())
         ? Optional.of("the members " + vanished().ids() + " were no longer listed")
         : Optional.empty();
   }
 
-  /// {@return why only a snapshot can show that the cluster goes on from the head}
-  public Optional<String> findDoubt() throws IOException {
+  /// {@return the reason for a snapshot, if after a compaction nothing else can show that the
+  /// cluster continues the last backup}
+  public Optional<String> findReasonToCompareSnapshot() throws IOException {
     Head head = writer.head();
-    return findJournal().isEmpty()
-            && hasHashedRows()
-            && continuity.needsSnapshot(head)
-            && !continuity.hashesAsLedger(head, run.workspace()).orElse(false)
-        ? Optional.of("no hash confirmed revision " + head.revision() + " since a compaction")
-        : Optional.empty();
+    if (findJournal().isPresent() || !hasHashedRows() || !continuity.needsSnapshot(head)) {
+      return Optional.empty();
+    }
+    if (continuity.compareHashWithLedger(head, run.workspace()) == Agreement.SAME) {
+      return Optional.empty();
+    }
+    return Optional.of("no hash confirmed revision " + head.revision() + " since a compaction");
   }
 
   public VanishedMembers vanished() {
     return VanishedMembers.since(writer.head(), cluster.listOf(now.member()));
   }
 
-  /// {@return the revisions since the head, if an agent has watched the member without a break}
+  /// {@return the revisions since the last backup, if an agent has watched the member without a
+  /// break}
   public Optional<Journal> findJournal() {
     return feed.filter(own -> run.findAgentState().orElseThrow().goesOn(own, writer.head()))
         .map(ChangeFeed::journal);
   }
 
-  /// {@return what an agent notes of the rows that it saves}
+  /// {@return the observer with which an agent counts the saved deletions and dates the saved
+  /// revisions}
   public HistoryWriter.Notes notes() {
     String history = writer.head().history();
     Optional<DeletionCounter> deletions = run.findAgentState().map(AgentState::deletions);
@@ -326,7 +352,8 @@ public final class ObservedCluster {
     return times;
   }
 
-  /// Lets ticks go on from the head, which this member has been found to have.
+  /// Lets the agent write ticks after the current head, and looks for mass deletions. Call this
+  /// only once the watched member is known to continue the head.
   public void joinWatch() throws IOException {
     if (feed.isPresent() && !writer.isAwaitingBase()) {
       AgentState agentState = run.findAgentState().orElseThrow();
@@ -338,33 +365,36 @@ public final class ObservedCluster {
     }
   }
 
-  public void readsDifferently(long revision) {
-    contradicts("revision " + revision + " read differently");
+  public void recordDifferenceAt(long revision) {
+    recordContradiction("revision " + revision + " read differently");
   }
 
-  public void lacksUsers() {
-    contradicts("changes of users or roles were gone");
+  public void recordLostUsers() {
+    recordContradiction("changes of users or roles were gone");
   }
 
-  /// Begins a new history, but only after most members have shown the same: one may be damaged.
-  public void contradicts(String cause) {
+  /// Records that the member contradicts the backups. One member may be damaged, so the attempt
+  /// fails until most members have contradicted them. Only then is a new history requested.
+  public void recordContradiction(String cause) {
     run.distrust(cluster, now.member(), cause + " at " + now.member());
     newHistoryCause = Optional.of(cause);
   }
 
-  /// Takes back what the head has noted of a cluster that turns out to be another.
+  /// Removes this attempt's observations from the head, after the cluster has turned out not to be
+  /// the saved cluster.
   public void revertObservation() throws IOException {
     Head first = firstHead.orElseThrow();
     writer.change(head -> head.unseeing(first));
     writer.publish("");
   }
 
-  /// {@return whether the head may know of a later moment than this}
+  /// {@return whether the run has read the cluster again since this observation, so that the head
+  /// may hold newer information}
   public boolean isOutdated() {
     return run.observationCount() > ordinal;
   }
 
-  /// {@return the head that any machine has written last}
+  /// {@return the head of the machine that has backed up the cluster most recently}
   private static Optional<Head> findNewestHead(RunState run) throws IOException {
     return run.readCatalog().folders().stream()
         .flatMap(folder -> folder.head().stream())
@@ -377,12 +407,13 @@ public final class ObservedCluster {
         : AuthState.fromLists(cluster, now.member(), run.keys());
   }
 
-  /// Puts the leases that are known by now into the surroundings.
+  /// Adds the lease TTLs that are known by now to the cluster state that will be saved.
   public void takeLeases() {
     surroundings = surroundings.withLeases(leases.granted());
   }
 
-  /// Takes the surroundings of a base, which knows all but the members' versions.
+  /// Replaces the observed leases, members and alarms with those in a snapshot. The members'
+  /// versions are kept, because a snapshot does not contain them.
   public void takeSurroundings(Surroundings stored) {
     surroundings =
         new Surroundings(
@@ -398,7 +429,9 @@ public final class ObservedCluster {
     run.workspace().keep(TERM, term());
   }
 
-  /// A change of users gets a segment too, which tells readers of it until a base has it.
+  /// {@return whether a segment is needed, because revisions, leases, members, alarms or users have
+  /// changed} A segment cannot save changed users, but warns readers of the change until a full
+  /// snapshot has it.
   public boolean hasUnsavedChanges() {
     Head head = writer.head();
     return now.revision() > head.revision()
@@ -419,7 +452,8 @@ public final class ObservedCluster {
                 .withTick(run.findAgentState().flatMap(AgentState::tick)));
   }
 
-  /// A clock that jumps back must not put anything off.
+  /// {@return whether an interval has passed since the given time} The distance counts in both
+  /// directions, so that a clock which was set back postpones nothing.
   public boolean hasPassed(Duration time, Instant since) {
     return Duration.between(since, now.asked()).abs().compareTo(time) >= 0;
   }
@@ -428,13 +462,14 @@ public final class ObservedCluster {
     return Room.fits(run.workspace().scratch(), roomForSnapshot());
   }
 
-  /// The snapshot, and the object that is made of it.
+  /// {@return the bytes of disk space that a snapshot and its compressed copy need}
   public long roomForSnapshot() {
     return 2 * now.status().getDbSize();
   }
 
-  /// {@return why an empty history does not go on: the cluster that it contradicted is back}
-  private static Optional<String> findReturn(RunState run, Continuity continuity)
+  /// {@return the reason for a new history, if this machine last saved a wiped, empty cluster and
+  /// the original cluster is now back}
+  private static Optional<String> findReturnOfFormerCluster(RunState run, Continuity continuity)
       throws IOException {
     Head head = run.writer().head();
     LinearizableRead now = continuity.now();
@@ -448,15 +483,19 @@ public final class ObservedCluster {
       Optional<Position> end =
           head.rivals().contains(folder.id()) ? ends.findPosition(folder) : Optional.empty();
       long revision = end.map(Position::revision).orElse(0L);
-      if (revision > 1
-          && revision >= now.compactRevision()
-          && revision <= now.revision()
-          && now.revision() - revision <= Budget.WATCHED_REVISIONS
-          && continuity.hasRowsByWatch(end.orElseThrow()).orElse(false)) {
+      if (isWatchable(revision, now)
+          && continuity.compareByWatch(end.orElseThrow()) == Agreement.SAME) {
         return Optional.of("the keys of history " + folder.id() + " were back");
       }
     }
     return Optional.empty();
+  }
+
+  private static boolean isWatchable(long revision, LinearizableRead now) {
+    return revision > 1
+        && revision >= now.compactRevision()
+        && revision <= now.revision()
+        && now.revision() - revision <= Budget.WATCHED_REVISIONS;
   }
 
   /// {@return why a member must not extend a history: it is on the other side of a split}

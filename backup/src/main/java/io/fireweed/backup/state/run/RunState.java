@@ -33,7 +33,8 @@ import java.util.SequencedMap;
 import java.util.SequencedSet;
 import java.util.stream.Stream;
 
-/// The state that the attempts of one step share, with their notes and problems.
+/// The state that all attempts of one backup run share, including the notes and problems for its
+/// report.
 public final class RunState {
   private final BackupJob job;
   private final Workspace workspace;
@@ -45,7 +46,7 @@ public final class RunState {
   private final List<String> notes = new ArrayList<>();
   private final SequencedSet<Finding> problems = new LinkedHashSet<>();
 
-  /// By member: why what it has is not believed.
+  /// For each member whose data this run distrusts, the reason.
   private final SequencedMap<Long, Finding> doubts = new LinkedHashMap<>();
 
   private Optional<StatusHash> base = Optional.empty();
@@ -53,7 +54,10 @@ public final class RunState {
   private boolean hasTakenSnapshot;
   private int observationCount;
 
-  /// @param ticks of the place that it saves to: the job's repository, or the spool
+  /// Creates the state of a new backup run.
+  ///
+  /// @param ticks this machine's ticks at the run's destination, which is the job's repository or
+  ///     the spool
   public RunState(
       BackupJob job,
       Workspace workspace,
@@ -98,12 +102,13 @@ public final class RunState {
     return ticks;
   }
 
-  /// {@return what an agent keeps between its steps}
+  /// {@return what the agent keeps between its runs; empty if no agent makes this run}
   public Optional<AgentState> findAgentState() {
     return agentState;
   }
 
-  /// {@return whom to ask first: the member that is watched, else as the cluster says}
+  /// {@return the voters in the order in which to try them: the member that the agent already
+  /// watches, then followers before the leader}
   public List<AnsweringMember> voters(LiveCluster cluster) {
     return cluster.voters().stream()
         .sorted(
@@ -119,7 +124,7 @@ public final class RunState {
     return progress;
   }
 
-  /// {@return the number of a [ObservedCluster] that was just taken}
+  /// Counts one more reading of the cluster's state in this run, and returns its number.
   int countObservation() {
     return ++observationCount;
   }
@@ -128,7 +133,7 @@ public final class RunState {
     return observationCount;
   }
 
-  /// {@return what the repository has of this cluster by now}
+  /// Lists the recent backups of this cluster in the repository anew.
   public Catalog readCatalog() throws IOException {
     return Catalog.readRecent(job.repository(), job.cluster().name() + "/");
   }
@@ -142,7 +147,8 @@ public final class RunState {
     return job.scope() == BackupJob.Scope.WITH_BASE && base.isEmpty();
   }
 
-  /// Notes in the head that a snapshot is asked for, before it can fail or this process be killed.
+  /// Notes the time of an attempt at a full snapshot in the head. This is done beforehand, because
+  /// the snapshot may fail or the process be killed.
   public void tryBase(Instant time) {
     hasTriedBase = true;
     writer.change(head -> head.withBaseTriedAt(time));
@@ -160,7 +166,9 @@ public final class RunState {
     return hasTriedBase;
   }
 
-  /// Ends the attempt at a member whose data differs, unless most members have been found so.
+  /// Throws a [MemberFailure] for a member whose data is not as expected, so that another member is
+  /// tried. Once most members have differed, the cluster itself has changed, and the method returns
+  /// normally.
   public void distrust(LiveCluster cluster, AnsweringMember member, String why) {
     Finding finding = new Finding(Code.MEMBERS_DIFFER, why, BackupHints.compareMembers(cluster));
     doubts.put(member.id(), finding);
@@ -187,7 +195,8 @@ public final class RunState {
     notes.add(text);
   }
 
-  /// Names a check that could not run, once in a run. The result of the run stays as it is.
+  /// Adds a note that a safety check was skipped, unless the report already has the note. A skipped
+  /// check does not fail the run.
   public void noteSkipped(String text) {
     String note = Code.CHECK_SKIPPED.tag(text);
     if (!notes.contains(note)) {
