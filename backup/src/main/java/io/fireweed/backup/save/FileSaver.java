@@ -99,9 +99,9 @@ public record FileSaver(RunState run) {
     return set.lacks().stream().map(FileLack::text).toList();
   }
 
-  /// Reads the files to back up, and checks them against the important files that earlier runs saw.
-  /// `fireweed save` resets that memory, because with it the operator confirms that the files are
-  /// as they should be.
+  /// Reads the files to back up, and looks for lost private keys and directories that earlier runs
+  /// saw. `fireweed save` resets that memory, because with it the operator confirms that the files
+  /// are as they should be.
   private FileSet collect() throws IOException {
     Bytes noted = run.workspace().find(VALUABLES).orElse(Bytes.EMPTY);
     Valuables known =

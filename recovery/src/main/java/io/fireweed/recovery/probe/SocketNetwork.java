@@ -114,12 +114,12 @@ public final class SocketNetwork implements Network {
 
     @Override
     public Agreement compareRows(Position position, Keys keys) throws IOException {
-      return Agreement.of(HeadCheck.hasRowsOf(client, endpoint, status, position, keys));
+      return HeadCheck.compareRows(client, endpoint, status, position, keys);
     }
 
     @Override
     public Agreement compareHash(ReadTx db) throws IOException {
-      return Agreement.of(HeadCheck.hashesAs(client, endpoint, status, db));
+      return HeadCheck.compareHash(client, endpoint, status, db);
     }
 
     @Override

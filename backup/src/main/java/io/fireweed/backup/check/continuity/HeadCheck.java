@@ -160,21 +160,6 @@ public final class HeadCheck {
     return ask(client, endpoint, status, now -> bySnapshot.survivorsOf(now, end));
   }
 
-  public static Optional<Boolean> hasRowsOf(
-      EtcdClient client, Endpoint endpoint, StatusResponse status, Position position, Keys keys)
-      throws IOException {
-    return isSame(compareRows(client, endpoint, status, position, keys));
-  }
-
-  public static Optional<Boolean> hashesAs(
-      EtcdClient client, Endpoint endpoint, StatusResponse status, ReadTx db) throws IOException {
-    return isSame(compareHash(client, endpoint, status, db));
-  }
-
-  private static Optional<Boolean> isSame(Agreement rows) {
-    return rows == Agreement.UNKNOWN ? Optional.empty() : Optional.of(rows == Agreement.SAME);
-  }
-
   private interface Question<T> {
     T of(LinearizableRead now) throws IOException;
   }
