@@ -41,22 +41,13 @@ check_slow() {
       read_settings "$@"
       check_due_parts "$@"
       ;;
-    *)
-      require_part "$1"
-      part=$1
-      shift
-      read_settings "$@"
-      check_part "$@"
-      # One part is also run to try a change, so its tests alone decide the exit code.
-      print_table "$part" || :
-      [ -z "$failure" ]
-      ;;
+    *) check_named_parts "$@" ;;
   esac
 }
 
 # Any setting may leave tests out or shorten them, unless it is known not to.
 read_settings() {
-  require_settings 'check --slow takes one of PART, --afresh and --table,' "$@"
+  require_settings 'check --slow takes parts, --afresh or --table,' "$@"
   settings=$(printf '%s' "$*" | tr '\t\n|' '   ')
   narrowed=
   for setting; do
@@ -65,6 +56,24 @@ read_settings() {
       *) narrowed=narrowed ;;
     esac
   done
+}
+
+# Parts are also named to try a change, so their tests alone decide the exit code.
+check_named_parts() {
+  named_parts=
+  while [ $# -gt 0 ] && [ "${1#-}" = "$1" ]; do
+    require_part "$1"
+    named_parts="$named_parts $1"
+    shift
+  done
+  read_settings "$@"
+  all_passed=true
+  for part in $named_parts; do
+    check_part "$@"
+    [ -z "$failure" ] || all_passed=false
+  done
+  print_table "$named_parts" || :
+  $all_passed
 }
 
 check_due_parts() {

@@ -91,6 +91,14 @@ class SlowTierIT {
   }
 
   @Test
+  void namedPartsRunInTheirOrderAndAnyFailureCounts() {
+    ProgramRun run = shell("Two=fail slow two one");
+    assertThat(classes(run)).containsExactly("Two", "One");
+    assertThat(results(run)).containsExactly("failed", "passed");
+    assertThat(run.exitCode()).isEqualTo(1);
+  }
+
+  @Test
   void changedCodeDoesNotPassWithoutAnyTest() {
     shell("slow; slow; echo a >code; commit; slow --table").requireSuccess();
     ProgramRun run = shell("slow");
@@ -146,7 +154,7 @@ class SlowTierIT {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"three", "one two", "--afresh one", "--table one", "--tabel"})
+  @ValueSource(strings = {"three", "one nothing", "--afresh one", "--table one", "--tabel"})
   void wrongCallLeavesTheResults(String words) {
     shell("slow one").requireSuccess();
     assertThat(shell("slow " + words).exitCode()).isEqualTo(2);
