@@ -163,9 +163,10 @@ public record JoinCheck(Node node, ClientProbe.Responder serving) {
   private Optional<String> findLack(KeptHead kept) throws IOException {
     Optional<RestoreRecord> restore = findRestore(kept.head().clusterId());
     if (restore.isPresent()) {
-      return restore
-          .filter(one -> one.lacks(kept.revision()))
-          .map(one -> "it was restored from revision " + one.revision());
+      if (!restore.get().lacks(kept.revision())) {
+        return Optional.empty();
+      }
+      return Optional.of("it was restored from revision " + restore.get().revision());
     }
     // A machine that has missed only the last recovery plan is not refused here. Its missing writes
     // are reported after the join.

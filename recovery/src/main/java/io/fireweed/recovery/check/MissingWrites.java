@@ -209,9 +209,11 @@ public final class MissingWrites {
   private List<String> onDisk(Optional<MemberDir> place, Predicate<MemberDir> counts)
       throws IOException {
     List<MemberDir> others = new ArrayList<>();
-    for (MemberDir other : old.isWanted() ? old.neighbours() : List.<MemberDir>of()) {
-      if (counts.test(other) && (place.isEmpty() || !isSame(place.get(), other))) {
-        others.add(other);
+    if (old.isWanted()) {
+      for (MemberDir other : old.neighbours()) {
+        if (counts.test(other) && (place.isEmpty() || !isSame(place.get(), other))) {
+          others.add(other);
+        }
       }
     }
     List<String> missing = new ArrayList<>();
@@ -222,8 +224,10 @@ public final class MissingWrites {
     for (MemberDir other : others) {
       findLossIn(other, node.isRecent(other)).ifPresent(missing::add);
     }
-    for (MemberDir other : old.isWanted() ? node.nearbyDirectories() : List.<MemberDir>of()) {
-      findOfOtherMember(other).ifPresent(missing::add);
+    if (old.isWanted()) {
+      for (MemberDir other : node.nearbyDirectories()) {
+        findOfOtherMember(other).ifPresent(missing::add);
+      }
     }
     return missing;
   }
@@ -432,7 +436,7 @@ public final class MissingWrites {
   }
 
   /// The report of a disk that is behind the backups offers the backups instead. Such a report may
-  /// be chosen as the source of the restore point, although the point has none of the disk's users.
+  /// be chosen as the source of the restore point, although the point may lack the disk's users.
   private static boolean isBehindWithUsers(Report own) {
     boolean isBehind = own.whole().end().equals(LogPosition.START);
     return isBehind && !own.trace().traits().users().isEmpty();

@@ -35,9 +35,6 @@ public interface DbOperations {
     /// Checks whether the restore point or cluster has all writes of a directory. The result is
     /// empty if the directory cannot be read.
     Optional<Ancestry> of(MemberDir place, UncommittedTail tail) throws IOException;
-
-    @Override
-    void close() throws IOException;
   }
 
   /// Refuses disks on which a new member does not fit beside the old one.

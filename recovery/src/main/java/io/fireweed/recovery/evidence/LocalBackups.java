@@ -92,10 +92,10 @@ public record LocalBackups(Node node, Plan plan) {
   /// lacks. This check runs after the point is chosen, because a member's disk may supply the
   /// changes.
   public Optional<String> findUsers(Verdict verdict) throws IOException {
-    Optional<Head> kept =
-        plan.opening().at().isPresent()
-            ? Optional.empty()
-            : findLastOwnBackup().map(KeptHead::head);
+    if (plan.opening().at().isPresent()) {
+      return Optional.empty();
+    }
+    Optional<Head> kept = findLastOwnBackup().map(KeptHead::head);
     long known = kept.flatMap(Head::findKnownAuthRevision).orElse(0L);
     if (known <= 1) {
       return Optional.empty();

@@ -503,7 +503,8 @@ public final class OldDirectory {
     return cluster != 0 && !isOldCluster(cluster);
   }
 
-  /// Returns whether a nearby directory holds data of this machine's member.
+  /// Returns whether a nearby directory holds data of this machine's member that matters to the
+  /// current recovery plan.
   private boolean isOwn(MemberDir other) throws IOException {
     Optional<WalMetadata> identity = node.directories().findIdentity(other);
     if (identity.isPresent() && isOldCluster(identity.get().clusterId())) {

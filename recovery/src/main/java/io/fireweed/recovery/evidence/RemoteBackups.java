@@ -154,14 +154,15 @@ public final class RemoteBackups {
               "a recovery has those writes " + other.switching()));
     }
     long furthest = there.revisionOf(id -> !ignored.contains(id));
-    return furthest > revision
-        ? Optional.of(
-            new Lack(
-                furthest,
-                "the other repository has revisions up to %d, and this point is %d"
-                    .formatted(furthest, revision),
-                "see them with fireweed changes, " + other.switching()))
-        : Optional.empty();
+    if (furthest <= revision) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        new Lack(
+            furthest,
+            "the other repository has revisions up to %d, and this point is %d"
+                .formatted(furthest, revision),
+            "see them with fireweed changes, " + other.switching()));
   }
 
   private Optional<Lack> findRenamed(long revision, String advice) throws IOException {
