@@ -81,7 +81,7 @@ public final class GapComparison {
       List<String> generation =
           new Backups(lineage.catalog(), name, scratch, progress)
               .read(new Moment.Latest(), lineage.history())
-              .line();
+              .generation();
       if (!earlier.containsAll(generation)) {
         return Optional.empty();
       }

@@ -114,7 +114,9 @@ public record OpenPhase(BackupView backups, Plans plans) {
         .findFirst()
         .filter(last -> !last.isExtract() && extracts.stream().anyMatch(last::isSameCall))
         .filter(
-            last -> newest.line().contains(last.history()) && last.revision() >= newest.revision())
+            last ->
+                newest.generation().contains(last.history())
+                    && last.revision() >= newest.revision())
         .filter(
             last ->
                 Predecessor.of(catalog, last).stream()
@@ -162,7 +164,7 @@ public record OpenPhase(BackupView backups, Plans plans) {
     boolean isPassed = false;
     for (Plan earlier : plans.all()) {
       boolean isOfThisLine =
-          newest.line().contains(earlier.opening().history()) || isToReplace(earlier, newest);
+          newest.generation().contains(earlier.opening().history()) || isToReplace(earlier, newest);
       isPassed |= isReplaced && isOfThisLine;
       if (earlier.hasReplaced()) {
         boolean knowsBetter =

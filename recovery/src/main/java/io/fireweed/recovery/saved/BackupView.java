@@ -35,13 +35,13 @@ public interface BackupView {
       long membersRevision,
       long dbBytes,
       String history,
-      List<String> line,
+      List<String> generation,
       List<MemberRow> members,
       List<ObjectName> ends,
       List<String> losses) {
     public Saved {
       losses = List.copyOf(losses);
-      line = List.copyOf(line);
+      generation = List.copyOf(generation);
       ends = List.copyOf(ends);
       members = List.copyOf(members);
     }
