@@ -8,6 +8,7 @@ import io.fireweed.agent.status.Coverage;
 import io.fireweed.agent.status.RepositoryFacts;
 import io.fireweed.agent.status.ServiceHints;
 import io.fireweed.backup.state.agent.SnapshotSlots;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.FailureText;
 import io.fireweed.format.fault.Fault;
@@ -33,7 +34,6 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 
 /// The service: backs up every configured cluster all the time, and says when it does not.
@@ -70,17 +70,27 @@ public final class Agent {
       Map<String, String> environment,
       Optional<Path> ownEtcd,
       InstantSource clock,
-      BiConsumer<String, String> log,
-      Advice advice) {
+      Log log,
+      Completion advice) {
     public Host {
       environment = Map.copyOf(environment);
     }
   }
 
+  /// Takes the lines of the log, each with the name of its cluster.
+  @FunctionalInterface
+  public interface Log {
+    void accept(String cluster, Advice line);
+
+    default void accept(String cluster, String line) {
+      accept(cluster, Advice.of(line));
+    }
+  }
+
   /// Fills in `REPO` and `-c FILE`.
   @FunctionalInterface
-  public interface Advice {
-    String of(String cluster, String location, String hint);
+  public interface Completion {
+    String of(String cluster, String location, Advice hint);
   }
 
   /// Hears how the agent is, as a service manager does.

@@ -5,6 +5,7 @@ import io.fireweed.archive.catalog.Moment;
 import io.fireweed.archive.pin.Pin;
 import io.fireweed.archive.pin.Pins;
 import io.fireweed.backup.state.agent.DeletionBurst;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.FailureText;
 import io.fireweed.format.fault.NotFoundException;
@@ -70,14 +71,15 @@ final class BurstPins {
         Pin pin = pin(open, pins, burst);
         announce(
             text + pin.revision() + ", before that, is pinned as " + pin.name(),
-            "see what is gone: fireweed diff REPO@pin:" + pin.name() + " REPO@latest");
+            Advice.of("see what is gone: ")
+                .run("fireweed diff REPO@pin:" + pin.name() + " REPO@latest"));
       } catch (CorruptException | NotFoundException | RefusedException lasting) {
         announce(
             text
                 + burst.revision()
                 + ", before that, could not be pinned: "
                 + FailureText.of(lasting),
-            "see what there is with: fireweed points REPO");
+            Advice.of("see what there is with: ").run("fireweed points REPO"));
       }
       bursts.remove();
       afterEachBurst.run();
@@ -86,7 +88,7 @@ final class BurstPins {
         .forEach(pin -> place.log().accept("note: the pin " + pin.name() + " has ended"));
   }
 
-  private void announce(String text, String hint) {
+  private void announce(String text, Advice hint) {
     events.accept(
         new Event(
             Event.Change.PINNED,

@@ -9,6 +9,7 @@ import io.fireweed.backup.ContinuousCapture;
 import io.fireweed.backup.job.BackupJob;
 import io.fireweed.backup.job.BackupReport;
 import io.fireweed.backup.state.agent.SnapshotSlots;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.NotFoundException;
@@ -204,7 +205,7 @@ final class CaptureLoop {
   private void take(
       BackupReport report, ContinuousCapture.Standing before, ContinuousCapture.Standing after) {
     boolean hadFailed = stepping.succeeded();
-    report.notes().forEach(text -> place.log().accept("note: " + text));
+    report.notes().forEach(text -> place.log().accept(Advice.of("note: ").and(text)));
     if (!before.isWatching() || report.base().isPresent()) {
       place
           .log()

@@ -11,6 +11,7 @@ import io.fireweed.archive.copy.KnownCopy;
 import io.fireweed.archive.copy.LockExtension;
 import io.fireweed.archive.copy.Route;
 import io.fireweed.format.disk.LocalDisk;
+import io.fireweed.format.fault.AdviceSink;
 import io.fireweed.format.text.Humanize;
 import io.fireweed.host.Progress;
 import io.fireweed.recovery.backup.ThisMachine;
@@ -27,7 +28,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /// Keeps the agent's repository a protected copy of `copy.from`.
@@ -40,7 +40,7 @@ final class CopyLoops {
 
   private final Supplier<Setup> setups;
   private final InstantSource clock;
-  private final Consumer<String> log;
+  private final AdviceSink log;
   private final BooleanSupplier isWell;
   private final Runnable listAgain;
   private final KnownCopy known;
@@ -68,7 +68,7 @@ final class CopyLoops {
   CopyLoops(
       Supplier<Setup> setups,
       InstantSource clock,
-      Consumer<String> log,
+      AdviceSink log,
       BooleanSupplier isWell,
       Runnable listAgain) {
     this.listAgain = listAgain;

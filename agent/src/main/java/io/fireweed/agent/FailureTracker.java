@@ -1,6 +1,8 @@
 package io.fireweed.agent;
 
 import io.fireweed.agent.status.AgentAlarm;
+import io.fireweed.format.fault.Advice;
+import io.fireweed.format.fault.AdviceSink;
 import io.fireweed.format.fault.Fault;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -8,7 +10,6 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -18,7 +19,7 @@ import java.util.stream.Stream;
 final class FailureTracker {
   private static final Duration REPEAT = Duration.ofMinutes(1);
 
-  private final Consumer<String> log;
+  private final AdviceSink log;
   private final String task;
   private final LongSupplier nanoTime;
   private Optional<Exception> last = Optional.empty();
@@ -28,11 +29,11 @@ final class FailureTracker {
   private final Map<Class<?>, Long> loggedNanos = new HashMap<>();
 
   /// @param task what the log calls the task, such as `the backup`
-  FailureTracker(Consumer<String> log, String task) {
+  FailureTracker(AdviceSink log, String task) {
     this(log, task, System::nanoTime);
   }
 
-  FailureTracker(Consumer<String> log, String task, LongSupplier nanoTime) {
+  FailureTracker(AdviceSink log, String task, LongSupplier nanoTime) {
     this.nanoTime = nanoTime;
     this.log = log;
     this.task = task;
@@ -47,24 +48,25 @@ final class FailureTracker {
     Long logged = loggedNanos.get(failure.getClass());
     if (logged == null || now - logged > REPEAT.toNanos()) {
       loggedNanos.put(failure.getClass(), now);
-      log.accept("warning: " + task + " failed: " + describe(failure));
+      log.accept(Advice.of("warning: " + task + " failed: ").and(describe(failure)));
     }
     last = Optional.of(failure);
   }
 
-  private static String describe(Exception failure) {
+  private static Advice describe(Exception failure) {
     String text = AgentAlarm.describe(failure);
     return switch (failure) {
       case Fault fault ->
-          fault.code().map(code -> code.tag(text)).orElse(text)
-              + fault.hint().map(hint -> "\nhint: " + hint).orElse("");
-      case IOException _, UncheckedIOException _ -> text;
+          Advice.of(fault.code().map(code -> code.tag(text)).orElse(text))
+              .and(fault.hint().map(hint -> Advice.of("\nhint: ").and(hint)).orElse(Advice.NONE));
+      case IOException _, UncheckedIOException _ -> Advice.of(text);
       // A report of a defect needs the place in the code.
       default ->
-          Stream.of(failure.getStackTrace())
-              .limit(3)
-              .map(frame -> frame.getFileName() + ":" + frame.getLineNumber())
-              .collect(Collectors.joining(", ", text + " (at ", ")"));
+          Advice.of(
+              Stream.of(failure.getStackTrace())
+                  .limit(3)
+                  .map(frame -> frame.getFileName() + ":" + frame.getLineNumber())
+                  .collect(Collectors.joining(", ", text + " (at ", ")")));
     };
   }
 

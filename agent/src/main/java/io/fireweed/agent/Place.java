@@ -1,5 +1,6 @@
 package io.fireweed.agent;
 
+import io.fireweed.format.fault.AdviceSink;
 import io.fireweed.restore.repository.OpenRepository;
 import io.fireweed.settings.Settings;
 import io.fireweed.store.Persistence;
@@ -7,7 +8,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /// One cluster in one repository, with the settings and the log that its [ClusterLoops] share.
@@ -20,7 +20,7 @@ record Place(
     Path workspace,
     Supplier<ClusterSetup> setups,
     Agent.Host host,
-    Consumer<String> log) {
+    AdviceSink log) {
   String location() {
     return destination.location();
   }

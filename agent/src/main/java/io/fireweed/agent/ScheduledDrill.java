@@ -11,6 +11,7 @@ import io.fireweed.archive.point.choose.PointRequest;
 import io.fireweed.archive.point.replay.Scratch;
 import io.fireweed.archive.point.write.BuiltPoint;
 import io.fireweed.archive.point.write.QuotaCheck;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.host.Progress;
 import io.fireweed.restore.drill.DrillPlan;
 import io.fireweed.restore.drill.DrillReport;
@@ -49,7 +50,7 @@ record ScheduledDrill(Place place, AgentSettings.Drill settings, OpenRepository 
         DrillReport report =
             trial.run(new DrillPlan.Source.Point(point.db()), point.file(), revision);
         restoring = building.plus(DrillTrial.timeToServe(report));
-        point.losses().forEach(text -> place.log().accept("drill: missing: " + text));
+        point.losses().forEach(text -> place.log().accept(Advice.of("drill: missing: ").and(text)));
         failure =
             trial
                 .findFailure(report)

@@ -7,6 +7,7 @@ import io.fireweed.agent.status.Coverage;
 import io.fireweed.agent.status.RepositoryFacts;
 import io.fireweed.backup.fetch.watch.SharedWatch;
 import io.fireweed.backup.job.BackupJob;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.Finding;
 import io.fireweed.recovery.backup.ThisMachine;
@@ -171,12 +172,12 @@ final class ServedCluster {
         text -> log(destination, text));
   }
 
-  private void log(Destination destination, String text) {
+  private void log(Destination destination, Advice text) {
     String lead = around.destinations().size() > 1 ? destination.shown() + ": " : "";
     around.host().log().accept(name, lead + advice(destination, text));
   }
 
-  private String advice(Destination destination, String text) {
+  private String advice(Destination destination, Advice text) {
     return around.host().advice().of(name, destination.location(), text);
   }
 
@@ -311,7 +312,7 @@ final class ServedCluster {
 
   private void announce(Destination destination, Event event) {
     log(destination, event.printed());
-    String label = "hint: ";
+
     around
         .audience()
         .hear(
@@ -322,9 +323,7 @@ final class ServedCluster {
                 event.cluster(),
                 event.repository(),
                 event.text(),
-                event.hint().isEmpty()
-                    ? ""
-                    : advice(destination, label + event.hint()).substring(label.length()),
+                Advice.of(advice(destination, event.hint())),
                 event.time()),
             () -> coverages().getFirst());
   }

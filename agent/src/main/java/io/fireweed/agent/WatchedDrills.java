@@ -5,6 +5,7 @@ import io.fireweed.agent.status.Coverage;
 import io.fireweed.agent.status.DrillRecord;
 import io.fireweed.agent.status.WatchState;
 import io.fireweed.archive.point.replay.Scratch;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.UnavailableException;
@@ -208,7 +209,7 @@ final class WatchedDrills {
         folder,
         open.repository().store(),
         open.repository().keys(),
-        () -> new Scratch(DrillTrial.folderOf(place), DrillTrial.ROOM_HINT),
+        () -> new Scratch(DrillTrial.folderOf(place), Advice.of(DrillTrial.ROOM_HINT)),
         text -> place.log().accept("note: " + text),
         Collections.min(List.of(LONGEST_QUIET, watch.every())),
         place.host().clock());

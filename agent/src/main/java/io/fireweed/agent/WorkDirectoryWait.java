@@ -4,6 +4,7 @@ import io.fireweed.agent.monitor.AlarmWatch;
 import io.fireweed.agent.monitor.Event;
 import io.fireweed.agent.status.AgentAlarm;
 import io.fireweed.agent.status.Coverage;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Fault;
 import java.io.IOException;
@@ -59,7 +60,8 @@ record WorkDirectoryWait(
               AgentAlarm.Kind.FAILING,
               Code.WORK_DIR_UNUSABLE,
               "this pod makes no backups: " + AgentAlarm.describe(failure),
-              "the volume needs free space, and the pod's fsGroup must be able to write all its files; see \"Enlarge the volumes\" and \"Change the user\" in docs/helm/operate.md"));
+              Advice.of(
+                  "the volume needs free space, and the pod's fsGroup must be able to write all its files; see \"Enlarge the volumes\" and \"Change the user\" in docs/helm/operate.md")));
     }
   }
 }

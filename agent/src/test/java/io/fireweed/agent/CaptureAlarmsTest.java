@@ -43,9 +43,9 @@ class CaptureAlarmsTest {
 
   private final List<String> log = new ArrayList<>();
   private final FailureTracker stepping =
-      new FailureTracker(log::add, "the backup", () -> uptime.toNanos());
+      new FailureTracker(line -> log.add(line.text()), "the backup", () -> uptime.toNanos());
   private final FailureTracker ticking =
-      new FailureTracker(log::add, "a tick", () -> uptime.toNanos());
+      new FailureTracker(line -> log.add(line.text()), "a tick", () -> uptime.toNanos());
   private final FirstStep firstStep = new FirstStep(() -> uptime.toNanos());
   private final CaptureAlarms alarms =
       new CaptureAlarms(stepping, ticking, firstStep, () -> uptime.toNanos());

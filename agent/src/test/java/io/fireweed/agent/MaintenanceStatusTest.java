@@ -7,6 +7,7 @@ import io.fireweed.agent.status.AgentAlarm;
 import io.fireweed.agent.status.Coverage;
 import io.fireweed.agent.status.RepositoryFacts;
 import io.fireweed.archive.object.EtcdWarning;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Finding;
 import java.util.ArrayList;
@@ -40,7 +41,7 @@ class MaintenanceStatusTest {
 
   @Test
   void theWarningAboutNospaceSaysThatMaintenanceIsAtWork() {
-    EtcdWarning noSpace = new EtcdWarning(EtcdWarning.Kind.NOSPACE, "full", "make room");
+    EtcdWarning noSpace = new EtcdWarning(EtcdWarning.Kind.NOSPACE, "full", Advice.of("make room"));
     Coverage full = WELL.withFindings(List.of(noSpace), List.of());
     assertThat(status.into(full)).isEqualTo(full);
     status.note(blocked("m1 is next"));

@@ -38,6 +38,7 @@ import io.fireweed.backup.state.run.ObservedCluster;
 import io.fireweed.backup.state.run.RunState;
 import io.fireweed.backup.workdir.KeptUsers;
 import io.fireweed.backup.workdir.Spool;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.ConflictException;
 import io.fireweed.format.fault.CorruptException;
@@ -259,7 +260,9 @@ final class BackupRunner implements SlowStoreWork {
     if (run.workspace().find(Head.NAME).isPresent()
         && !repository.store().exists(run.job().machinePath() + Head.NAME)) {
       throw run.job()
-          .missingRepository("mount its disk, or start a new repository there: fireweed init REPO");
+          .missingRepository(
+              Advice.of("mount its disk, or start a new repository there: ")
+                  .runAnywhere("fireweed init REPO"));
     }
     if (repository.initialize(run.clock().instant())) {
       run.note("a new repository was made at " + place);
@@ -493,11 +496,12 @@ final class BackupRunner implements SlowStoreWork {
   }
 
   private static Fault reworded(Fault fault, String message) {
-    String hint =
+    Advice hint =
         fault
             .hint()
             .orElse(
-                "the next run goes on from there; see what is saved with: fireweed points REPO");
+                Advice.of("the next run goes on from there; see what is saved with: ")
+                    .run("fireweed points REPO"));
     Code code = fault.code().orElse(Code.BACKUP_FAILING);
     return switch (fault) {
       case CorruptException _, UnsupportedException _ -> new CorruptException(code, message, hint);

@@ -1,5 +1,6 @@
 package io.fireweed.host;
 
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.RefusedException;
 import java.io.File;
@@ -27,6 +28,11 @@ public final class Room {
 
   /// @throws RefusedException if it does not fit
   public static void require(Path place, long bytes, String what, String hint) throws IOException {
+    require(place, bytes, what, Advice.of(hint));
+  }
+
+  /// The same with a hint that advises a command.
+  public static void require(Path place, long bytes, String what, Advice hint) throws IOException {
     if (!fits(place, bytes)) {
       throw new RefusedException(
           Code.NOT_ENOUGH_SPACE,

@@ -1,5 +1,6 @@
 package io.fireweed.raft;
 
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.raft.log.LogPosition;
 import io.fireweed.raft.log.RaftLog;
@@ -74,8 +75,9 @@ final class Following {
       throw new CorruptException(
           "two histories: entry %d is committed here in term %d, and leader %x has it in term %d"
               .formatted(index, log.term(index), leader, term),
-          "some members lost what was acknowledged: were they started on older directories? Stop"
-              + " all members, copy their directories, and compare them with: fireweed doctor DIR");
+          Advice.of(
+                  "some members lost what was acknowledged: were they started on older directories? Stop all members, copy their directories, and compare them with: ")
+              .run("fireweed doctor DIR"));
     }
   }
 
@@ -131,9 +133,9 @@ final class Following {
           ("this member has acknowledged entry %d, but its log ends at %d: its directory is an"
                   + " older copy, or files in it were lost")
               .formatted(commit, last),
-          ("the other members have everything: etcdctl member remove %x, then add it again and"
-                  + " start it with an empty directory")
-              .formatted(core.id()));
+          Advice.of("the other members have everything: ")
+              .run("etcdctl member remove %x".formatted(core.id()))
+              .and(", then add it again and start it with an empty directory"));
     }
   }
 }

@@ -5,6 +5,7 @@ import static io.fireweed.raft.SingleMember.entry;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.raftlog.ConfChangeType;
 import io.fireweed.format.raftlog.ConfChangeV2;
@@ -80,7 +81,7 @@ class HostileMessageTest {
         .isInstanceOfSatisfying(
             CorruptException.class,
             lost ->
-                assertThat(lost.hint())
+                assertThat(lost.hint().map(Advice::text))
                     .hasValueSatisfying(
                         hint -> assertThat(hint).contains("etcdctl member remove 1,")))
         .hasMessageContaining("acknowledged entry 11, but its log ends at 10");

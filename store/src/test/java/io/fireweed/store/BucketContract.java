@@ -66,7 +66,7 @@ abstract class BucketContract extends FaultyStoreContract {
     assertThatThrownBy(() -> faulty().put("full/a", ONE))
         .isInstanceOfSatisfying(
             RefusedException.class,
-            full -> assertThat(full.hint().orElseThrow()).contains("quota"));
+            full -> assertThat(full.hint().orElseThrow().text()).contains("quota"));
   }
 
   @Test

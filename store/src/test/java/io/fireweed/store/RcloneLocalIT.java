@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.fireweed.fixtures.ProgramRun;
 import io.fireweed.fixtures.StoreServer;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.wire.Bytes;
@@ -67,7 +68,7 @@ class RcloneLocalIT extends ObjectStoreContract {
         .hasMessageNotContaining("hunter2")
         .isInstanceOfSatisfying(
             Fault.class,
-            told -> assertThat(told.hint().orElseThrow()).startsWith("correct that file"));
+            told -> assertThat(told.hint().orElseThrow().text()).startsWith("correct that file"));
   }
 
   /// {@return the variables with which that script stands for rclone}
@@ -137,6 +138,7 @@ class RcloneLocalIT extends ObjectStoreContract {
             })
         .isInstanceOfSatisfying(
             RefusedException.class,
-            refusal -> assertThat(refusal.hint().orElse("")).contains("save it as UTF-8"));
+            refusal ->
+                assertThat(refusal.hint().orElse(Advice.NONE).text()).contains("save it as UTF-8"));
   }
 }

@@ -12,6 +12,7 @@ import io.fireweed.fixtures.GateCases;
 import io.fireweed.fixtures.OwnJvm;
 import io.fireweed.fixtures.ProgramRun;
 import io.fireweed.fixtures.Slow;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.store.PlayedServer.Asked;
@@ -90,7 +91,9 @@ class ServersTest {
       requireTold(() -> store.list(""), "another kind of server");
       assertThatThrownBy(() -> new Repository(store, Keys.NONE).isInitialized())
           .isInstanceOfSatisfying(
-              Fault.class, fault -> assertThat(fault.hint().orElse("")).doesNotContain("delete"));
+              Fault.class,
+              fault ->
+                  assertThat(fault.hint().orElse(Advice.NONE).text()).doesNotContain("delete"));
     }
   }
 

@@ -69,7 +69,12 @@ public final class Demo implements Closeable {
             file,
             settings,
             new Agent.Host(
-                machine, Map.of(), Optional.of(etcd), clock, (_, _) -> {}, (_, _, hint) -> hint));
+                machine,
+                Map.of(),
+                Optional.of(etcd),
+                clock,
+                (_, _) -> {},
+                (_, _, hint) -> hint.text()));
     this.thread = Thread.ofPlatform().daemon().name("demo-agent").start(() -> backUp(log));
   }
 

@@ -4,6 +4,7 @@ import io.fireweed.archive.object.EtcdAlarm;
 import io.fireweed.archive.object.Learner;
 import io.fireweed.client.defrag.CarefulDefrag;
 import io.fireweed.client.defrag.DbSizes;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.RefusedException;
 import java.util.Comparator;
 import java.util.List;
@@ -69,7 +70,7 @@ record ClusterState(
     if (!unhealthy.isEmpty()) {
       throw new RefusedException(
           "not every voter is healthy: " + String.join(", ", unhealthy),
-          "check them: etcdctl endpoint status --cluster");
+          Advice.of("check them: ").run("etcdctl endpoint status --cluster"));
     }
   }
 
@@ -77,7 +78,7 @@ record ClusterState(
   /// What only the operator can mend comes first.
   ///
   /// @param hint what to do about a voter that is full
-  void requireRoom(String hint) {
+  void requireRoom(Advice hint) {
     if (!silentLearners.isEmpty()) {
       Learner learner = silentLearners.getFirst();
       throw new RefusedException(
@@ -102,14 +103,15 @@ record ClusterState(
     }
   }
 
-  private static RefusedException lackOfRoom(String member, String hint) {
+  private static RefusedException lackOfRoom(String member, Advice hint) {
     return new RefusedException("the db of " + member + " is not below 90 % of its quota", hint);
   }
 
   void requireIntact() {
     if (alarms.contains(EtcdAlarm.Type.CORRUPT)) {
       throw new RefusedException(
-          "etcd's alarm CORRUPT is raised", "see the remedy: fireweed status -c FILE");
+          "etcd's alarm CORRUPT is raised",
+          Advice.of("see the remedy: ").run("fireweed status -c FILE"));
     }
   }
 }

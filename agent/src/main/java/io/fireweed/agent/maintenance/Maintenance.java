@@ -6,6 +6,7 @@ import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.object.EtcdWarning;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.Repository;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.Finding;
@@ -202,7 +203,8 @@ public final class Maintenance implements Closeable {
               + laggard.revision()
               + " in "
               + laggard.repository(),
-          "repair or stop the backups of that machine; see: fireweed points REPO");
+          Advice.of("repair or stop the backups of that machine; see: ")
+              .run("fireweed points REPO"));
     }
     compactionDueNanos = System.nanoTime() + compactor.step().toNanos();
     return hasCompacted;
@@ -232,7 +234,8 @@ public final class Maintenance implements Closeable {
     cluster.requireHealthy();
     cluster.requireRoom(
         settings.compactAfter().isEmpty() && stage == Stage.NOT_NEEDED
-            ? "the agents do not compact this cluster; to let them discard old revisions, set maintenance.compact-after"
+            ? Advice.of(
+                "the agents do not compact this cluster; to let them discard old revisions, set maintenance.compact-after")
             : EtcdWarning.NOSPACE_HINT);
     members.disarm(id -> log.accept("disarmed NOSPACE of member " + new MemberId(id)));
     return true;

@@ -8,6 +8,7 @@ import io.fireweed.archive.object.Repository;
 import io.fireweed.backup.fetch.snapshot.SnapshotTurn;
 import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.disk.LocalDisk;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.host.Room;
 import io.fireweed.recovery.backup.MachineBackup;
@@ -24,7 +25,7 @@ import java.util.Optional;
 /// @param first the repository that has the plans and the turns
 record Preconditions(MachineBackup backup, Repository first, InstantSource clock)
     implements Defragmenter.OwnMachine {
-  private static final String STATUS = "see why: fireweed status -c FILE";
+  private static final Advice STATUS = Advice.of("see why: ").run("fireweed status -c FILE");
 
   /// The log in the data directory says whose disk this is; a name could be a mistake.
   @Override
@@ -65,7 +66,7 @@ record Preconditions(MachineBackup backup, Repository first, InstantSource clock
     if (open.isPresent()) {
       throw new RefusedException(
           "the recovery plan " + open.get().id() + " is open",
-          "see it: fireweed recover status REPO");
+          Advice.of("see it: ").run("fireweed recover status REPO"));
     }
   }
 

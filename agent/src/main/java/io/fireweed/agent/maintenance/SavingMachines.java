@@ -5,6 +5,7 @@ import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.health.Alarms;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.Repository;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.RefusedException;
 import java.time.Duration;
 import java.time.Instant;
@@ -33,7 +34,7 @@ final class SavingMachines {
       if (damage.path().endsWith("/" + Head.NAME)) {
         throw new RefusedException(
             "it is not known how far a machine has saved: " + damage.message(),
-            "see: fireweed points REPO");
+            Advice.of("see: ").run("fireweed points REPO"));
       }
     }
     Repository repository = catalog.repository();

@@ -3,6 +3,7 @@ package io.fireweed.agent.monitor;
 import io.fireweed.agent.status.AgentAlarm;
 import io.fireweed.agent.status.Coverage;
 import io.fireweed.archive.object.EtcdWarning;
+import io.fireweed.format.fault.Advice;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -135,7 +136,7 @@ public final class AlarmWatch {
         at.cluster(),
         at.repository(),
         begun.text(),
-        "",
+        Advice.NONE,
         now);
   }
 

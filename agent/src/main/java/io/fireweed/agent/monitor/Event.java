@@ -1,6 +1,7 @@
 package io.fireweed.agent.monitor;
 
 import io.fireweed.agent.status.Coverage;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.text.Json;
 import java.time.Instant;
@@ -22,7 +23,7 @@ public record Event(
     String cluster,
     String repository,
     String text,
-    String hint,
+    Advice hint,
     Instant time) {
   private static final int DISCORD_MAX_LENGTH = 2000;
   private static final String FENCE = "```";
@@ -52,8 +53,8 @@ public record Event(
   }
 
   /// {@return the same, and a line with the hint}
-  public String printed() {
-    return told() + (hint.isEmpty() ? "" : "\nhint: " + hint);
+  public Advice printed() {
+    return Advice.of(told()).and(hint.isEmpty() ? Advice.NONE : Advice.of("\nhint: ").and(hint));
   }
 
   /// {@return the body of a webhook} Slack and Mattermost show `text`, and Discord `content`. An
@@ -61,7 +62,7 @@ public record Event(
   ///
   /// @param copy the state of the protected copy, if this machine keeps one
   String json(String machine, Optional<Coverage> copy) {
-    String shown = "Fireweed on " + machine + ": " + cluster + ": " + printed();
+    String shown = "Fireweed on " + machine + ": " + cluster + ": " + printed().text();
     Stream<Map.Entry<String, String>> fields =
         Stream.of(
             Map.entry("text", MENTION.matcher(shown).replaceAll("$0" + ZERO_WIDTH_SPACE)),

@@ -1,6 +1,8 @@
 package io.fireweed.agent.monitor;
 
 import io.fireweed.agent.status.Coverage;
+import io.fireweed.format.fault.Advice;
+import io.fireweed.format.fault.AdviceSink;
 import io.fireweed.format.fault.FailureText;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.RefusedException;
@@ -34,7 +36,7 @@ public final class Notifier implements AutoCloseable {
 
   private final String machine;
   private final Supplier<Settings> settings;
-  private final Consumer<String> log;
+  private final AdviceSink log;
   private final ThreadPoolExecutor posting =
       new ThreadPoolExecutor(
           1,
@@ -49,7 +51,7 @@ public final class Notifier implements AutoCloseable {
   private Optional<Long> beatNanos = Optional.empty();
 
   /// @param settings those of now
-  public Notifier(String machine, Supplier<Settings> settings, Consumer<String> log) {
+  public Notifier(String machine, Supplier<Settings> settings, AdviceSink log) {
     this.machine = machine;
     this.settings = settings;
     this.log = log;
@@ -107,12 +109,16 @@ public final class Notifier implements AutoCloseable {
     } catch (Fault | UncheckedIOException failure) {
       failureCount.increment();
       log.accept(
-          "warning: notify."
-              + what
-              + ": "
-              + (failure instanceof Fault fault
-                  ? FailureText.of(fault) + fault.hint().map(hint -> "\nhint: " + hint).orElse("")
-                  : "it cannot be called"));
+          Advice.of("warning: notify." + what + ": ")
+              .and(
+                  failure instanceof Fault fault
+                      ? Advice.of(FailureText.of(fault))
+                          .and(
+                              fault
+                                  .hint()
+                                  .map(hint -> Advice.of("\nhint: ").and(hint))
+                                  .orElse(Advice.NONE))
+                      : Advice.of("it cannot be called")));
       return failure instanceof RefusedException;
     }
   }

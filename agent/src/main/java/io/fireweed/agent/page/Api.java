@@ -4,6 +4,7 @@ import io.fireweed.agent.status.Coverage;
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.Moment;
 import io.fireweed.archive.timeline.Outline;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.host.Progress;
 import io.fireweed.host.Waiting;
@@ -28,7 +29,7 @@ import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.UnaryOperator;
+import java.util.function.Function;
 
 /// Sends each question to the thread that can answer it.
 ///
@@ -129,7 +130,7 @@ final class Api implements Closeable {
   }
 
   private HttpAnswer answer(String name, View view, Query query, Progress progress) {
-    UnaryOperator<String> advice = UnaryOperator.identity();
+    Function<Advice, String> advice = Advice::text;
     try {
       progress.update("listing the repository", 0, 0, Progress.Unit.ITEMS);
       Listing listing = query.cluster(listings.recent());

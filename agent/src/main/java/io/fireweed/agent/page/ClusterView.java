@@ -11,6 +11,7 @@ import io.fireweed.archive.health.Overview;
 import io.fireweed.archive.object.DbUsage;
 import io.fireweed.archive.object.EtcdWarning;
 import io.fireweed.archive.object.Head;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.schema.MemberRow;
 import java.io.IOException;
@@ -20,7 +21,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.UnaryOperator;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /// Whether one cluster is covered.
@@ -107,8 +108,8 @@ record ClusterView(
 
   /// @param warning is among `warnings` too, and stays for programs that read it here
   record Db(long bytes, Optional<Long> quotaBytes, long percent, Optional<AlarmLine> warning) {
-    static Db of(DbUsage db, UnaryOperator<String> advice) {
-      Failure.Advice next = Failure.Advice.of(DbUsage.HINT, advice);
+    static Db of(DbUsage db, Function<Advice, String> advice) {
+      Failure.Step next = Failure.Step.of(DbUsage.HINT, advice);
       return new Db(
           db.sizeBytes(),
           db.findQuotaBytes(),
@@ -124,13 +125,13 @@ record ClusterView(
       String kind, Optional<String> code, String text, String hint, Optional<String> command) {}
 
   /// @param steps the remedy, in order
-  record Warning(String kind, boolean stopsWrites, String text, List<Failure.Advice> steps) {
-    static Warning of(EtcdWarning warning, UnaryOperator<String> advice) {
+  record Warning(String kind, boolean stopsWrites, String text, List<Failure.Step> steps) {
+    static Warning of(EtcdWarning warning, Function<Advice, String> advice) {
       return new Warning(
           warning.kind().word(),
           warning.kind().isAlarm(),
           warning.text(),
-          warning.hint().lines().map(step -> Failure.Advice.of(step.strip(), advice)).toList());
+          warning.hint().lines().stream().map(step -> Failure.Step.of(step, advice)).toList());
     }
   }
 
@@ -155,7 +156,9 @@ record ClusterView(
     } catch (IOException | Fault silent) {
       more.add(
           AgentAlarm.of(
-              AgentAlarm.Kind.FAILING, silent, "ask it as its own user: fireweed status -c FILE"));
+              AgentAlarm.Kind.FAILING,
+              silent,
+              Advice.of("ask it as its own user: ").run("fireweed status -c FILE")));
     }
     Coverage coverage = told.orElse(listing.coverage());
     // The agent lists the repository less often than the page does.
@@ -169,7 +172,7 @@ record ClusterView(
                     .toList())
             .with(more);
     for (AgentAlarm alarm : coverage.alarms()) {
-      Failure.Advice next = Failure.Advice.of(alarm.hint(), listing.voice().advice());
+      Failure.Step next = Failure.Step.of(alarm.hint(), listing.voice().advice());
       alarms.add(
           new AlarmLine(
               alarm.kind().word(),

@@ -1,6 +1,7 @@
 package io.fireweed.agent.page;
 
 import io.fireweed.agent.status.AgentAlarm;
+import io.fireweed.format.fault.Advice;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -34,7 +35,10 @@ final class Discoveries {
                 new AgentAlarm(
                     AgentAlarm.Kind.REPOSITORY,
                     found.text(),
-                    "take a new base: fireweed save REPO -c FILE; see all damage with: fireweed verify REPO"))
+                    Advice.of("take a new base: ")
+                        .run("fireweed save REPO -c FILE")
+                        .and("; see all damage with: ")
+                        .run("fireweed verify REPO")))
         .toList();
   }
 }

@@ -1,6 +1,7 @@
 package io.fireweed.agent.page;
 
 import io.fireweed.agent.status.AgentAlarm;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.FailureText;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.NotFoundException;
@@ -10,7 +11,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.function.UnaryOperator;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -42,19 +43,19 @@ record Failure(int status, String error, String hint, Optional<String> command, 
   }
 
   /// A hint, and the first command in it.
-  record Advice(String hint, Optional<String> command) {
-    static Advice of(String hint, UnaryOperator<String> advice) {
-      String whole = advice.apply("hint: " + hint).substring("hint: ".length());
+  record Step(String hint, Optional<String> command) {
+    static Step of(Advice hint, Function<Advice, String> advice) {
+      String whole = advice.apply(hint);
       Matcher parts = COMMAND.matcher(whole);
       return parts.find()
-          ? new Advice(
+          ? new Step(
               parts
                   .replaceFirst("$1:")
                   .replaceAll(":?\\s*\n\\s*", ". ")
                   .replaceFirst("^see:$", "")
                   .strip(),
               Optional.of(parts.reset().results().findFirst().orElseThrow().group(2)))
-          : new Advice(whole, Optional.empty());
+          : new Step(whole, Optional.empty());
     }
   }
 
@@ -62,12 +63,12 @@ record Failure(int status, String error, String hint, Optional<String> command, 
     return new Failure(status, error, hint, Optional.empty(), /* needsKey= */ false);
   }
 
-  static Failure of(Throwable cause, UnaryOperator<String> advice) {
+  static Failure of(Throwable cause, Function<Advice, String> advice) {
     return switch (cause) {
       case Told told -> told.failure;
       case UncheckedIOException wrapped -> of(Objects.requireNonNull(wrapped.getCause()), advice);
       case Fault fault -> {
-        Advice next = Advice.of(fault.hint().orElse(""), advice);
+        Step next = Step.of(fault.hint().orElse(Advice.NONE), advice);
         int status =
             fault instanceof NotFoundException
                 ? 404

@@ -1,5 +1,6 @@
 package io.fireweed.agent.page;
 
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.text.ShellWord;
 import io.fireweed.restore.plan.Peer;
 import io.fireweed.restore.plan.Plan;
@@ -58,10 +59,13 @@ record RecoveryView(List<PlanView> plans, List<Suggestions.Command> commands) {
             command(
                 listing,
                 "If the quorum is lost, on each machine",
-                "fireweed node recover",
+                Advice.toRun("fireweed node recover"),
                 "It refuses while the cluster lives.",
                 OWN_FILES),
-            command(listing, "See what a recovery would do", "fireweed recover REPO --dry-run")));
+            command(
+                listing,
+                "See what a recovery would do",
+                Advice.toRun("fireweed recover REPO --dry-run"))));
   }
 
   private static PlanView view(Plan plan, Listing listing, Instant now) throws IOException {
@@ -105,21 +109,21 @@ record RecoveryView(List<PlanView> plans, List<Suggestions.Command> commands) {
                 command(
                     listing,
                     "On each machine that is awaited",
-                    "fireweed node recover",
+                    Advice.toRun("fireweed node recover"),
                     OWN_FILES,
                     "If one will not come, add --without and its name on the others; that loses the writes which only its disk holds."),
                 command(
                     listing,
                     "End this plan",
-                    "fireweed recover cancel REPO --id " + ShellWord.of(plan.id())))
+                    Advice.toRun("fireweed recover cancel REPO --id " + ShellWord.of(plan.id()))))
             : List.of());
   }
 
   private static Suggestions.Command command(
-      Listing listing, String title, String line, String... notes) {
+      Listing listing, String title, Advice line, String... notes) {
     return new Suggestions.Command(
         title,
-        Failure.Advice.of("run: " + line, listing.voice().advice()).command().orElse(line),
+        listing.voice().advice().apply(line).lines().findFirst().orElseThrow(),
         List.of(notes));
   }
 }

@@ -1,13 +1,13 @@
 package io.fireweed.agent.page;
 
 import io.fireweed.agent.status.Coverage;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.restore.repository.OpenRepository;
 import io.fireweed.undo.changes.CommandWords;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.function.UnaryOperator;
 
 /// One repository that the page shows.
 ///
@@ -24,7 +24,7 @@ public record Shelf(OpenRepository repository, Roster roster, Function<String, V
   /// What the caller knows of one cluster.
   ///
   /// @param advice makes the commands in a hint whole
-  public record Voice(CommandWords words, UnaryOperator<String> advice, Informant agent) {}
+  public record Voice(CommandWords words, Function<Advice, String> advice, Informant agent) {}
 
   /// Asks this machine's agent.
   @FunctionalInterface

@@ -14,12 +14,14 @@ import io.fireweed.archive.object.StoredObject;
 import io.fireweed.backup.job.BackupReport;
 import io.fireweed.client.ClientOptions;
 import io.fireweed.client.Endpoint;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.Finding;
 import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.fault.RefusedException;
+import io.fireweed.format.fault.StoredAdvice;
 import io.fireweed.format.fault.UnavailableException;
 import io.fireweed.format.fault.UnsupportedException;
 import io.fireweed.format.schema.hash.StatusHash;
@@ -63,10 +65,10 @@ public final class Answers {
             .with("revision", report.revision())
             .withAll("object", texts(listed(report), object -> object.name().text()))
             .withAll("size", texts(listed(report), object -> Long.toString(object.sizeBytes())))
-            .withAll("note", report.notes())
+            .withAll("note", report.notes().stream().map(Advice::text).toList())
             .withAll("code", texts(report.problems(), problem -> problem.code().word()))
             .withAll("problem", texts(report.problems(), Finding::message))
-            .withAll("hint", texts(report.problems(), Finding::hint));
+            .withAll("hint", texts(report.problems(), one -> one.hint().text()));
     return report
         .base()
         .map(
@@ -96,7 +98,7 @@ public final class Answers {
         .with("failure", kind)
         .with("code", told.code().word())
         .with("message", told.text())
-        .with("hint", told.hint());
+        .with("hint", told.hint().text());
   }
 
   /// {@return the report in an answer; nothing if the agent declined}
@@ -105,7 +107,7 @@ public final class Answers {
   static Optional<BackupReport> report(Label answer) throws IOException {
     if (answer.find("failure").isPresent()) {
       String message = answer.text("message");
-      String hint = answer.text("hint");
+      Advice hint = StoredAdvice.read(answer.text("hint"));
       Code code = findCode(answer, 0).orElse(Code.BACKUP_FAILING);
       throw switch (answer.text("failure")) {
         case "damaged" -> new CorruptException(code, message, hint);
@@ -141,7 +143,7 @@ public final class Answers {
                                     answer.number("base-bumped") == 1,
                                     answer.number("base-bytes"),
                                     answer.text("base-version"))),
-                    answer.all("note"),
+                    answer.all("note").stream().map(StoredAdvice::read).toList(),
                     each(
                         answer,
                         "problem",
@@ -149,7 +151,7 @@ public final class Answers {
                             new Finding(
                                 findCode(answer, i).orElse(Code.BACKUP_FAILING),
                                 answer.all("problem").get(i),
-                                answer.all("hint").get(i)))));
+                                StoredAdvice.read(answer.all("hint").get(i))))));
   }
 
   public static Label of(Coverage coverage) {
@@ -164,7 +166,7 @@ public final class Answers {
             .withAll("db", coverage.db().map(DbUsage::line).stream().toList())
             .withAll("warning", texts(coverage.warnings(), warning -> warning.kind().name()))
             .withAll("warning-text", texts(coverage.warnings(), EtcdWarning::text))
-            .withAll("warning-hint", texts(coverage.warnings(), EtcdWarning::hint))
+            .withAll("warning-hint", texts(coverage.warnings(), one -> one.hint().text()))
             .withAll(
                 "copied",
                 coverage.copied().map(time -> Long.toString(time.toEpochMilli())).stream().toList())
@@ -178,7 +180,7 @@ public final class Answers {
             .withAll("trouble", texts(coverage.alarms(), alarm -> alarm.kind().name()))
             .withAll("code", texts(coverage.alarms(), alarm -> alarm.code().word()))
             .withAll("text", texts(coverage.alarms(), AgentAlarm::text))
-            .withAll("hint", texts(coverage.alarms(), AgentAlarm::hint));
+            .withAll("hint", texts(coverage.alarms(), one -> one.hint().text()));
     Label dated = coverage.base().map(time -> label.with("base", time)).orElse(label);
     return coverage
         .capture()
@@ -253,7 +255,7 @@ public final class Answers {
                 new EtcdWarning(
                     kind,
                     answer.all("warning-text").get(index),
-                    answer.all("warning-hint").get(index)));
+                    StoredAdvice.read(answer.all("warning-hint").get(index))));
   }
 
   private static AgentAlarm alarm(Label answer, int index) {
@@ -262,7 +264,7 @@ public final class Answers {
         kind,
         findCode(answer, index).orElse(kind.code()),
         answer.all("text").get(index),
-        answer.all("hint").get(index));
+        StoredAdvice.read(answer.all("hint").get(index)));
   }
 
   /// An agent of an earlier release sends no codes, and one of a later release may send new ones.

@@ -9,6 +9,7 @@ import io.fireweed.format.disk.DiskFile;
 import io.fireweed.format.disk.FileOwner;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.disk.LockMode;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.RefusedException;
@@ -97,7 +98,7 @@ public final class Mailbox {
         throw new RefusedException(
             Code.ALREADY_RUNNING,
             "another agent is already running for this cluster and repository, in " + folder,
-            "see its state with: fireweed status -c FILE");
+            Advice.of("see its state with: ").run("fireweed status -c FILE"));
       }
     }
     try {

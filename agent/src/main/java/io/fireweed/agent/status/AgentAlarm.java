@@ -1,5 +1,6 @@
 package io.fireweed.agent.status;
 
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.FailureText;
 import io.fireweed.format.fault.Fault;
@@ -10,7 +11,7 @@ import java.util.Locale;
 import java.util.Objects;
 
 /// An alarm of the agent. It begins and ends by its kind, however its text changes meanwhile.
-public record AgentAlarm(Kind kind, Code code, String text, String hint) {
+public record AgentAlarm(Kind kind, Code code, String text, Advice hint) {
   /// The subject of an alarm; `docs/reference/metrics-and-alarms.md` has a line for each.
   public enum Kind {
     BEHIND(Code.BACKUP_BEHIND),
@@ -48,6 +49,10 @@ public record AgentAlarm(Kind kind, Code code, String text, String hint) {
 
   /// An alarm that has the usual cause of its kind.
   public AgentAlarm(Kind kind, String text, String hint) {
+    this(kind, text, Advice.of(hint));
+  }
+
+  public AgentAlarm(Kind kind, String text, Advice hint) {
     this(kind, kind.code(), text, hint);
   }
 
@@ -57,6 +62,10 @@ public record AgentAlarm(Kind kind, Code code, String text, String hint) {
 
   /// {@return a failure as an alarm, with its own code and hint if it has them}
   public static AgentAlarm of(Kind kind, Exception failure, String hint) {
+    return of(kind, failure, Advice.of(hint));
+  }
+
+  public static AgentAlarm of(Kind kind, Exception failure, Advice hint) {
     return of(kind, Finding.of(failure, kind.code(), hint).withMessage(describe(failure)));
   }
 

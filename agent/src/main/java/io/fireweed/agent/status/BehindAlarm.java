@@ -1,6 +1,7 @@
 package io.fireweed.agent.status;
 
 import io.fireweed.archive.health.Overview;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import java.time.Duration;
 import java.util.Optional;
@@ -17,7 +18,7 @@ final class BehindAlarm {
         AgentAlarm.Kind.BEHIND,
         Code.BACKUPS_NOT_FOUND,
         "this cluster has no backups yet",
-        "start the agent: fireweed run -c FILE");
+        Advice.of("start the agent: ").run("fireweed run -c FILE"));
   }
 
   /// {@return the alarm, if the newest point is older than two backup runs and a minute} An idle
@@ -32,7 +33,7 @@ final class BehindAlarm {
                     AgentAlarm.Kind.BEHIND,
                     problem.code(),
                     problem.text(),
-                    "on each machine that backs up, " + ServiceHints.HERE.readLog()));
+                    Advice.of("on each machine that backs up, " + ServiceHints.HERE.readLog())));
   }
 
   /// {@return the alarm, if this agent has stored nothing for longer than `limit`}

@@ -6,6 +6,7 @@ import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.Witness;
 import io.fireweed.backup.ContinuousCapture;
 import io.fireweed.backup.state.agent.DivergedMember;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.wire.Bytes;
 import java.time.Duration;
 import java.time.Instant;
@@ -106,6 +107,6 @@ public record CaptureFacts(
                 : diverged.keys().stream()
                     .map(Bytes::toString)
                     .collect(Collectors.joining(", ", "; keys: ", ""))),
-        "compare them with: etcdctl endpoint hashkv --cluster");
+        Advice.of("compare them with: ").run("etcdctl endpoint hashkv --cluster"));
   }
 }

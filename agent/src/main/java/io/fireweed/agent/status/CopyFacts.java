@@ -5,6 +5,7 @@ import io.fireweed.archive.copy.KnownCopy;
 import io.fireweed.archive.copy.LargeExpiry;
 import io.fireweed.archive.copy.SourceAlarm;
 import io.fireweed.archive.object.EtcdWarning;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.FailureText;
 import io.fireweed.format.fault.Finding;
@@ -155,8 +156,10 @@ public sealed interface CopyFacts {
                   other.kind(),
                   other.code(),
                   other.text(),
-                  "this is the copy of %s, so correct copy.from if the backups have moved. Otherwise, %s"
-                      .formatted(Bytes.ofUtf8(state.source()), other.hint())));
+                  Advice.of(
+                          "this is the copy of %s, so correct copy.from if the backups have moved. Otherwise, "
+                              .formatted(Bytes.ofUtf8(state.source())))
+                      .and(other.hint())));
         } else if (!isRecent) {
           alarms.add(
               new AgentAlarm(

@@ -1,6 +1,7 @@
 package io.fireweed.agent.status;
 
 import io.fireweed.archive.object.Label;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.text.DurationText;
 import io.fireweed.format.wire.Bytes;
 import java.time.Duration;
@@ -64,7 +65,8 @@ public record DrillRecord(
                   + Bytes.ofUtf8(machine)
                   + ", failed: "
                   + Bytes.ofUtf8(failure.get()),
-              "read the agent's log there, and repeat it by hand: fireweed drill REPO@latest"));
+              Advice.of("read the agent's log there, and repeat it by hand: ")
+                  .runAnywhere("fireweed drill REPO@latest")));
     }
     return Optional.of(
             new AgentAlarm(

@@ -18,6 +18,7 @@ import io.fireweed.archive.object.Repository;
 import io.fireweed.archive.object.Witness;
 import io.fireweed.archive.pin.Pins;
 import io.fireweed.backup.job.BackupHints;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.recovery.settings.LeftOutMembers;
@@ -39,7 +40,7 @@ public final class RepositoryFacts {
   /// How long a new hole is an alarm. A hole cannot be filled, so its alarm must end by itself.
   private static final Duration HOLE_ALARM_TIME = Duration.ofHours(1);
 
-  private static final String POINTS = "see: fireweed points REPO --max-age 2m";
+  private static final Advice POINTS = Advice.of("see: ").run("fireweed points REPO --max-age 2m");
 
   private final Catalog catalog;
   private final Instant now;
@@ -154,7 +155,9 @@ public final class RepositoryFacts {
             AgentAlarm.Kind.HOLE,
             text
                 + "; without the recovery kit, nothing was compared with the backups that end in this gap",
-            "this alarm ends after an hour. Check that the cluster was not set back to old copies: fireweed doctor -c FILE --identity KIT")
+            Advice.of(
+                    "this alarm ends after an hour. Check that the cluster was not set back to old copies: ")
+                .run("fireweed doctor -c FILE --identity KIT"))
         : new AgentAlarm(
             AgentAlarm.Kind.HOLE,
             text,
@@ -187,15 +190,15 @@ public final class RepositoryFacts {
         hint(problem));
   }
 
-  private static String hint(RepositoryProblem problem) {
+  private static Advice hint(RepositoryProblem problem) {
     if (problem.code() == Code.MEMBER_LEFT_OUT) {
       return LeftOutMembers.HINT;
     }
     if (problem.code() == Code.WRONG_SETTING || problem.code() == Code.DATA_DIR_EMPTY) {
-      return "on that machine, run: fireweed doctor";
+      return Advice.of("on that machine, run: ").runAnywhere("fireweed doctor");
     }
     return problem.code() == Code.SEVERAL_HISTORIES || problem.isAboutLaterWrites()
-        ? POINTS + "; " + BackupHints.ACCEPT
+        ? POINTS.and("; ").and(BackupHints.ACCEPT)
         : POINTS;
   }
 

@@ -12,6 +12,7 @@ import io.fireweed.archive.object.EtcdAlarm;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.Learner;
 import io.fireweed.client.defrag.DbSizes;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.RefusedException;
 import java.time.Duration;
 import java.time.Instant;
@@ -58,12 +59,12 @@ class FullClusterTest {
   void aLearnerThatIsFullOrSilentIsNamedBeforeAFullVoter() {
     members = List.of(members.getFirst(), member(0xab, Role.LEARNER, 900, true));
     assertThat(refusal()).hasMessageContaining("the learner m171 (ab) is not below");
-    assertThat(refusal().hint().orElseThrow()).endsWith("etcdctl member remove ab");
+    assertThat(refusal().hint().orElseThrow().text()).endsWith("etcdctl member remove ab");
     members = List.of(member(1, Role.LEADER, 899, true));
-    assertThatCode(() -> cluster().requireRoom("")).doesNotThrowAnyException();
+    assertThatCode(() -> cluster().requireRoom(Advice.NONE)).doesNotThrowAnyException();
     silent = List.of(new Learner(0xcd, ""));
     assertThat(refusal()).hasMessageContaining("the learner cd does not report the size");
-    assertThat(refusal().hint().orElseThrow()).endsWith("etcdctl member remove cd");
+    assertThat(refusal().hint().orElseThrow().text()).endsWith("etcdctl member remove cd");
   }
 
   @Test
@@ -99,7 +100,7 @@ class FullClusterTest {
   }
 
   private RefusedException refusal() {
-    return catchThrowableOfType(RefusedException.class, () -> cluster().requireRoom(""));
+    return catchThrowableOfType(RefusedException.class, () -> cluster().requireRoom(Advice.NONE));
   }
 
   private ClusterState cluster() {

@@ -6,6 +6,7 @@ import com.sun.net.httpserver.HttpServer;
 import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.FreePorts;
 import io.fireweed.fixtures.GateCases;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.settings.Settings;
 import io.fireweed.settings.SettingsFile;
@@ -42,7 +43,7 @@ class NotifierTest {
         "prod",
         "file:/r",
         text,
-        "",
+        Advice.NONE,
         Instant.EPOCH);
   }
 
@@ -73,7 +74,7 @@ class NotifierTest {
                 .formatted(login, port));
     Settings settings = SettingsFile.read(file, Map.of(), _ -> Optional.empty());
     hook.start();
-    try (Notifier notifier = new Notifier("m1", () -> settings, log::add)) {
+    try (Notifier notifier = new Notifier("m1", () -> settings, line -> log.add(line.text()))) {
       notifier.send(event("first"), Optional.empty());
       notifier.send(event("second"), Optional.empty());
       Eventually.within(

@@ -3,8 +3,8 @@ package io.fireweed.agent.page;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.archive.object.DbUsage;
+import io.fireweed.format.fault.Advice;
 import java.time.Instant;
-import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 
 class ClusterViewTest {
@@ -17,7 +17,6 @@ class ClusterViewTest {
   }
 
   private static ClusterView.Db db(long percent) {
-    return ClusterView.Db.of(
-        new DbUsage(1, percent, percent, 100, Instant.EPOCH), UnaryOperator.identity());
+    return ClusterView.Db.of(new DbUsage(1, percent, percent, 100, Instant.EPOCH), Advice::text);
   }
 }

@@ -1,5 +1,6 @@
 package io.fireweed.agent.page;
 
+import io.fireweed.format.fault.Advice;
 import io.fireweed.kubernetes.value.StoredValue;
 import io.fireweed.net.PortUrl;
 import io.fireweed.restore.point.ScratchFolders;
@@ -35,7 +36,7 @@ final class Visitor extends PageClient {
             Persistence.NONE);
     Shelf.Voice voice =
         new Shelf.Voice(
-            new CommandWords(root.toString(), List.of(), List.of()), hint -> hint, Optional::empty);
+            new CommandWords(root.toString(), List.of(), List.of()), Advice::text, Optional::empty);
     Path scratch = Files.createDirectories(root.resolveSibling("scratch"));
     Page page =
         new Page(

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.fireweed.agent.status.AgentAlarm;
 import io.fireweed.agent.status.RepositoryFacts;
 import io.fireweed.archive.object.Label;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.RefusedException;
 import java.util.List;
@@ -14,7 +15,7 @@ import org.junit.jupiter.api.Test;
 /// A command and its agent may be of different releases.
 class AnswersTest {
   private final AgentAlarm split =
-      new AgentAlarm(AgentAlarm.Kind.CLUSTER, Code.CLUSTER_SPLIT, "text", "hint");
+      new AgentAlarm(AgentAlarm.Kind.CLUSTER, Code.CLUSTER_SPLIT, "text", Advice.of("hint"));
   private final Label status =
       Answers.of(RepositoryFacts.nothing("prod", "file:repo").with(List.of(split)));
 

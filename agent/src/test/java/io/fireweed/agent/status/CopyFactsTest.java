@@ -37,7 +37,7 @@ class CopyFactsTest {
             .alarms();
 
     assertThat(alarms).map(AgentAlarm::kind).containsExactly(kind);
-    assertThat(alarms.getFirst().hint()).contains(hint);
+    assertThat(alarms.getFirst().hint().text()).contains(hint);
   }
 
   @ParameterizedTest
@@ -67,7 +67,7 @@ class CopyFactsTest {
 
     assertThat(told.isCovered()).isTrue();
     assertThat(new AlarmWatch().warningChanges(List.of(told), NOW))
-        .map(Event::printed)
+        .map(one -> one.printed().text())
         .containsExactly("warning copy_expiry: [large-expiry] 4 of 5\nhint: bring them back");
   }
 

@@ -81,7 +81,7 @@ class RepositoryFactsTest {
   void aWrongSettingLeadsToTheCommandThatExplainsIt() throws IOException {
     publish("m1", head.withAlarms(Alarm.Kind.SETTING, List.of("any words")), 0, "");
     assertThat(RepositoryFacts.read(repository, "prod", START).alarms())
-        .extracting(AgentAlarm::hint)
+        .extracting(one -> one.hint().text())
         .containsExactly("on that machine, run: fireweed doctor");
   }
 

@@ -8,8 +8,8 @@ import io.fireweed.archive.object.Position;
 import io.fireweed.archive.object.Repository;
 import io.fireweed.archive.object.RestoreRecord;
 import io.fireweed.archive.rows.SegmentReader;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
-import io.fireweed.format.fault.CommandHint;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.NotFoundException;
@@ -186,7 +186,7 @@ public record Catalog(
       throw new NotFoundException(
           Code.BACKUPS_NOT_FOUND,
           repository.store().location() + ": there are no backups here",
-          CommandHint.of("check the location; to make the first", "fireweed backup -c FILE"));
+          Advice.of("check the location; to make the first: ").run("fireweed backup -c FILE"));
     }
     return this;
   }

@@ -2,8 +2,8 @@ package io.fireweed.archive.catalog;
 
 import io.fireweed.archive.compare.GracePeriods;
 import io.fireweed.archive.object.HistoryRecord;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
-import io.fireweed.format.fault.CommandHint;
 import io.fireweed.format.fault.NotFoundException;
 import java.io.IOException;
 import java.time.Instant;
@@ -40,7 +40,7 @@ final class GenerationChooser {
       throw new NotFoundException(
           Code.BACKUPS_NOT_FOUND,
           catalog.repository().store().location() + ": there is no full snapshot to restore from",
-          CommandHint.of("see what is there with", "fireweed points REPO"));
+          Advice.of("see what is there with: ").run("fireweed points REPO"));
     }
     Map<String, ClusterGeneration> holders = new LinkedHashMap<>();
     for (ClusterGeneration generation : current) {

@@ -2,8 +2,8 @@ package io.fireweed.archive.catalog;
 
 import io.fireweed.archive.object.ObjectKind;
 import io.fireweed.archive.object.ObjectName;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
-import io.fireweed.format.fault.CommandHint;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.wire.Bytes;
 import java.io.IOException;
@@ -56,9 +56,8 @@ public final class GenerationConflict {
     return new RefusedException(
         Code.SEVERAL_HISTORIES,
         text.toString(),
-        CommandHint.of(
-            "name the one that you want with --history; to look inside first",
-            "fireweed ls REPO@latest --history " + generations.getFirst().id()));
+        Advice.of("name the one that you want with --history; to look inside first: ")
+            .run("fireweed ls REPO@latest --history " + generations.getFirst().id()));
   }
 
   /// {@return why generations are kept apart although they are not known to contradict each other}

@@ -2,7 +2,7 @@ package io.fireweed.archive.catalog;
 
 import io.fireweed.archive.object.HistoryRecord;
 import io.fireweed.archive.object.ObjectName;
-import io.fireweed.format.fault.CommandHint;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.wire.Bytes;
 import java.io.IOException;
@@ -205,6 +205,6 @@ final class HistoryGrouping {
                             Bytes.ofUtf8(history),
                             String.join(
                                 ", ", folders.stream().map(Folder::id).distinct().toList())),
-                    CommandHint.of("see them with", "fireweed points REPO")));
+                    Advice.of("see them with: ").run("fireweed points REPO")));
   }
 }

@@ -6,6 +6,7 @@ import io.fireweed.format.checksum.Sha256Trailer;
 import io.fireweed.format.disk.AtomicFile;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.disk.LocalDisk;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.Finding;
@@ -79,10 +80,13 @@ public final class KnownCopy {
     return new Finding(
         Code.BACKUPS_NOT_FOUND,
         "the protected copy in " + location + " is gone, or was emptied; nothing is copied for now",
-        "mount its disk, or check its bucket. If the copy is lost for good, begin a new one: fireweed init "
-            + ShellWord.of(location)
-            + " --copy-from "
-            + ShellWord.of(source)
-            + " -c FILE");
+        Advice.of(
+                "mount its disk, or check its bucket. If the copy is lost for good, begin a new one: ")
+            .run(
+                "fireweed init "
+                    + ShellWord.of(location)
+                    + " --copy-from "
+                    + ShellWord.of(source)
+                    + " -c FILE"));
   }
 }

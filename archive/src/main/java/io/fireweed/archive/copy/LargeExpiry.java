@@ -1,6 +1,7 @@
 package io.fireweed.archive.copy;
 
 import io.fireweed.archive.object.Label;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Finding;
 import io.fireweed.format.text.ShellWord;
@@ -69,11 +70,16 @@ public record LargeExpiry(
                 Bytes.ofUtf8(cluster),
                 percent,
                 CopyRetention.describeDue(noticed, keep)),
-        "if that was a mistake, correct keep or the script that expires. Then bring the points back, with credentials that may write to the source: fireweed copy "
-            + ShellWord.of(copy)
-            + " "
-            + ShellWord.of(source)
-            + " --everything\n      If it was intended, end this warning on the machine that copies: fireweed copy --acknowledge");
+        Advice.of(
+                "if that was a mistake, correct keep or the script that expires. Then bring the points back, with credentials that may write to the source: ")
+            .run(
+                "fireweed copy "
+                    + ShellWord.of(copy)
+                    + " "
+                    + ShellWord.of(source)
+                    + " --everything")
+            .and("\n      If it was intended, end this warning on the machine that copies: ")
+            .run("fireweed copy --acknowledge"));
   }
 
   /// Begins and ends the warnings after a round that has listed both stores in full.

@@ -2,6 +2,7 @@ package io.fireweed.archive.copy;
 
 import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.object.Label;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Finding;
 import io.fireweed.store.ObjectStore;
@@ -90,6 +91,9 @@ public record SourceAlarm(Instant time, String text, List<Instant> earlier) {
                     : earlier.stream()
                         .map(Instant::toString)
                         .collect(Collectors.joining(", ", "Earlier damage dates from ", ". "))),
-        "if the backups were attacked, follow docs/restore/from-the-copy.md. If the cause is harmless, end the alarm on the machine that copies: fireweed copy --acknowledge\n      Without a configuration, also name the source and the destination");
+        Advice.of(
+                "if the backups were attacked, follow docs/restore/from-the-copy.md. If the cause is harmless, end the alarm on the machine that copies: ")
+            .run("fireweed copy --acknowledge")
+            .and("\n      Without a configuration, also name the source and the destination"));
   }
 }

@@ -1,5 +1,6 @@
 package io.fireweed.archive.files;
 
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.wire.Bytes;
 import java.nio.file.Path;
 import java.util.Collections;
@@ -18,7 +19,8 @@ import java.util.stream.Stream;
 /// its certificate, a key that is empty, and a directory that has nothing left are losses.
 public record Valuables(SortedSet<Path> paths) {
   private static final String KEY = ".key";
-  private static final String HINT = "; if that is meant: fireweed save REPO -c FILE";
+  private static final Advice HINT =
+      Advice.of("; if that is meant: ").run("fireweed save REPO -c FILE");
 
   public Valuables {
     paths = Collections.unmodifiableSortedSet(new TreeSet<>(paths));
@@ -48,7 +50,7 @@ public record Valuables(SortedSet<Path> paths) {
         Stream.concat(
                 set.lacks().stream(),
                 losses.entrySet().stream()
-                    .map(loss -> FileLack.of(loss.getKey(), loss.getValue() + HINT)))
+                    .map(loss -> FileLack.of(loss.getKey(), loss.getValue() + HINT.text())))
             .toList(),
         set.source());
   }

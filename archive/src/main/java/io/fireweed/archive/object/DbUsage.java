@@ -1,5 +1,6 @@
 package io.fireweed.archive.object;
 
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.schema.MemberId;
 import java.time.Duration;
 import java.time.Instant;
@@ -18,17 +19,20 @@ import java.util.regex.Pattern;
 /// @param asked when the quota was last asked for
 public record DbUsage(long member, long sizeBytes, long usedBytes, long quotaBytes, Instant asked) {
   /// The last line of the hints about a db that fills up.
-  static final String CAUSE_HINT = "\n      See what fills the db: fireweed usage REPO";
+  static final Advice CAUSE_HINT =
+      Advice.of("\n      See what fills the db: ").run("fireweed usage REPO");
 
   /// A defragmentation by hand takes no turn, so it could pause a second member.
   static final String MAINTENANCE_HINT =
       "\n      Outside Kubernetes, the agents compact only with maintenance.compact-after. If they defragment, read their logs first, and set maintenance: off before you do it by hand";
 
   /// What to do about a db that [#isNearlyFull].
-  public static final String HINT =
-      "raise --quota-backend-bytes, or discard etcd's old revisions and defragment with Fireweed's etcdctl: etcdctl defrag --cluster --compaction --auto-disalarm --command-timeout 10m"
-          + MAINTENANCE_HINT
-          + CAUSE_HINT;
+  public static final Advice HINT =
+      Advice.of(
+              "raise --quota-backend-bytes, or discard etcd's old revisions and defragment with Fireweed's etcdctl: ")
+          .run("etcdctl defrag --cluster --compaction --auto-disalarm --command-timeout 10m")
+          .and(MAINTENANCE_HINT)
+          .and(CAUSE_HINT);
 
   /// From this share of its quota on, a db is nearly full.
   public static final double WARNING_SHARE = 0.8;

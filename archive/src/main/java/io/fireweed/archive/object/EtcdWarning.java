@@ -1,5 +1,6 @@
 package io.fireweed.archive.object;
 
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Finding;
 import io.fireweed.format.schema.MemberId;
@@ -15,15 +16,26 @@ import java.util.stream.Collectors;
 
 /// A sign that etcd refuses writes, or is going to. It says nothing about the backups, and so
 /// changes no exit code, health check or heartbeat.
-public record EtcdWarning(Kind kind, String text, String hint) {
+public record EtcdWarning(Kind kind, String text, Advice hint) {
   /// The whole remedy for a NOSPACE alarm.
-  public static final String NOSPACE_HINT =
-      "discard etcd's old revisions, defragment and disarm the alarm with Fireweed's etcdctl: etcdctl defrag --cluster --compaction --auto-disalarm --command-timeout 10m\n      If the alarm stays, delete keys and repeat that, or raise --quota-backend-bytes on every member and then run: etcdctl alarm disarm\n      The steps for upstream's etcdctl are under \"NOSPACE alarm\" in docs/restore/runbook.md"
-          + DbUsage.MAINTENANCE_HINT
-          + DbUsage.CAUSE_HINT;
+  public static final Advice NOSPACE_HINT =
+      Advice.of(
+              "discard etcd's old revisions, defragment and disarm the alarm with Fireweed's etcdctl: ")
+          .run("etcdctl defrag --cluster --compaction --auto-disalarm --command-timeout 10m")
+          .and(
+              "\n      If the alarm stays, delete keys and repeat that, or raise --quota-backend-bytes on every member and then run: ")
+          .run("etcdctl alarm disarm")
+          .and(
+              "\n      The steps for upstream's etcdctl are under \"NOSPACE alarm\" in docs/restore/runbook.md"
+                  + DbUsage.MAINTENANCE_HINT)
+          .and(DbUsage.CAUSE_HINT);
 
-  private static final String CORRUPT_HINT =
-      "find the member whose hash differs: etcdctl endpoint hashkv --cluster\n      Replace that member as docs/restore/members.md describes, and only then run: etcdctl alarm disarm";
+  private static final Advice CORRUPT_HINT =
+      Advice.of("find the member whose hash differs: ")
+          .run("etcdctl endpoint hashkv --cluster")
+          .and(
+              "\n      Replace that member as docs/restore/members.md describes, and only then run: ")
+          .run("etcdctl alarm disarm");
 
   /// `docs/reference/metrics-and-alarms.md` has a line for each.
   public enum Kind {
@@ -75,7 +87,7 @@ public record EtcdWarning(Kind kind, String text, String hint) {
   }
 
   private static Optional<EtcdWarning> findNearlyFull(DbUsage db, List<Learner> learners) {
-    String hint =
+    Advice hint =
         learners.stream()
             .filter(learner -> learner.id() == db.member())
             .map(Learner::remedy)
@@ -89,11 +101,11 @@ public record EtcdWarning(Kind kind, String text, String hint) {
     return ofAlarms(alarms, NOSPACE_HINT);
   }
 
-  private static List<EtcdWarning> ofAlarms(List<EtcdAlarm> alarms, String noSpaceHint) {
+  private static List<EtcdWarning> ofAlarms(List<EtcdAlarm> alarms, Advice noSpaceHint) {
     // `alarm disarm` also ends CORRUPT, so it is not advised beside that alarm.
-    String hint =
+    Advice hint =
         alarms.stream().anyMatch(alarm -> alarm.type() == EtcdAlarm.Type.CORRUPT)
-            ? "deal with the alarm CORRUPT first"
+            ? Advice.of("deal with the alarm CORRUPT first")
             : noSpaceHint;
     return alarms.stream()
         .map(EtcdAlarm::type)
@@ -110,7 +122,7 @@ public record EtcdWarning(Kind kind, String text, String hint) {
 
   /// A member whose size is unknown may be the full one. A member whose quota is unknown is
   /// measured by the quota of the fullest.
-  private static String noSpaceHint(Head head) {
+  private static Advice noSpaceHint(Head head) {
     long likelyQuotaBytes = DbUsage.findFullest(head).map(DbUsage::quotaBytes).orElse(0L);
     Set<Long> lacking = new HashSet<>(head.members().listed().keySet());
     List<Learner> learners = Learner.allIn(head);
@@ -122,7 +134,7 @@ public record EtcdWarning(Kind kind, String text, String hint) {
         lacking.add(db.member());
       }
     }
-    List<String> steps = new ArrayList<>();
+    List<Advice> steps = new ArrayList<>();
     for (Learner learner : learners) {
       if (lacking.remove(learner.id())) {
         steps.add(learner.remedy());
@@ -132,8 +144,9 @@ public record EtcdWarning(Kind kind, String text, String hint) {
       steps.add(NOSPACE_HINT);
     }
     return steps.isEmpty()
-        ? "the db has room again, but the alarm stays until you run: etcdctl alarm disarm"
-        : String.join("\n      ", steps);
+        ? Advice.of("the db has room again, but the alarm stays until you run: ")
+            .run("etcdctl alarm disarm")
+        : Advice.join("\n      ", steps);
   }
 
   private static String describe(EtcdAlarm.Type type, List<EtcdAlarm> alarms) {
@@ -160,8 +173,9 @@ public record EtcdWarning(Kind kind, String text, String hint) {
                             Humanize.bytes(forecast.bytesPerDay()),
                             Humanize.bytes(quotaBytes),
                             forecast.full().truncatedTo(ChronoUnit.HOURS)),
-                    "delete keys, set maintenance.compact-after if nothing compacts, or raise --quota-backend-bytes"
-                        + DbUsage.CAUSE_HINT));
+                    Advice.of(
+                            "delete keys, set maintenance.compact-after if nothing compacts, or raise --quota-backend-bytes")
+                        .and(DbUsage.CAUSE_HINT)));
   }
 
   public Finding finding() {

@@ -1,6 +1,7 @@
 package io.fireweed.archive.object;
 
 import io.fireweed.format.checksum.Sha256Trailer;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.RefusedException;
@@ -119,7 +120,9 @@ public final class Label {
       throw new RefusedException(
           Code.KEYS_NEEDED,
           where + ": keys were given, but this file lacks the seal of an encrypted repository",
-          "if this repository is not encrypted, give no keys; to encrypt, make a new one: fireweed init NEW_REPO --encrypt");
+          Advice.of(
+                  "if this repository is not encrypted, give no keys; to encrypt, make a new one: ")
+              .run("fireweed init NEW_REPO --encrypt"));
     }
     if (MessageDigest.isEqual(
         keys.digest("label", digest).toArray(), HexFormat.of().parseHex(last.group(3)))) {

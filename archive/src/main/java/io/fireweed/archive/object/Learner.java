@@ -1,5 +1,6 @@
 package io.fireweed.archive.object;
 
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.schema.MemberId;
 import java.time.Instant;
 import java.util.HexFormat;
@@ -51,11 +52,12 @@ public record Learner(long id, String name) {
   }
 
   /// {@return what to do if its db is full, or may be}
-  public String remedy() {
-    return "etcd cannot defragment "
-        + title()
-        + ", so remove it, and add it again later with an empty data directory: etcdctl member remove "
-        + new MemberId(id);
+  public Advice remedy() {
+    return Advice.of(
+            "etcd cannot defragment "
+                + title()
+                + ", so remove it, and add it again later with an empty data directory: ")
+        .run("etcdctl member remove " + new MemberId(id));
   }
 
   private String printableName() {

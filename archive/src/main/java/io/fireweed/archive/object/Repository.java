@@ -1,6 +1,7 @@
 package io.fireweed.archive.object;
 
 import io.fireweed.format.checksum.Sha256Trailer;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.NotFoundException;
@@ -47,7 +48,8 @@ public record Repository(ObjectStore store, Keys keys) {
           Code.KEYS_NEEDED,
           "encryption needs both recipients and a link key, but has only "
               + (keys.hasRecipient() ? "recipients" : "a link key"),
-          "copy both from the recovery kit; for a repository that is not made yet: fireweed init REPO --encrypt");
+          Advice.of("copy both from the recovery kit; for a repository that is not made yet: ")
+              .run("fireweed init REPO --encrypt"));
     }
     try {
       Optional<Label> mark = findLabel(MARK, MARK);
@@ -68,7 +70,8 @@ public record Repository(ObjectStore store, Keys keys) {
       throw new RefusedException(
           Code.KEYS_NEEDED,
           store.location() + " is encrypted, and writing to it needs recipients and a link key",
-          "add them from the recovery kit: sed -n 's/^#> //p' KIT >>CONFIGURATION");
+          Advice.of("add them from the recovery kit: ")
+              .run("sed -n 's/^#> //p' KIT >>CONFIGURATION"));
     }
   }
 

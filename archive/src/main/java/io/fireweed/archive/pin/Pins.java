@@ -6,8 +6,8 @@ import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.catalog.TickRun;
 import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.object.Repository;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
-import io.fireweed.format.fault.CommandHint;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.fault.UnsupportedException;
@@ -106,7 +106,7 @@ public record Pins(Repository repository) {
                       .filter(all -> !all.isEmpty())
                       .map(all -> String.join(", ", all.stream().map(Pin::name).toList()))
                       .orElse("none")),
-          CommandHint.of("see the pins with", "fireweed points REPO"));
+          Advice.of("see the pins with: ").run("fireweed points REPO"));
     }
     return pin.get();
   }

@@ -14,6 +14,7 @@ import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.object.Repository;
 import io.fireweed.archive.object.Witness;
 import io.fireweed.archive.pin.Pins;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.FailureText;
@@ -151,7 +152,8 @@ public final class Expiry {
       throw new RefusedException(
           repository.store().location()
               + " is not the top folder of a repository; nothing was deleted",
-          "name the top of the repository, then folders: fireweed expire DIR CLUSTER/MACHINE");
+          Advice.of("name the top of the repository, then folders: ")
+              .run("fireweed expire DIR CLUSTER/MACHINE"));
     }
     for (ObjectStore.Entry plan : repository.store().list(PLANS)) {
       // No recovery can follow an archived plan. A dry run has not removed the pins that have
@@ -324,7 +326,10 @@ public final class Expiry {
       throw new RefusedException(
           "cannot delete history %s, because a pin or recovery plan under %s refers to it"
               .formatted(folder.id(), repository.where(PLANS)),
-          "remove the pin that keeps it; see the pins with: fireweed points REPO. If it is a plan, and every old machine has joined, delete its files plan-*-report* and plan-*-point*, and keep the others");
+          Advice.of("remove the pin that keeps it; see the pins with: ")
+              .run("fireweed points REPO")
+              .and(
+                  ". If it is a plan, and every old machine has joined, delete its files plan-*-report* and plan-*-point*, and keep the others"));
     }
     List<ObjectName> all =
         folder.objects().descendingKeySet().stream()
@@ -388,7 +393,7 @@ public final class Expiry {
             Code.BACKUP_DAMAGED,
             "nothing was deleted, because the newest backups are damaged: "
                 + FailureText.of(damaged),
-            "take a new base: fireweed save REPO -c FILE");
+            Advice.of("take a new base: ").run("fireweed save REPO -c FILE"));
       }
     }
   }

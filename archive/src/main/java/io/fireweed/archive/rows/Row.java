@@ -1,5 +1,6 @@
 package io.fireweed.archive.rows;
 
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.UnsupportedException;
 import io.fireweed.format.schema.KeyValue;
@@ -61,7 +62,7 @@ public final class Row {
       throw new UnsupportedException(
           "a key and its value take %s bytes, but an incremental backup allows at most %s"
               .formatted(valueBytes, MAX_VALUE_BYTES),
-          "back this cluster up with: fireweed save FILE");
+          Advice.of("back this cluster up with: ").run("fireweed save FILE"));
     }
     return (int) valueBytes;
   }

@@ -4,6 +4,7 @@ import io.fireweed.format.bbolt.Bucket;
 import io.fireweed.format.bbolt.Cursor;
 import io.fireweed.format.bbolt.ReadTx;
 import io.fireweed.format.checksum.Sha256Trailer;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.UnsupportedException;
 import io.fireweed.format.schema.AlarmRow;
 import io.fireweed.format.schema.EtcdBucket;
@@ -133,7 +134,7 @@ public record Surroundings(
       throw new UnsupportedException(
           "leases and members take %s bytes, but an incremental backup allows at most %s"
               .formatted(out.length(), MAX_BYTES),
-          "back this cluster up with: fireweed save FILE");
+          Advice.of("back this cluster up with: ").run("fireweed save FILE"));
     }
     return out.toBytes();
   }

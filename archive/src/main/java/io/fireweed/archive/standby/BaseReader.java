@@ -8,8 +8,8 @@ import io.fireweed.archive.point.replay.BaseRows;
 import io.fireweed.archive.point.replay.Scratch;
 import io.fireweed.archive.point.write.PointWriter;
 import io.fireweed.archive.rows.BaseRest;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
-import io.fireweed.format.fault.CommandHint;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.UnavailableException;
 import io.fireweed.host.Progress;
@@ -71,9 +71,8 @@ final class BaseReader implements AutoCloseable {
       throw new UnavailableException(
           Code.BACKUP_DAMAGED,
           String.valueOf(damaged.getMessage()),
-          CommandHint.of(
-              "the standby is of no use until the next base; see what is intact with",
-              "fireweed verify REPO"));
+          Advice.of("the standby is of no use until the next base; see what is intact with: ")
+              .run("fireweed verify REPO"));
     }
     reads.remove(base);
     Read _ = Waiting.on(read);
@@ -87,7 +86,7 @@ final class BaseReader implements AutoCloseable {
   }
 
   private Read read(Repository repository, BackupChain chain) throws IOException {
-    try (Scratch scratch = new Scratch(parent, StandbyFolder.ROOM_HINT);
+    try (Scratch scratch = new Scratch(parent, Advice.of(StandbyFolder.ROOM_HINT));
         BaseRows base =
             BaseRows.open(repository, chain.folder(), chain.base(), scratch, Progress.NONE)) {
       return new Read(base.rest(chain.base()), PointWriter.witnessOf(base.hash()));

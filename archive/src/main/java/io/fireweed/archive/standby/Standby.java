@@ -28,8 +28,8 @@ import io.fireweed.archive.rows.BaseRest;
 import io.fireweed.archive.rows.RowLedger;
 import io.fireweed.format.disk.DiskFile;
 import io.fireweed.format.disk.LockMode;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
-import io.fireweed.format.fault.CommandHint;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.RefusedException;
@@ -93,7 +93,7 @@ public final class Standby implements AutoCloseable {
     this.folder = folder;
     this.presence = folder.occupy();
     try {
-      this.scratch = new Scratch(folder.path(), StandbyFolder.ROOM_HINT);
+      this.scratch = new Scratch(folder.path(), Advice.of(StandbyFolder.ROOM_HINT));
     } catch (IOException | RuntimeException failure) {
       presence.close();
       throw failure;
@@ -119,10 +119,9 @@ public final class Standby implements AutoCloseable {
           Code.STANDBY_UNUSABLE,
           folder.path()
               + ": the standby was ahead of the repository, and its mark cannot be read; the db is kept, but no longer updated",
-          CommandHint.of(
-                  "it may be the only copy of some writes. Look at it",
-                  "fireweed ls %s --skip-hash-check".formatted(ShellWord.of(folder.db())))
-              .followedBy(". Once it is not needed, stop the agent, and delete " + folder.path()));
+          Advice.of("it may be the only copy of some writes. Look at it: ")
+              .run("fireweed ls %s --skip-hash-check".formatted(ShellWord.of(folder.db())))
+              .and(". Once it is not needed, stop the agent, and delete " + folder.path()));
     }
     if (last.isPresent() && folder.pointOf(last.get()).isAheadOf(catalog)) {
       throw keep(last.get());
@@ -197,10 +196,10 @@ public final class Standby implements AutoCloseable {
         Code.NEWER_WRITES_ELSEWHERE,
         "%s: the repository lacks writes up to revision %s that this standby has; the db is kept, but no longer updated"
             .formatted(kept.db(), kept.revision()),
-        CommandHint.of(
-            "it may be their only copy. Once it is not needed, stop the agent, and delete %s. To restore from it"
-                .formatted(folder.path()),
-            kept.howToRestore()));
+        Advice.of(
+                "it may be their only copy. Once it is not needed, stop the agent, and delete %s. To restore from it: "
+                    .formatted(folder.path()))
+            .and(kept.howToRestore()));
   }
 
   /// Advances the db to the newest point.

@@ -6,6 +6,7 @@ import io.fireweed.archive.catalog.Moment;
 import io.fireweed.archive.object.Position;
 import io.fireweed.archive.point.PointBuilder;
 import io.fireweed.archive.point.choose.PointRequest;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.text.ShellWord;
@@ -58,9 +59,10 @@ public record StandbyPoint(Path db, String history, Position end) {
     return generation.folders().stream().anyMatch(folder -> folder.id().equals(history));
   }
 
-  public String howToRestore() {
-    return "fireweed restore "
-        + ShellWord.of(db)
-        + " --skip-hash-check --bump 1000000000 --members MEMBERS --output-dir DIR";
+  public Advice howToRestore() {
+    return Advice.toRun(
+        "fireweed restore "
+            + ShellWord.of(db)
+            + " --skip-hash-check --bump 1000000000 --members MEMBERS --output-dir DIR");
   }
 }

@@ -9,7 +9,7 @@ import io.fireweed.archive.health.RestoreWindows;
 import io.fireweed.archive.object.ObjectKind;
 import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.object.RevisionTimes;
-import io.fireweed.format.fault.CommandHint;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.wire.Bytes;
 import java.io.IOException;
@@ -108,7 +108,7 @@ public final class Outline {
                                             ", ",
                                             outlines.stream().map(GenerationOutline::id).toList())))
                         .orElse("there is no full snapshot to restore from"),
-                    CommandHint.of("see what there is with", "fireweed points REPO")));
+                    Advice.of("see what there is with: ").run("fireweed points REPO")));
   }
 
   public Optional<GenerationOutline> find(String history) {

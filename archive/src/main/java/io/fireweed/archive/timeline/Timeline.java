@@ -9,8 +9,8 @@ import io.fireweed.archive.object.OpenObject;
 import io.fireweed.archive.point.choose.ResolvedPoint;
 import io.fireweed.archive.point.replay.Scratch;
 import io.fireweed.archive.rows.SegmentReader;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
-import io.fireweed.format.fault.CommandHint;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.host.Progress;
@@ -130,7 +130,7 @@ public final class Timeline implements AutoCloseable {
           Code.POINT_UNAVAILABLE,
           "%s: the period cannot begin at revision %s, because it ends at %s"
               .formatted(catalog.repository().store().location(), revision, upTo()),
-          CommandHint.of("see what this and other histories hold with", "fireweed points REPO"));
+          Advice.of("see what this and other histories hold with: ").run("fireweed points REPO"));
     }
     if (Math.max(1, revision) < oldest()) {
       findings.warn(

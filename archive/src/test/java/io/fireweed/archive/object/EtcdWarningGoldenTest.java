@@ -39,11 +39,11 @@ class EtcdWarningGoldenTest {
     Head roomy =
         EtcdAlarm.into(
             after(0, _ -> 10), List.of(new EtcdAlarm(EtcdAlarm.Type.NOSPACE, 0xab)), START);
-    assertThat(EtcdWarning.allIn(roomy).getFirst().hint()).contains("has room again");
+    assertThat(EtcdWarning.allIn(roomy).getFirst().hint().text()).contains("has room again");
     Head silent =
         Learner.into(roomy, List.of(new Learner(0xab, "m4"), new Learner(0xcd, "")), START);
     assertThat(silent.notes("learner")).containsExactly("ab 1798761600000 m4", "cd 1798761600000");
-    assertThat(EtcdWarning.allIn(silent).getFirst().hint())
+    assertThat(EtcdWarning.allIn(silent).getFirst().hint().text())
         .contains("the learner m4 (ab)", "member remove ab", "member remove cd")
         .doesNotContain("has room again", "defrag --cluster");
     Head full =
@@ -52,8 +52,8 @@ class EtcdWarningGoldenTest {
             List.of(new DbUsage(1, 90, 90, 100, START), new DbUsage(0xab, 99, 99, 100, START)));
     assertThat(EtcdWarning.allIn(full))
         .hasSize(2)
-        .allMatch(one -> one.hint().contains("member remove ab"));
-    assertThat(EtcdWarning.allIn(full).getFirst().hint()).contains("defrag --cluster");
+        .allMatch(one -> one.hint().text().contains("member remove ab"));
+    assertThat(EtcdWarning.allIn(full).getFirst().hint().text()).contains("defrag --cluster");
     Instant later = START.plus(Duration.ofHours(1));
     assertThat(Learner.allIn(full.reaching(later, later, Duration.ZERO))).isEmpty();
   }
@@ -68,7 +68,7 @@ class EtcdWarningGoldenTest {
             DbUsage.into(
                 roomy,
                 List.of(new DbUsage(1, 9, 9, 100, START), new DbUsage(2, 99, 9, 0, START))))) {
-      assertThat(EtcdWarning.allIn(head).getFirst().hint()).doesNotContain("has room again");
+      assertThat(EtcdWarning.allIn(head).getFirst().hint().text()).doesNotContain("has room again");
     }
   }
 

@@ -577,7 +577,7 @@ class CopierPropertyTest {
     expireOnTwoDays(1);
     assertThat(scene.expiries()).hasSize(1);
     Instant due = site.now.plus(CopyScene.KEEP);
-    assertThat(scene.expiries().getFirst().finding("vault", CopyScene.KEEP).printed())
+    assertThat(scene.expiries().getFirst().finding("vault", CopyScene.KEEP).printed().text())
         .contains(
             "4 of 5 snapshots",
             "from " + LocalDate.ofInstant(due, ZoneOffset.UTC) + " on",

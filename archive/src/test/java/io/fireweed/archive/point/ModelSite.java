@@ -24,6 +24,7 @@ import io.fireweed.archive.point.replay.TickRows;
 import io.fireweed.archive.retention.Expiry;
 import io.fireweed.archive.retention.Keep;
 import io.fireweed.archive.tick.Journal;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.fault.RefusedException;
@@ -250,7 +251,8 @@ final class ModelSite implements AutoCloseable {
         }
       }
     } catch (RefusedException refused) {
-      return new Answer.Refused(refused.getMessage() + "\nhint: " + refused.hint().orElse(""));
+      return new Answer.Refused(
+          refused.getMessage() + "\nhint: " + refused.hint().orElse(Advice.NONE));
     } catch (CorruptException | NotFoundException failed) {
       return new Answer.Failed(failed.getMessage());
     }

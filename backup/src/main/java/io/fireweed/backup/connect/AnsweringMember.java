@@ -19,6 +19,7 @@ import io.fireweed.client.Endpoint;
 import io.fireweed.client.EtcdClient;
 import io.fireweed.client.MemberWatch;
 import io.fireweed.client.Rpc;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.FailureText;
 import io.fireweed.format.fault.Fault;
@@ -100,7 +101,8 @@ public record AnsweringMember(EtcdClient client, Endpoint endpoint, StatusRespon
               Code.LOGIN_REFUSED,
               words
                   + "; a backup needs a user with the role root, which etcd requires for Snapshot and HashKV",
-              "set cluster.user, and give that user the role: etcdctl user grant-role NAME root");
+              Advice.of("set cluster.user, and give that user the role: ")
+                  .run("etcdctl user grant-role NAME root"));
       if (words.contains(NO_LOGIN)) {
         refusal.initCause(new LoginRequired());
       }
@@ -153,7 +155,8 @@ public record AnsweringMember(EtcdClient client, Endpoint endpoint, StatusRespon
               new UnavailableException(
                   Code.NO_QUORUM,
                   this + " knows no leader: " + FailureText.of(failure),
-                  "a backup needs a quorum; to keep what this member has: etcdctl snapshot save FILE"));
+                  Advice.of("a backup needs a quorum; to keep what this member has: ")
+                      .run("etcdctl snapshot save FILE")));
     }
   }
 

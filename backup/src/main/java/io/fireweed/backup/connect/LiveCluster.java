@@ -13,6 +13,7 @@ import io.fireweed.client.EtcdClient;
 import io.fireweed.client.EtcdctlFlags;
 import io.fireweed.client.RefusedCertificate;
 import io.fireweed.client.Rpc;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.FailureText;
 import io.fireweed.format.fault.Fault;
@@ -167,12 +168,16 @@ public final class LiveCluster {
                                 .map(fault -> "; " + FailureText.of(fault))
                                 .collect(Collectors.joining()),
                         failures.stream().anyMatch(CallWords::isSlowHandshake)
-                            ? "the member or this machine is overloaded, or the network loses packets; the next run tries again"
-                            : (failures.stream().allMatch(CallWords::isUnreached)
-                                    ? "check that etcd runs at these endpoints"
-                                    : "check endpoints and certificates")
-                                + " with: etcdctl endpoint status "
-                                + EtcdctlFlags.of(options, options.endpoints()))));
+                            ? Advice.of(
+                                "the member or this machine is overloaded, or the network loses packets; the next run tries again")
+                            : Advice.of(
+                                    (failures.stream().allMatch(CallWords::isUnreached)
+                                            ? "check that etcd runs at these endpoints"
+                                            : "check endpoints and certificates")
+                                        + " with: ")
+                                .run(
+                                    "etcdctl endpoint status "
+                                        + EtcdctlFlags.of(options, options.endpoints())))));
   }
 
   private boolean hasHungUp(Endpoint endpoint) {

@@ -6,6 +6,7 @@ import io.fireweed.api.rpc.RangeRequest;
 import io.fireweed.api.rpc.RangeResponse;
 import io.fireweed.client.CallWords;
 import io.fireweed.client.Rpc;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.RefusedException;
@@ -16,8 +17,10 @@ import java.util.List;
 /// Nothing is backed up through a proxy. A proxy lists itself in place of the members, strips its
 /// `--namespace` from the keys of a watch, and answers reads of old revisions from a cache.
 final class ProxyCheck {
-  static final String HINT =
-      "name the members' own client URLs as endpoints; on a member's machine they are shown by: etcdctl member list";
+  static final Advice HINT =
+      Advice.of(
+              "name the members' own client URLs as endpoints; on a member's machine they are shown by: ")
+          .run("etcdctl member list");
 
   private ProxyCheck() {}
 

@@ -3,12 +3,15 @@ package io.fireweed.backup.job;
 import io.fireweed.backup.connect.AnsweringMember;
 import io.fireweed.backup.connect.LiveCluster;
 import io.fireweed.client.EtcdctlFlags;
+import io.fireweed.format.fault.Advice;
 
 /// The hints that several findings share.
 public final class BackupHints {
   /// The hint for a cluster that contradicts other backups under its name.
-  public static final String ACCEPT =
-      "if the running cluster is the one that counts, accept it; this shows what that gives up: fireweed accept -c FILE";
+  public static final Advice ACCEPT =
+      Advice.of(
+              "if the running cluster is the one that counts, accept it; this shows what that gives up: ")
+          .run("fireweed accept -c FILE");
 
   /// The hint for an extract that was restored under a cluster id which a recovery has replaced.
   public static final String NEW_TOKEN =
@@ -17,9 +20,12 @@ public final class BackupHints {
   private BackupHints() {}
 
   /// {@return the hint for a member whose data differs from the others'}
-  public static String compareMembers(LiveCluster cluster) {
-    return "a member may be corrupt; compare them with: etcdctl endpoint hashkv "
-        + EtcdctlFlags.of(
-            cluster.options(), cluster.voters().stream().map(AnsweringMember::endpoint).toList());
+  public static Advice compareMembers(LiveCluster cluster) {
+    return Advice.of("a member may be corrupt; compare them with: ")
+        .run(
+            "etcdctl endpoint hashkv "
+                + EtcdctlFlags.of(
+                    cluster.options(),
+                    cluster.voters().stream().map(AnsweringMember::endpoint).toList()));
   }
 }

@@ -4,6 +4,7 @@ import io.fireweed.archive.files.FileSelection;
 import io.fireweed.archive.object.Repository;
 import io.fireweed.archive.retention.Keep;
 import io.fireweed.format.checksum.Sha256Trailer;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.wire.Bytes;
@@ -85,12 +86,12 @@ public record BackupJob(
   public void requireMounted() throws IOException {
     ObjectStore place = repository.store();
     if (place.location().startsWith("file:") && !place.exists(Repository.MARK)) {
-      throw missingRepository("mount its disk");
+      throw missingRepository(Advice.of("mount its disk"));
     }
   }
 
   /// {@return the exception for a repository that existed in an earlier run and is now missing}
-  public NotFoundException missingRepository(String hint) {
+  public NotFoundException missingRepository(Advice hint) {
     return new NotFoundException(
         Code.BACKUPS_NOT_FOUND,
         "cannot back up: the repository that this machine has saved to is no longer at "

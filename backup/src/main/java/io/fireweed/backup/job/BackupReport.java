@@ -2,6 +2,7 @@ package io.fireweed.backup.job;
 
 import io.fireweed.archive.object.StoredObject;
 import io.fireweed.archive.object.Witness;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Finding;
 import io.fireweed.format.schema.hash.StatusHash;
 import java.util.List;
@@ -18,7 +19,7 @@ public record BackupReport(
     long revision,
     List<StoredObject> stored,
     Optional<StatusHash> base,
-    List<String> notes,
+    List<Advice> notes,
     List<Finding> problems) {
   public BackupReport {
     stored = List.copyOf(stored);

@@ -16,6 +16,7 @@ import io.fireweed.backup.state.run.RunState;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.FailureText;
 import io.fireweed.format.fault.Fault;
+import io.fireweed.format.fault.StoredAdvice;
 import io.fireweed.format.wire.Bytes;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -43,7 +44,8 @@ public record FileSaver(RunState run) {
     }
     List<String> alarms =
         troubles.stream().map(found -> "some files were not backed up: " + found).toList();
-    alarms.stream().map(Code.FILES_NOT_SAVED::tag).forEach(run::note);
+    // A set of files holds its lacks in their stored form.
+    alarms.stream().map(Code.FILES_NOT_SAVED::tag).map(StoredAdvice::read).forEach(run::note);
     run.writer().change(head -> head.withAlarms(Alarm.Kind.FILES, alarms));
   }
 

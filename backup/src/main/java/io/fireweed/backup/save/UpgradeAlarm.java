@@ -3,6 +3,7 @@ package io.fireweed.backup.save;
 import io.fireweed.archive.object.Alarm;
 import io.fireweed.archive.object.Head;
 import io.fireweed.backup.state.run.RunState;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Finding;
 import io.fireweed.format.fault.NewerEtcdException;
@@ -33,7 +34,8 @@ public final class UpgradeAlarm {
           new Finding(
               Code.NEWER_ETCD,
               TEXT,
-              "after the upgrade, store a full snapshot at once: fireweed save REPO -c FILE"));
+              Advice.of("after the upgrade, store a full snapshot at once: ")
+                  .run("fireweed save REPO -c FILE")));
     }
   }
 }

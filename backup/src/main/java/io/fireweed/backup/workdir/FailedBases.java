@@ -1,5 +1,6 @@
 package io.fireweed.backup.workdir;
 
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.UnavailableException;
 import io.fireweed.format.wire.Bytes;
@@ -31,7 +32,7 @@ public record FailedBases(Workspace workspace) {
           Code.BACKUP_FAILING,
           "a full snapshot is needed, but the last %d uploads failed; the next is tried in %d s"
               .formatted(noted.longAt(0), PAUSE.minus(since).toSeconds()),
-          "to try now, and see why: fireweed save REPO -c FILE");
+          Advice.of("to try now, and see why: ").run("fireweed save REPO -c FILE"));
     }
   }
 

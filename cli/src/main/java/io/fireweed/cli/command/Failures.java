@@ -1,5 +1,6 @@
 package io.fireweed.cli.command;
 
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.ConflictException;
 import io.fireweed.format.fault.CorruptException;
@@ -26,19 +27,17 @@ public final class Failures {
   /// Prints `Error:` and, if known, `hint:` on standard error. {@return the exit code}
   public static ExitCode tell(Throwable failure, Dialect dialect, Terminal terminal) {
     terminal.out().flush();
-    String message = message(failure);
+
     Optional<Code> code =
         dialect == Dialect.FIREWEED && failure instanceof Fault fault
             ? fault.code()
             : Optional.empty();
-    terminal.err().println("Error: " + code.map(known -> known.tag(message)).orElse(message));
-    if (failure instanceof Fault fault
-        && fault.commandHint().isPresent()
-        && terminal.err() instanceof RewordingStream completing) {
-      completing.printHint("hint: ", fault.commandHint().orElseThrow());
-    } else {
-      hint(failure, dialect).ifPresent(hint -> terminal.err().println("hint: " + hint));
-    }
+    String label = "Error: " + code.map(known -> known.tag() + " ").orElse("");
+    FailureText.findAdvice(failure)
+        .ifPresentOrElse(
+            advice -> terminal.err().println(Advice.of(label).and(advice)),
+            () -> terminal.err().println(label + message(failure)));
+    hint(failure, dialect).ifPresent(hint -> terminal.err().println(Advice.of("hint: ").and(hint)));
     if (terminal.environment().containsKey(TRACE_VARIABLE)) {
       failure.printStackTrace(terminal.err());
     }
@@ -60,17 +59,22 @@ public final class Failures {
     };
   }
 
-  private static Optional<String> hint(Throwable failure, Dialect dialect) {
+  private static Optional<Advice> hint(Throwable failure, Dialect dialect) {
     return switch (failure) {
       case AccessDeniedException _ when dialect == Dialect.FIREWEED ->
-          Optional.of("run it as the user that owns the files, or as root: sudo fireweed ...");
+          Optional.of(
+              Advice.of("run it as the user that owns the files, or as root: ")
+                  .runAgainWith("sudo"));
       case UncheckedIOException e when e.getCause() instanceof AccessDeniedException denied ->
           hint(denied, dialect);
       case Fault fault -> fault.hint();
       case CommandFailure _, IOException _, UncheckedIOException _ -> Optional.empty();
-      case OutOfMemoryError _ -> Optional.of("raise the limit with FIREWEED_JAVA_OPTS=-Xmx1g");
-      case InternalError _ -> Optional.of("work on a copy that no program changes");
-      default -> Optional.of("run again with " + TRACE_VARIABLE + "=1 and report what is printed");
+      case OutOfMemoryError _ ->
+          Optional.of(Advice.of("raise the limit with FIREWEED_JAVA_OPTS=-Xmx1g"));
+      case InternalError _ -> Optional.of(Advice.of("work on a copy that no program changes"));
+      default ->
+          Optional.of(
+              Advice.of("run again with " + TRACE_VARIABLE + "=1 and report what is printed"));
     };
   }
 

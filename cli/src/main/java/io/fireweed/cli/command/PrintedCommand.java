@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// A call of a program that stands in a text for people.
+/// A call of a program that is advised to people, split by the verbs and flags of that program.
 ///
 /// It ends with its line, at punctuation, or at a word that its command cannot take.
 ///
@@ -14,18 +14,10 @@ import java.util.regex.Pattern;
 /// @param path the commands from the program down to the one that is named
 /// @param words what follows their names, quoted as in the text
 /// @param arguments those of the words that are neither flags nor their values
-/// @param endsClause whether the end of the line or punctuation follows, and no more words
 public record PrintedCommand(
-    int end, List<Command> path, List<String> words, List<String> arguments, boolean endsClause) {
+    int end, List<Command> path, List<String> words, List<String> arguments) {
   private static final Pattern WORD = Pattern.compile(" ((?:'[^']*+'|\\\\'|[^\\s'(])++)");
   private static final Pattern PUNCTUATION = Pattern.compile("(?:[;,:)]|(?<!\\.\\.)\\.)$");
-  private static final Pattern PROSE = Pattern.compile("[a-z]+");
-
-  /// What a plain word such as `data` is, where the command could take another argument.
-  public enum PlainWords {
-    ARGUMENTS,
-    PROSE
-  }
 
   public PrintedCommand {
     path = List.copyOf(path);
@@ -33,13 +25,13 @@ public record PrintedCommand(
     arguments = List.copyOf(arguments);
   }
 
-  /// Reads the call that begins with the program's name at `start`.
-  public static PrintedCommand read(Command program, String text, int start, PlainWords plain) {
+  /// Reads the call at the start of a text, which begins with the program's name.
+  public static PrintedCommand read(Command program, String text) {
     List<Command> path = new ArrayList<>(List.of(program));
     List<String> words = new ArrayList<>();
     List<String> arguments = new ArrayList<>();
     Matcher next = WORD.matcher(text);
-    int end = start + program.name().length();
+    int end = program.name().length();
     boolean isValue = false;
     while (next.region(end, text.length()).lookingAt()) {
       String word = PUNCTUATION.matcher(next.group(1)).replaceFirst("");
@@ -50,19 +42,18 @@ public record PrintedCommand(
       } else if (isValue || word.startsWith("-")) {
         isValue = !isValue && findFlag(path, word).filter(flag -> !flag.isSwitch()).isPresent();
         words.add(word);
-      } else if (isArgument(path.getLast(), arguments, word, plain)) {
+      } else if (isArgument(path.getLast(), arguments, word)) {
         words.add(word);
         arguments.add(word);
       } else {
-        return new PrintedCommand(end, path, words, arguments, false);
+        break;
       }
       end = next.start(1) + word.length();
     }
-    return new PrintedCommand(end, path, words, arguments, true);
+    return new PrintedCommand(end, path, words, arguments);
   }
 
-  private static boolean isArgument(
-      Command command, List<String> before, String word, PlainWords plain) {
+  private static boolean isArgument(Command command, List<String> before, String word) {
     if (!(command.body() instanceof Command.Body.Leaf(ArgumentCount count, Action _))) {
       return word.equals("...");
     }
@@ -72,10 +63,7 @@ public record PrintedCommand(
           case ArgumentCount.None _ -> 0;
           case ArgumentCount.Between between -> between.max();
         };
-    boolean isKeyword = List.of(command.synopsis().split("[\\[\\]| ]", -1)).contains(word);
-    return !word.isEmpty()
-        && before.size() < most
-        && (plain == PlainWords.ARGUMENTS || isKeyword || !PROSE.matcher(word).matches());
+    return !word.isEmpty() && before.size() < most;
   }
 
   private static Optional<Flag> findFlag(List<Command> path, String word) {
@@ -88,12 +76,6 @@ public record PrintedCommand(
   /// {@return the names below the program's, such as `node join`}
   public String verb() {
     return String.join(" ", path.stream().skip(1).map(Command::name).toList());
-  }
-
-  /// {@return whether it names something to do, and as many arguments as that takes}
-  public boolean isWhole() {
-    return path.getLast().body() instanceof Command.Body.Leaf(ArgumentCount count, Action _)
-        && count.complaint(path.getLast(), arguments).isEmpty();
   }
 
   /// {@return whether its command knows the flag of this name}

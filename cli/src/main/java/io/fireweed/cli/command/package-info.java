@@ -6,7 +6,7 @@
 /// commands. [Dialect] holds the two rules in which etcd's own programs and ours differ.
 /// [Guidance] adds examples and headings to the help; [ManualPage] and [MarkdownReference] print
 /// it for the manual.
-/// [PrintedCommand] finds a call in a hint, and [RewordingStream] lets a program complete it.
+/// [PrintedCommand] splits an advised call, and [AdviceStream] lets a program complete it.
 ///
 /// Words follow GNU habits as etcd's programs read them: flags and arguments in any order,
 /// `--name value`, `--name=value`, `-wjson`, `--` before arguments that begin with a dash, and a

@@ -136,7 +136,7 @@ final class MemberRun {
       line = line.setCause(failure);
     }
     if (failure instanceof Fault fault && fault.hint().isPresent()) {
-      line = line.addKeyValue("hint", fault.hint().get());
+      line = line.addKeyValue("hint", fault.hint().get().text());
     }
     line.log(what);
     return outside ? FAILED : OUR_FAULT;

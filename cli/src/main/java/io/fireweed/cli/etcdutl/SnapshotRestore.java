@@ -12,6 +12,7 @@ import io.fireweed.cli.print.RevisionWarning;
 import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.disk.LocalDisk;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.peers.NewMember;
 import io.fireweed.format.schema.EtcdRelease;
@@ -166,7 +167,8 @@ public final class SnapshotRestore implements Action {
       try {
         DirectoryState.look(disk, around.get())
             .caveatBeside(db)
-            .ifPresent(text -> err.println("warning: only the db is restored; " + text));
+            .ifPresent(
+                text -> err.println(Advice.of("warning: only the db is restored; ").and(text)));
       } catch (RefusedException inUse) {
         err.println("warning: " + inUse.getMessage());
       }

@@ -20,7 +20,7 @@ public final class FindingJson {
   public static Json add(Json json, Finding finding) {
     addCode(json.beginObject(), finding.code()).name("message").value(finding.message());
     if (!finding.hint().isEmpty()) {
-      json.name("hint").value(finding.hint());
+      json.name("hint").value(finding.hint().text());
     }
     return json.end();
   }

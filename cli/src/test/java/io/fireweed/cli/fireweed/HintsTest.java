@@ -12,9 +12,12 @@ import io.fireweed.cli.command.Failures;
 import io.fireweed.cli.command.Terminal;
 import io.fireweed.cli.fireweed.hint.Hints;
 import io.fireweed.fixtures.HintCheck;
-import io.fireweed.format.fault.CommandHint;
+import io.fireweed.format.fault.Advice;
+import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.fault.RefusedException;
+import io.fireweed.format.fault.StoredAdvice;
+import io.fireweed.format.fault.UnavailableException;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -68,20 +71,21 @@ class HintsTest {
           """)
   void aCommandGetsWhatItNeedsAndTakes(String call, String written, String printed) {
     assertThat(hint(call, "see: fireweed " + written)).isEqualTo("hint: see: fireweed " + printed);
-    assertThat(hint(call, CommandHint.of("see", "fireweed " + written)))
+    assertThat(hint(call, Advice.of("see: ").run("fireweed " + written)))
         .isEqualTo("hint: see: fireweed " + printed);
   }
 
   @Test
   void theWordsAroundACommandGivenAsDataDoNotChangeIt() {
     String advice = "if fireweed points REPO shows nothing there";
-    assertThat(hint("node recover --machine-id m", CommandHint.of(advice, "fireweed node join")))
+    assertThat(
+            hint("node recover --machine-id m", Advice.of(advice + ": ").run("fireweed node join")))
         .isEqualTo("hint: " + advice + ": fireweed node join --machine-id m");
   }
 
   @Test
   void aCommandGivenAsDataIsPrintedLikeItsText() {
-    CommandHint hint = CommandHint.of("see", "fireweed verify REPO").followedBy("; then retry");
+    Advice hint = Advice.of("see: ").run("fireweed verify REPO").and("; then retry");
     assertThat(hint("points r", hint))
         .isEqualTo("hint: see: fireweed verify r\n      then retry")
         .isEqualTo(hint("points r", hint.text()));
@@ -149,6 +153,30 @@ class HintsTest {
         .isEqualTo("hint: on each: fireweed node recover -c f");
     assertThat(hint("node recover -c f --machine-id m", "on its machine: fireweed node join"))
         .endsWith("join -c f");
+    assertThat(
+            hint(
+                "node join -c f --machine-id m --from d",
+                Advice.of("run: ").runAnywhere("fireweed node recover")))
+        .isEqualTo("hint: run: fireweed node recover -c f");
+  }
+
+  @Test
+  void aCommandInTheMessageOfAFailureIsCompleted() {
+    Action timingOut =
+        _ -> {
+          throw new UnavailableException(
+              Code.NO_QUORUM,
+              Advice.of("too late; else: ").run("fireweed recover cancel REPO").and("; or wait"),
+              Advice.NONE);
+        };
+    assertThat(run("recover r", Map.of(), timingOut))
+        .isEqualTo("Error: [no-quorum] too late; else: fireweed recover cancel r\n       or wait");
+  }
+
+  @Test
+  void aStoredCommandOfAnotherReleaseStays() {
+    assertThat(hint("points r", "see: fireweed newer REPO; or not"))
+        .isEqualTo("hint: see: fireweed newer REPO; or not");
   }
 
   @Test
@@ -156,7 +184,8 @@ class HintsTest {
     Action failing =
         call ->
             Failures.tell(
-                new RefusedException("no", "try: fireweed save r -c FILE; or wait"),
+                new RefusedException(
+                    "no", Advice.of("try: ").run("fireweed save r -c FILE").and("; or wait")),
                 Dialect.FIREWEED,
                 Hints.about("events", call));
     assertThat(run("backup -c f", Map.of(), failing))
@@ -195,7 +224,9 @@ class HintsTest {
         };
     assertThat(run("ls file:r@latest", Map.of(), printing))
         .isEqualTo(text + "\nError: key " + text);
-    assertThat(hint("points a:~fireweed~verify~REPO", "mount a: fireweed verify REPO first"))
+    assertThat(
+            hint(
+                "points a:~fireweed~verify~REPO", Advice.of("mount a: fireweed verify REPO first")))
         .isEqualTo("hint: mount a: fireweed verify REPO first");
   }
 
@@ -203,8 +234,12 @@ class HintsTest {
   void linesOfProgressAreFilledInAndJsonIsNot() {
     Action printing =
         call -> {
-          call.terminal().err().println("waiting for a plan; else: fireweed recover cancel REPO");
-          call.terminal().out().println("in doubt  so: fireweed diff REPO@rev:1 REPO@rev:2");
+          call.terminal()
+              .err()
+              .println(Advice.of("waiting for a plan; else: ").run("fireweed recover cancel REPO"));
+          call.terminal()
+              .out()
+              .println(Advice.of("in doubt  so: ").run("fireweed diff REPO@rev:1 REPO@rev:2"));
           call.terminal().out().println("{\"missing\":\"see: fireweed points REPO; or not\"}");
           return ExitCode.DONE;
         };
@@ -265,7 +300,7 @@ class HintsTest {
     return run(call, Map.of(), refusing(text)).replace("Error: no\n", "");
   }
 
-  private static String hint(String call, CommandHint hint) {
+  private static String hint(String call, Advice hint) {
     Action failing =
         _ -> {
           throw new NotFoundException("no", hint);
@@ -273,9 +308,10 @@ class HintsTest {
     return run(call, Map.of(), failing).replace("Error: no\n", "");
   }
 
+  /// {@return a verb that fails with a hint as it comes back from storage}
   private static Action refusing(String hint) {
     return _ -> {
-      throw new RefusedException("no", hint);
+      throw new RefusedException("no", StoredAdvice.read(hint));
     };
   }
 

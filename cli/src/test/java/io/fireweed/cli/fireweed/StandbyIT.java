@@ -20,6 +20,7 @@ import io.fireweed.backup.job.BackupJob;
 import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.GateCases;
 import io.fireweed.fixtures.TestTier;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.fault.UnavailableException;
 import io.fireweed.format.schema.SnapshotImage;
@@ -313,7 +314,7 @@ class StandbyIT extends TickScene {
                 point.revision(),
                 point.surroundings(),
                 point.version(),
-                point.losses(),
+                point.losses().stream().map(Advice::text).toList(),
                 point.warnings()),
             point.agreedRevision());
       }

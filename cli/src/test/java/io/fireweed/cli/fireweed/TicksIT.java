@@ -417,7 +417,7 @@ class TicksIT extends TickScene {
     assertThat(repo.ls("latest").requireExit(4).err()).contains(clone.history());
     assertThat(monitor().requireExit(3).err()).contains(Code.SEVERAL_HISTORIES.tag());
     requireLatest(left, report.history());
-    assertThat(report.problems().getFirst().hint()).contains("fireweed accept");
+    assertThat(report.problems().getFirst().hint().text()).contains("fireweed accept");
     assertThat(a.report().history()).isEqualTo(report.history());
   }
 
@@ -453,7 +453,8 @@ class TicksIT extends TickScene {
         .isInstanceOfSatisfying(
             Fault.class,
             fault ->
-                assertThat(fault.hint().orElseThrow()).contains("endpoint status --endpoints"));
+                assertThat(fault.hint().orElseThrow().text())
+                    .contains("endpoint status --endpoints"));
     assertThat(repo.ls("latest").requireExit(0).err()).contains("old (" + lastTick);
   }
 }

@@ -2,6 +2,7 @@ package io.fireweed.cli.fireweed;
 
 import io.fireweed.agent.page.Page;
 import io.fireweed.agent.page.Shelf;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.kubernetes.value.StoredValue;
 import io.fireweed.net.PortUrl;
 import io.fireweed.restore.point.ScratchFolders;
@@ -41,7 +42,7 @@ final class Visitor extends PageClient {
                 repo.root.toString(),
                 kit.map(file -> List.of("--identity", file.toString())).orElse(List.of()),
                 List.of()),
-            hint -> hint,
+            Advice::text,
             Optional::empty);
     Page page =
         new Page(

@@ -3,6 +3,7 @@ package io.fireweed.format.bbolt;
 import io.fireweed.format.checksum.Sha256Trailer;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.disk.DiskFile;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.wire.Bytes;
 import java.io.IOException;
@@ -27,8 +28,9 @@ import java.util.Optional;
 ///
 /// Source: bbolt db.go 1.3.3 to 1.5.0 (open, page size search, choice of meta).
 public final class DbFile implements AutoCloseable {
-  private static final String HINT =
-      "restore from another snapshot, or try: fireweed salvage DIR --output FILE";
+  private static final Advice HINT =
+      Advice.of("restore from another snapshot, or try: ")
+          .run("fireweed salvage DIR --output FILE");
 
   private final Path path;
   private final Arena arena;

@@ -1,5 +1,6 @@
 package io.fireweed.format.bbolt;
 
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.UnsupportedException;
 import io.fireweed.format.text.ShellWord;
@@ -135,7 +136,7 @@ final class Freelist {
       if (free.get(at) || pending.get(at)) {
         throw new CorruptException(
             "%s: page %d: expected one use, found it freed twice".formatted(name, at),
-            "check the file with: fireweed verify " + ShellWord.of(name));
+            Advice.of("check the file with: ").run("fireweed verify " + ShellWord.of(name)));
       }
     }
     pending.set(first, end);

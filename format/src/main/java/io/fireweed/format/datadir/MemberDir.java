@@ -4,6 +4,7 @@ import io.fireweed.format.disk.Disk;
 import io.fireweed.format.disk.DiskFile;
 import io.fireweed.format.disk.FileKind;
 import io.fireweed.format.disk.LockMode;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.snap.SnapName;
@@ -38,7 +39,8 @@ public record MemberDir(Path dataDir, Path walDir, Path memberDir) {
 
   private static final String DB = "db";
   private static final int MAX_FILES = 65_536;
-  private static final String VERIFY_HINT = "for a snapshot or a db: fireweed verify FILE";
+  private static final Advice VERIFY_HINT =
+      Advice.of("for a snapshot or a db: ").run("fireweed verify FILE");
 
   /// {@return the places of a member that keeps its WAL in its data directory}
   public static MemberDir of(Path dataDir) {
@@ -179,29 +181,31 @@ public record MemberDir(Path dataDir, Path walDir, Path memberDir) {
     }
   }
 
-  private NotFoundException noMember(String found, String hint) {
+  private NotFoundException noMember(String found, Advice hint) {
     return new NotFoundException(
         dataDir + ": expected the data directory of a member, found " + found, hint);
   }
 
-  private String nameInstead(Disk disk) throws IOException {
+  private Advice nameInstead(Disk disk) throws IOException {
     if (disk.exists(dataDir.resolve("snap")) || disk.exists(dataDir.resolve("wal"))) {
-      return "this is the member directory itself: give the one that holds it";
+      return Advice.of("this is the member directory itself: give the one that holds it");
     }
     for (Path path : disk.list(dataDir)) {
       String name = String.valueOf(path.getFileName());
       if ((name.equals(DB) || name.endsWith(".db")) && disk.kind(path) == FileKind.REGULAR) {
-        return "to look at a file in it, name the file: fireweed verify " + ShellWord.of(path);
+        return Advice.of("to look at a file in it, name the file: ")
+            .run("fireweed verify " + ShellWord.of(path));
       }
     }
     List<MemberDir> below = below(disk);
     if (!below.isEmpty()) {
-      return "one level down there is: "
-          + below.stream()
-              .map(place -> place.dataDir().toString())
-              .collect(Collectors.joining(", "));
+      return Advice.of(
+          "one level down there is: "
+              + below.stream()
+                  .map(place -> place.dataDir().toString())
+                  .collect(Collectors.joining(", ")));
     }
-    return "give the directory of --data-dir, the one that holds 'member'";
+    return Advice.of("give the directory of --data-dir, the one that holds 'member'");
   }
 
   private boolean isPlace(Path path) {

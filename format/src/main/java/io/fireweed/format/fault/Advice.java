@@ -106,6 +106,10 @@ public record Advice(List<Part> parts) implements Serializable {
     return new Advice(parts.stream().map(change).toList());
   }
 
+  public Advice mapWords(UnaryOperator<String> change) {
+    return map(part -> part instanceof Words(String text) ? new Words(change.apply(text)) : part);
+  }
+
   /// {@return each line without the blanks that indent it}
   public List<Advice> lines() {
     List<Advice> lines = new ArrayList<>(List.of(NONE));

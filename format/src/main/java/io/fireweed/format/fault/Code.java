@@ -142,4 +142,8 @@ public enum Code {
   public String tag(String message) {
     return tag() + " " + message;
   }
+
+  public Advice tag(Advice message) {
+    return Advice.of(tag() + " ").and(message);
+  }
 }

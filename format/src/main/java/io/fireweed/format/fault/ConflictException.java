@@ -9,7 +9,11 @@ public final class ConflictException extends Fault {
   }
 
   public ConflictException(String message, String hint) {
-    super(message, hint);
+    this(message, Advice.of(hint));
+  }
+
+  public ConflictException(String message, Advice hint) {
+    super(null, Advice.of(message), hint);
   }
 
   public ConflictException(String message, Throwable cause) {
@@ -17,6 +21,10 @@ public final class ConflictException extends Fault {
   }
 
   public ConflictException(Code code, String message, String hint) {
-    super(code, message, hint);
+    this(code, message, Advice.of(hint));
+  }
+
+  public ConflictException(Code code, String message, Advice hint) {
+    super(code, Advice.of(message), hint);
   }
 }

@@ -9,7 +9,11 @@ public final class CorruptException extends Fault {
   }
 
   public CorruptException(String message, String hint) {
-    super(message, hint);
+    this(message, Advice.of(hint));
+  }
+
+  public CorruptException(String message, Advice hint) {
+    super(null, Advice.of(message), hint);
   }
 
   public CorruptException(String message, Throwable cause) {
@@ -17,10 +21,10 @@ public final class CorruptException extends Fault {
   }
 
   public CorruptException(Code code, String message, String hint) {
-    super(code, message, hint);
+    this(code, message, Advice.of(hint));
   }
 
-  public CorruptException(Code code, String message, CommandHint hint) {
-    super(code, message, hint);
+  public CorruptException(Code code, String message, Advice hint) {
+    super(code, Advice.of(message), hint);
   }
 }

@@ -9,6 +9,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.regex.Pattern;
 
 /// Puts an exception into words for a user. Java often names the reason only by the exception's
@@ -29,9 +30,15 @@ public final class FailureText {
     String message = inner.getMessage();
     return message == null || message.isBlank()
         ? kind(inner.getClass().getSimpleName())
-        : CLASS_NAME
-            .matcher(message)
-            .replaceAll(name -> name.group(2) == null ? kind(name.group(1)) : "");
+        : withoutClassNames(message);
+  }
+
+  /// {@return the message of a failure with its commands as data, if the message advises any}
+  public static Optional<Advice> findAdvice(Throwable failure) {
+    return unwrapped(failure) instanceof Advising advising
+            && advising.statement().parts().stream().anyMatch(Advice.Command.class::isInstance)
+        ? Optional.of(advising.statement().mapWords(FailureText::withoutClassNames))
+        : Optional.empty();
   }
 
   /// {@return the words for an exception that only a mistake in this program can cause}
@@ -39,6 +46,12 @@ public final class FailureText {
     String kind = kind(unwrapped(failure).getClass().getSimpleName());
     String text = of(failure);
     return "defect in this program: " + (text.equals(kind) ? kind : kind + ": " + text);
+  }
+
+  private static String withoutClassNames(String message) {
+    return CLASS_NAME
+        .matcher(message)
+        .replaceAll(name -> name.group(2) == null ? kind(name.group(1)) : "");
   }
 
   /// Skips the wrappers that have no words of their own.

@@ -4,7 +4,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// A promise that the outside world broke, told so that a person can act on it.
-public abstract sealed class Fault extends RuntimeException
+public abstract sealed class Fault extends RuntimeException implements Advising
     permits CorruptException,
         UnsupportedException,
         RefusedException,
@@ -14,42 +14,25 @@ public abstract sealed class Fault extends RuntimeException
   private static final long serialVersionUID = 1L;
 
   private final @Nullable Code code;
-  private final @Nullable String hint;
-  private final @Nullable CommandHint commandHint;
+  private final Advice statement;
+  private final Advice hint;
 
   Fault(String message) {
-    super(message);
-    this.code = null;
-    this.hint = null;
-    this.commandHint = null;
-  }
-
-  Fault(String message, String hint) {
-    super(message);
-    this.code = null;
-    this.hint = hint;
-    this.commandHint = null;
+    this(null, Advice.of(message), Advice.NONE);
   }
 
   Fault(String message, Throwable cause) {
     super(message, cause);
     this.code = null;
-    this.hint = null;
-    this.commandHint = null;
+    this.statement = Advice.of(message);
+    this.hint = Advice.NONE;
   }
 
-  Fault(Code code, String message, String hint) {
-    super(message);
+  Fault(@Nullable Code code, Advice statement, Advice hint) {
+    super(statement.text());
     this.code = code;
-    this.hint = hint.isEmpty() ? null : hint;
-    this.commandHint = null;
-  }
-
-  Fault(@Nullable Code code, String message, CommandHint hint) {
-    super(message);
-    this.code = code;
-    this.hint = hint.text();
-    this.commandHint = hint;
+    this.statement = statement;
+    this.hint = hint;
   }
 
   /// {@return the cause, if it is one that the troubleshooting page explains}
@@ -58,12 +41,12 @@ public abstract sealed class Fault extends RuntimeException
   }
 
   /// {@return the next command or step for the operator, if one is known}
-  public final Optional<String> hint() {
-    return Optional.ofNullable(hint);
+  public final Optional<Advice> hint() {
+    return hint.isEmpty() ? Optional.empty() : Optional.of(hint);
   }
 
-  /// {@return the [#hint()] with its command as data, if it was given in that form}
-  public final Optional<CommandHint> commandHint() {
-    return Optional.ofNullable(commandHint);
+  @Override
+  public final Advice statement() {
+    return statement;
   }
 }

@@ -9,7 +9,11 @@ public final class NotFoundException extends Fault {
   }
 
   public NotFoundException(String message, String hint) {
-    super(message, hint);
+    this(message, Advice.of(hint));
+  }
+
+  public NotFoundException(String message, Advice hint) {
+    super(null, Advice.of(message), hint);
   }
 
   public NotFoundException(String message, Throwable cause) {
@@ -17,14 +21,10 @@ public final class NotFoundException extends Fault {
   }
 
   public NotFoundException(Code code, String message, String hint) {
-    super(code, message, hint);
+    this(code, message, Advice.of(hint));
   }
 
-  public NotFoundException(Code code, String message, CommandHint hint) {
-    super(code, message, hint);
-  }
-
-  public NotFoundException(String message, CommandHint hint) {
-    super(null, message, hint);
+  public NotFoundException(Code code, String message, Advice hint) {
+    super(code, Advice.of(message), hint);
   }
 }

@@ -9,7 +9,11 @@ public final class RefusedException extends Fault {
   }
 
   public RefusedException(String message, String hint) {
-    super(message, hint);
+    this(message, Advice.of(hint));
+  }
+
+  public RefusedException(String message, Advice hint) {
+    super(null, Advice.of(message), hint);
   }
 
   public RefusedException(String message, Throwable cause) {
@@ -17,14 +21,14 @@ public final class RefusedException extends Fault {
   }
 
   public RefusedException(Code code, String message, String hint) {
-    super(code, message, hint);
+    this(code, message, Advice.of(hint));
+  }
+
+  public RefusedException(Code code, String message, Advice hint) {
+    super(code, Advice.of(message), hint);
   }
 
   public RefusedException(Finding finding) {
-    super(finding.code(), finding.message(), finding.hint());
-  }
-
-  public RefusedException(Code code, String message, CommandHint hint) {
-    super(code, message, hint);
+    super(finding.code(), finding.statement(), finding.hint());
   }
 }

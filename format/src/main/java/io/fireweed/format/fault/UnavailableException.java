@@ -9,7 +9,11 @@ public final class UnavailableException extends Fault {
   }
 
   public UnavailableException(String message, String hint) {
-    super(message, hint);
+    this(message, Advice.of(hint));
+  }
+
+  public UnavailableException(String message, Advice hint) {
+    super(null, Advice.of(message), hint);
   }
 
   public UnavailableException(String message, Throwable cause) {
@@ -17,10 +21,14 @@ public final class UnavailableException extends Fault {
   }
 
   public UnavailableException(Code code, String message, String hint) {
-    super(code, message, hint);
+    this(code, message, Advice.of(hint));
   }
 
-  public UnavailableException(Code code, String message, CommandHint hint) {
-    super(code, message, hint);
+  public UnavailableException(Code code, String message, Advice hint) {
+    super(code, Advice.of(message), hint);
+  }
+
+  public UnavailableException(Code code, Advice statement, Advice hint) {
+    super(code, statement, hint);
   }
 }

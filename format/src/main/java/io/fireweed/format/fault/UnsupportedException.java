@@ -9,7 +9,11 @@ public sealed class UnsupportedException extends Fault permits NewerEtcdExceptio
   }
 
   public UnsupportedException(String message, String hint) {
-    super(message, hint);
+    this(message, Advice.of(hint));
+  }
+
+  public UnsupportedException(String message, Advice hint) {
+    super(null, Advice.of(message), hint);
   }
 
   public UnsupportedException(String message, Throwable cause) {
@@ -17,6 +21,10 @@ public sealed class UnsupportedException extends Fault permits NewerEtcdExceptio
   }
 
   public UnsupportedException(Code code, String message, String hint) {
-    super(code, message, hint);
+    this(code, message, Advice.of(hint));
+  }
+
+  public UnsupportedException(Code code, String message, Advice hint) {
+    super(code, Advice.of(message), hint);
   }
 }

@@ -17,8 +17,10 @@
 /// `java.io.IOException`.
 ///
 /// A [Code] names a cause for scripts, tests and the manual. A check returns it in a [Finding], and
-/// a fault may carry it. [FailureText] puts any exception into words for a user. A [CommandHint]
-/// is advice that carries its command as data.
+/// a fault may carry it. [FailureText] puts any exception into words for a user.
+///
+/// [Advice] is a text that carries its commands as data. An [AdviceSink] takes such lines, an
+/// [Advising] failure has one as its message, and [StoredAdvice] reads one back from its text.
 @NullMarked
 package io.fireweed.format.fault;
 

@@ -4,6 +4,7 @@ import io.fireweed.format.bbolt.DbFile;
 import io.fireweed.format.checksum.Sha256Trailer;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.disk.DiskFile;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.fault.UnsupportedException;
@@ -195,9 +196,9 @@ public final class SnapshotImage implements AutoCloseable {
                       db.image().byteSize(),
                       invalid.stored().toHex(),
                       invalid.computed().toHex()),
-              "the file changed after it was saved; use another snapshot, or look at it with:"
-                  + " fireweed verify "
-                  + ShellWord.of(db.path()));
+              Advice.of(
+                      "the file changed after it was saved; use another snapshot, or look at it with: ")
+                  .run("fireweed verify " + ShellWord.of(db.path())));
     }
   }
 

@@ -1,6 +1,7 @@
 package io.fireweed.format.wal;
 
 import io.fireweed.format.disk.Disk;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.NotFoundException;
 import java.io.IOException;
@@ -24,8 +25,8 @@ import java.util.Optional;
 ///
 /// Source: etcd wal/wal.go and wal/repair.go, 3.4.23 to 3.7.1.
 public final class StrictWal {
-  private static final String SALVAGE =
-      "to bring back what can be proven: fireweed salvage DIR... --output FILE";
+  private static final Advice SALVAGE =
+      Advice.of("to bring back what can be proven: ").run("fireweed salvage DIR... --output FILE");
 
   private StrictWal() {}
 

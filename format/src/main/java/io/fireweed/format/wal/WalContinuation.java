@@ -2,6 +2,7 @@ package io.fireweed.format.wal;
 
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.disk.DiskFile;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.fault.RefusedException;
@@ -101,7 +102,8 @@ public final class WalContinuation {
     if (survey.segments().isEmpty()) {
       throw new NotFoundException(
           survey.directory() + ": a segment expected, found none",
-          "the log is lost; to bring back what is left: fireweed salvage DIR... --output FILE");
+          Advice.of("the log is lost; to bring back what is left: ")
+              .run("fireweed salvage DIR... --output FILE"));
     }
   }
 
@@ -109,7 +111,8 @@ public final class WalContinuation {
     if (!place.file().equals(survey.segments().getLast().file())) {
       throw new RefusedException(
           place + ": a state that commits this snapshot expected behind it, found none",
-          "to bring back what can be proven: fireweed salvage DIR... --output FILE");
+          Advice.of("to bring back what can be proven: ")
+              .run("fireweed salvage DIR... --output FILE"));
     }
   }
 

@@ -3,6 +3,7 @@ package io.fireweed.format.wal;
 import io.fireweed.format.disk.AtomicFile;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.disk.DiskFile;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.fault.UnavailableException;
 import java.io.IOException;
@@ -55,7 +56,8 @@ public final class WalRepair {
         case UNDONE, DAMAGE ->
             throw new RefusedException(
                 finding.message(),
-                "to bring back what can be proven: fireweed salvage DIR... --output FILE");
+                Advice.of("to bring back what can be proven: ")
+                    .run("fireweed salvage DIR... --output FILE"));
       }
     }
     return tail;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fireweed.format.checksum.Fnv1a64;
 import io.fireweed.format.disk.LocalDisk;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.wire.Bytes;
 import java.io.IOException;
@@ -54,7 +55,7 @@ class DbFileTest {
         .isInstanceOf(CorruptException.class)
         .hasMessageContaining("meta page 0: magic at offset 16: expected 0xed0cdaed")
         .hasMessageContaining("meta page 1: ")
-        .extracting(fault -> ((CorruptException) fault).hint())
+        .extracting(fault -> ((CorruptException) fault).hint().map(Advice::text))
         .asString()
         .contains("fireweed salvage");
   }

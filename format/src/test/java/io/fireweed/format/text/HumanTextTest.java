@@ -30,7 +30,7 @@ class HumanTextTest {
             refused -> {
               assertThat(refused)
                   .hasMessage("members.yaml: line 2: text in UTF-8 expected, found byte 0xf6");
-              assertThat(refused.hint().orElseThrow()).contains("save it as UTF-8");
+              assertThat(refused.hint().orElseThrow().text()).contains("save it as UTF-8");
             });
   }
 

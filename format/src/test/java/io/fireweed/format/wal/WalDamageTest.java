@@ -160,7 +160,7 @@ class WalDamageTest {
         .isInstanceOfSatisfying(
             UnavailableException.class,
             refused ->
-                assertThat(refused.hint().orElseThrow())
+                assertThat(refused.hint().orElseThrow().text())
                     .contains("make room for 65548 bytes in " + walDir))
         .hasMessageContaining("12 bytes from offset 7864");
     assertThat(Files.readAllBytes(segment)).isEqualTo(before);

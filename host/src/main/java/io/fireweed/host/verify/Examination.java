@@ -7,6 +7,7 @@ import io.fireweed.format.bbolt.ReadTx;
 import io.fireweed.format.checksum.Sha256Trailer;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.disk.DiskFile;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.schema.SnapshotImage;
 import io.fireweed.format.schema.check.SchemaCheck;
@@ -157,11 +158,10 @@ public record Examination(
     if (!isSound()) {
       throw new CorruptException(
           told(),
-          "see all of it with: fireweed verify "
-              + ShellWord.of(file)
-              + "; to look inside all the same: fireweed ls "
-              + ShellWord.of(file)
-              + " --skip-hash-check");
+          Advice.of("see all of it with: ")
+              .run("fireweed verify " + ShellWord.of(file))
+              .and("; to look inside all the same: ")
+              .run("fireweed ls " + ShellWord.of(file) + " --skip-hash-check"));
     }
     return contents.orElseThrow();
   }

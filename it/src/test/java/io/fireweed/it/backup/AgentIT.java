@@ -20,6 +20,7 @@ import io.fireweed.fixtures.FreePorts;
 import io.fireweed.fixtures.LoggedProcess;
 import io.fireweed.fixtures.ProgramRun;
 import io.fireweed.fixtures.Slow;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.host.Progress;
@@ -471,10 +472,12 @@ class AgentIT {
                   clock,
                   Progress.NONE)) {
         assertThat(capture.step(BackupJob.Scope.WHAT_IS_DUE).notes())
+            .map(Advice::text)
             .noneMatch(note -> note.contains("clone"));
         site.client().put("a", "1");
         isDue.set(true);
         assertThat(capture.step(BackupJob.Scope.WHAT_IS_DUE).notes())
+            .map(Advice::text)
             .singleElement()
             .asString()
             .contains("a clone of this machine");

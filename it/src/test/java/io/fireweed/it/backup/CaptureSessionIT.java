@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.fireweed.backup.CaptureSession;
 import io.fireweed.backup.job.BackupReport;
 import io.fireweed.client.UserLogin;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.UnavailableException;
 import io.fireweed.host.Progress;
 import io.fireweed.it.cluster.Kind;
@@ -48,9 +49,17 @@ class CaptureSessionIT {
         assertThat(connections(site)).hasSize(2).isSubsetOf(connections);
 
         site.etcdctl("auth enable");
-        assertThat(session.step().notes()).singleElement().asString().contains("users or roles");
+        assertThat(session.step().notes())
+            .map(Advice::text)
+            .singleElement()
+            .asString()
+            .contains("users or roles");
         site.etcdctl("--user=root:sesame auth disable");
-        assertThat(session.step().notes()).singleElement().asString().contains("users or roles");
+        assertThat(session.step().notes())
+            .map(Advice::text)
+            .singleElement()
+            .asString()
+            .contains("users or roles");
 
         site.close();
         assertThatThrownBy(session::step).isInstanceOf(UnavailableException.class);

@@ -15,6 +15,7 @@ import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.Slow;
 import io.fireweed.fixtures.TestTier;
 import io.fireweed.format.disk.LocalDisk;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.RefusedException;
@@ -198,7 +199,11 @@ class HarmIT {
       BackupReport report = saver.backup();
 
       assertThat(sentEventCount() - before).as("events that the member has sent").isLessThan(5);
-      assertThat(report.notes()).singleElement().asString().endsWith(" MB behind");
+      assertThat(report.notes())
+          .map(Advice::text)
+          .singleElement()
+          .asString()
+          .endsWith(" MB behind");
       assertThat(report.base()).isEmpty();
       site.etcdctl("compaction --physical " + report.revision());
       awaitUsedBytes(bytes -> bytes < 10_000_000);
@@ -322,7 +327,9 @@ class HarmIT {
       IntStream.range(0, 54).forEach(_ -> site.client().put("a", "v".repeat(1_400_000)));
       awaitUsedBytes(bytes -> bytes > 75_000_000);
 
-      assertThat(saver.backup().notes()).anyMatch(note -> note.contains("no room for a snapshot"));
+      assertThat(saver.backup().notes())
+          .map(Advice::text)
+          .anyMatch(note -> note.contains("no room for a snapshot"));
     }
   }
 

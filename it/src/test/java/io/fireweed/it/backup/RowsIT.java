@@ -10,6 +10,7 @@ import io.fireweed.backup.job.BackupReport;
 import io.fireweed.fixtures.GateCases;
 import io.fireweed.fixtures.ProgramRun;
 import io.fireweed.fixtures.Slow;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.schema.KeyValue;
 import io.fireweed.format.schema.Revision;
 import io.fireweed.format.schema.RevisionKey;
@@ -172,6 +173,7 @@ class RowsIT {
 
       assertThat(report.history()).isEqualTo(history);
       assertThat(report.notes())
+          .map(Advice::text)
           .anyMatch(note -> note.contains("overtook the last saved revision 3"));
       assertThat(saver.contents("@latest").pairs()).containsExactly("b=1", "kept=1");
       ProgramRun next = saver.restore("@rev:4");
@@ -235,6 +237,7 @@ class RowsIT {
         saver.client = other.client;
 
         assertThat(saver.backup().notes())
+            .map(Advice::text)
             .containsExactly(
                 "revisions were read from a snapshot, because the backup was 100007 revisions behind");
 

@@ -61,7 +61,7 @@ public final class RunningAgent implements AutoCloseable {
                 Optional.empty(),
                 () -> clock.instant().plus(ahead),
                 (cluster, text) -> log.append(cluster + ": " + text + "\n"),
-                (_, _, text) -> text));
+                (_, _, text) -> text.text()));
     CountDownLatch ready = new CountDownLatch(1);
     this.running =
         new FutureTask<>(

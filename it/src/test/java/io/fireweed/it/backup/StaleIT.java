@@ -20,6 +20,7 @@ import io.fireweed.fixtures.GateCases;
 import io.fireweed.fixtures.ProgramRun;
 import io.fireweed.fixtures.Slow;
 import io.fireweed.format.disk.LocalDisk;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.UnavailableException;
 import io.fireweed.it.cluster.Kind;
@@ -432,6 +433,7 @@ class StaleIT {
       saver.keys = linked.withRecipient(first.recipient(), "test");
       saver.store = UnaryOperator.identity();
       assertThat(saver.backup().notes())
+          .map(Advice::text)
           .containsExactly("a new base, because the recipients changed");
       assertThat(saver.head().alarms()).isEmpty();
 
@@ -491,6 +493,7 @@ class StaleIT {
       assertThat(saver.backup().base()).isEmpty();
       relay.status = told -> told.toBuilder().setVersion("3.6.0").build();
       assertThat(saver.backup().notes())
+          .map(Advice::text)
           .containsExactly("a new base, because etcd changed from 3.5 to 3.6");
       assertThat(saver.backup().base()).isEmpty();
     }

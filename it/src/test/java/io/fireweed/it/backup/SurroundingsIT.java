@@ -13,6 +13,7 @@ import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.FreePorts;
 import io.fireweed.fixtures.GateCases;
 import io.fireweed.fixtures.Slow;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.schema.AlarmRow;
 import io.fireweed.format.schema.MemberId;
@@ -169,6 +170,7 @@ class SurroundingsIT {
               "auth enable")) {
         site.etcdctl(change);
         assertThat(saver.backup().notes())
+            .map(Advice::text)
             .as(change)
             .containsExactly("a new base, because users or roles changed");
       }

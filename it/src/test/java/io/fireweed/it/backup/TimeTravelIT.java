@@ -14,6 +14,7 @@ import io.fireweed.fixtures.LoggedProcess;
 import io.fireweed.fixtures.ProgramRun;
 import io.fireweed.fixtures.Slow;
 import io.fireweed.format.disk.LocalDisk;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.UnavailableException;
 import io.fireweed.it.cluster.Kind;
@@ -167,6 +168,7 @@ class TimeTravelIT {
   private static String told(Saver machine) throws IOException {
     return machine.backup().problems().stream()
         .map(finding -> finding.printed())
+        .map(Advice::text)
         .toList()
         .toString();
   }

@@ -171,7 +171,8 @@ class RecoveredMemberIT {
         .hasMessageContaining("built for m1")
         .isInstanceOfSatisfying(
             RefusedException.class,
-            refusal -> assertThat(refusal.hint().orElseThrow()).contains("fireweed node join"));
+            refusal ->
+                assertThat(refusal.hint().orElseThrow().text()).contains("fireweed node join"));
   }
 
   @Test

@@ -6,6 +6,8 @@ import io.fireweed.cli.command.Command;
 import io.fireweed.cli.command.PrintedCommand;
 import io.fireweed.cli.fireweed.Fireweed;
 import io.fireweed.fixtures.HintCheck;
+import io.fireweed.format.fault.Advice;
+import io.fireweed.format.fault.StoredAdvice;
 import io.fireweed.it.Checkout;
 import io.fireweed.it.hint.MemberHint;
 import java.nio.file.Path;
@@ -19,11 +21,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// The commands that the texts of the programs advise exist, whether or not a test provokes them.
+/// The commands that the texts of the programs advise exist and are given as data, whether or not
+/// a test provokes them.
 class HintsInSourcesTest {
   private static final Command PROGRAM = Fireweed.program();
   private static final Pattern STRING = Pattern.compile("\"((?:\\\\.|[^\"\\\\\n])*+)\"");
-  private static final Pattern NAME = Pattern.compile("(?<![^ ])fireweed(?= )");
+  private static final Pattern NAME = Pattern.compile("(?<=^| |\\./x)fireweed(?= )");
 
   /// Words after the program's name that are not meant as verbs: formats, and the version.
   private static final Pattern NO_CALL =
@@ -38,21 +41,72 @@ class HintsInSourcesTest {
   private static final Pattern TELLS_LOSS =
       Pattern.compile("\\b(?:loses?|le(?:aves?|ft) .*out|give up|ends the result)\\b");
 
+  private static final String ARGUMENTS = "\\((?:[^()]|\\((?:[^()]|\\([^()]*+\\))*+\\))*+\\)";
+
+  /// A string that begins with a call or adds flags to one, and is not given as a command.
+  private static final Pattern LOOSE_CALL =
+      Pattern.compile(
+          "(?<!\\.(?:run|runAnywhere|toRun)\\( ?)\"(fireweed [a-z][^\"]*|(?<=\\.and\\( ?\") -[^\"]*)");
+
+  private static final Pattern NODE_COMMAND =
+      Pattern.compile("\"([^\"]*: )\"\\) ?\\.(run|runAnywhere)\\( ?\"(fireweed node )");
+
+  /// These assemble a command in several steps, or write it into a file.
+  private static final Pattern ASSEMBLING =
+      Pattern.compile(
+          ".*/(HistoryChoice|InitTerminal|InitVerdict|OldMembers|PlanFile|PutBackVerb|RestoreCommand|RestoredInit|V2MigrateVerb|WaitReasons)\\.java");
+
   @Test
   void verbsFlagsAndPlaceholdersAreKnownAndLossesTold() {
     List<String> flaws = new ArrayList<>();
     int texts = 0;
-    for (Path file : ProjectFiles.withExtension("java")) {
-      String name = ProjectFiles.name(file);
-      if (name.contains("/src/main/") && !name.matches("(bench|fixtures|testkit)/.*")) {
-        for (String text : strings(String.join("\n", ProjectFiles.lines(file)))) {
-          texts += text.contains(": fireweed ") ? 1 : 0;
-          flaws(text).forEach(flaw -> flaws.add(name + ": " + flaw + " in: " + text));
-        }
+    for (Path file : sources()) {
+      for (String text : wholeTexts(code(file))) {
+        texts += text.contains(": fireweed ") ? 1 : 0;
+        flaws(text)
+            .forEach(flaw -> flaws.add(ProjectFiles.name(file) + ": " + flaw + " in: " + text));
       }
     }
     assertThat(texts).isPositive();
     assertThat(flaws).isEmpty();
+  }
+
+  @Test
+  void noCommandIsHiddenInProse() {
+    assertThat(sources())
+        .filteredOn(file -> !ProjectFiles.name(file).contains("/cli/etcdctl/"))
+        .flatMap(file -> hiddenCommands(code(file)))
+        .isEmpty();
+    assertThat(sources())
+        .filteredOn(file -> !ASSEMBLING.matcher(ProjectFiles.name(file)).matches())
+        .flatMap(file -> looseCalls(code(file)))
+        .isEmpty();
+  }
+
+  /// An operator has only the words to know where a command belongs, and so has [StoredAdvice].
+  @Test
+  void theWordsNameTheMachineThatACommandIsFor() {
+    assertThat(sources()).flatMap(file -> misplacedCommands(code(file))).isEmpty();
+    assertThat(misplacedCommands("of(\"on each machine: \").run(\"fireweed node recover\")"))
+        .isNotEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "\"see: fireweed points \" + place",
+        "\"see:\" + \" fireweed doctor\"",
+        "\"next      fireweed doctor\"",
+        "\"see fireweed verify REPO for more\"",
+        "Advice.of(\"or run fireweed node join.\")",
+        "\"as root: sudo fireweed ...\"",
+        "command.and(\" --force\")",
+        "\"check: etcdctl endpoint status --cluster\"",
+        "Advice.of(\"see: \").and(\"fireweed doctor\")"
+      })
+  void aHiddenCommandIsFound(String code) {
+    assertThat(Stream.concat(hiddenCommands(code).stream(), looseCalls(code).stream()))
+        .isNotEmpty();
   }
 
   @Test
@@ -68,6 +122,9 @@ class HintsInSourcesTest {
   @ValueSource(
       strings = {
         "\"see: fireweed pionts REPO\"",
+        "Advice.of(\"see: \").run(\"fireweed pionts REPO\")",
+        "Advice.of(why).runAnywhere(\"fireweed node join --force\")",
+        "Advice.of(\"go on: \").run(\"fireweed node join --directory ignore\").and(\"; wait\")",
         "\"see: fireweed node \" + \"leave\"",
         "\"or run fireweed node join --force there\"",
         "\"see: fireweed verify \" + path(of(\"x\")) + \" --quick\"",
@@ -76,17 +133,82 @@ class HintsInSourcesTest {
         "\"go on with: fireweed node join --directory ignore\""
       })
   void aMistakeIsFound(String source) {
-    assertThat(strings(source + ";")).flatMap(HintsInSourcesTest::flaws).isNotEmpty();
+    assertThat(wholeTexts(source + ";")).flatMap(HintsInSourcesTest::flaws).isNotEmpty();
   }
 
-  /// {@return the texts of a source, sums joined, with `./x` for each term that is computed}
-  private static List<String> strings(String source) {
-    String code =
-        source
-            .replaceAll("(?s)\"\"\".*?\"\"\"|(?m:^ *//[^\n]*)|'\\\\?\"'", "")
-            .replaceAll("\\s*\n\\s*", " ");
-    String call = "\\((?:[^()]|\\([^()]*+\\))*+\\)";
-    Matcher term = Pattern.compile(" \\+ ((?:[\\w. ]++|" + call + ")++\\+ )?(?=\")").matcher(code);
+  private static List<Path> sources() {
+    return ProjectFiles.withExtension("java").stream()
+        .filter(
+            file -> ProjectFiles.name(file).matches("(?!(bench|fixtures|testkit)/).*/src/main/.*"))
+        .toList();
+  }
+
+  /// {@return a source in one line, without comments and text blocks}
+  private static String code(Path file) {
+    String source = String.join("\n", ProjectFiles.lines(file));
+    return source
+        .replaceAll("(?s)\"\"\".*?\"\"\"|(?m:^ *//[^\n]*)|'\\\\?\"'", "")
+        .replaceAll("\\s*\n\\s*", " ");
+  }
+
+  private static List<String> hiddenCommands(String code) {
+    return strings(code).stream()
+        .filter(
+            text ->
+                StoredAdvice.read(text).parts().stream()
+                        .skip(1)
+                        .anyMatch(Advice.Command.class::isInstance)
+                    || NAME.matcher(text)
+                        .results()
+                        .anyMatch(name -> name.start() > 0 && isCall(text, name.start())))
+        .toList();
+  }
+
+  /// {@return whether the program's name begins a call, and is not just a name in a sentence}
+  private static boolean isCall(String text, int start) {
+    PrintedCommand command = PrintedCommand.read(PROGRAM, text.substring(start));
+    boolean endsClause = !text.startsWith(" ", start + command.end());
+    boolean isMoreThanVerb = command.path().size() + command.words().size() > 2;
+    boolean hasProse =
+        command.arguments().stream().anyMatch(word -> word.matches("(?!cancel|status)[a-z]+"));
+    boolean isComparison = text.startsWith("As ", start - 3);
+    return text.startsWith("  ", start - 2)
+        || (endsClause && isMoreThanVerb && !hasProse && !isComparison);
+  }
+
+  private static List<String> looseCalls(String code) {
+    return LOOSE_CALL
+        .matcher(code)
+        .results()
+        .map(found -> found.group(1))
+        .filter(call -> !NO_CALL.matcher(call).lookingAt())
+        .toList();
+  }
+
+  private static List<String> misplacedCommands(String code) {
+    List<String> misplaced = new ArrayList<>();
+    for (Matcher found = NODE_COMMAND.matcher(code); found.find(); ) {
+      String call = found.group(3).strip();
+      Advice words = Advice.of(found.group(1).replace("\\n", "\n"));
+      Advice written = found.group(2).equals("run") ? words.run(call) : words.runAnywhere(call);
+      if (!StoredAdvice.read(written.text()).equals(written)) {
+        misplaced.add(found.group());
+      }
+    }
+    return misplaced;
+  }
+
+  /// {@return the texts of some code, with the words and commands of each [Advice] joined}
+  private static List<String> wholeTexts(String code) {
+    return strings(
+        code.replaceAll("\" ?\\.formatted" + ARGUMENTS + "(?=\\) ?\\.(?:and|run))", "\"")
+            .replaceAll("\\) ?\\.(?:and|run|runAnywhere)\\( ?", " + "));
+  }
+
+  /// {@return the texts of some code, sums joined, with `./x` for each term that is computed}
+  private static List<String> strings(String code) {
+    Matcher term =
+        Pattern.compile(" \\+ ((?:[\\w. ]++|" + ARGUMENTS + ")++\\+ )?(?=\")").matcher(code);
     Matcher string = STRING.matcher(code);
     List<String> texts = new ArrayList<>();
     StringBuilder text = new StringBuilder();
@@ -111,9 +233,11 @@ class HintsInSourcesTest {
       flaws.add("no word of what is lost");
     }
     for (Matcher name = NAME.matcher(text); name.find(); ) {
-      PrintedCommand command =
-          PrintedCommand.read(PROGRAM, text, name.start(), PrintedCommand.PlainWords.PROSE);
-      boolean isAdvised = name.start() == 0 || text.startsWith(": ", name.start() - 2);
+      PrintedCommand command = PrintedCommand.read(PROGRAM, text.substring(name.start()));
+      boolean isAdvised =
+          name.start() == 0
+              || text.startsWith(": ", name.start() - 2)
+              || text.startsWith("./x", name.start() - 3);
       if (isAdvised
           && command.path().getLast().body() instanceof Command.Body.Group
           && command.words().isEmpty()

@@ -1,6 +1,7 @@
 package io.fireweed.kubernetes.kubeadm;
 
 import io.fireweed.format.disk.LocalDisk;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.fault.RefusedException;
@@ -82,7 +83,10 @@ public record KubeadmFolder(Path path) {
                     "cannot read kubeadm's manifest "
                         + manifests().resolve(component.fileName())
                         + ": no such file",
-                    "if this machine has lost it: fireweed node recover; for an external etcd, leave kubeadm: out and write member: by hand"));
+                    Advice.of("if this machine has lost it: ")
+                        .run("fireweed node recover")
+                        .and(
+                            "; for an external etcd, leave kubeadm: out and write member: by hand")));
   }
 
   /// {@return the file or folder that a flag names, if a volume brings it from the machine}

@@ -15,6 +15,7 @@ import io.fireweed.archive.point.choose.PointRequest;
 import io.fireweed.archive.point.replay.Scratch;
 import io.fireweed.archive.point.write.BuiltPoint;
 import io.fireweed.backup.job.BackupHints;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.fault.RefusedException;
@@ -58,8 +59,8 @@ public record Succession(
       throw new RefusedException(
           "recovery plan %s is open in %s"
               .formatted(open.get().id(), plans.repository().store().location()),
-          "finish that recovery, or cancel it: fireweed recover cancel REPO --id "
-              + open.get().id());
+          Advice.of("finish that recovery, or cancel it: ")
+              .run("fireweed recover cancel REPO --id " + open.get().id()));
     }
   }
 
@@ -72,16 +73,18 @@ public record Succession(
           "the running cluster has the id %s, which plan %s has replaced, so the guard refuses its members"
               .formatted(new ClusterId(clusterId), replacing.id()),
           BannedExtract.explainsBackups(catalog, replacing, clusterId)
-              ? BackupHints.NEW_TOKEN
-              : "if you have just made it, make it again with a new --initial-cluster-token. Or, "
-                  + replacing.howToAbandon());
+              ? Advice.of(BackupHints.NEW_TOKEN)
+              : Advice.of(
+                      "if you have just made it, make it again with a new --initial-cluster-token. Or, ")
+                  .and(replacing.howToAbandon()));
     }
     Optional<Plan> abandoned = plans.findAbandoned(Optional.of(clusterId));
     if (abandoned.isPresent()) {
       throw new RefusedException(
           "the running cluster was given up with plan %s, so the guard refuses its members"
               .formatted(abandoned.get().id()),
-          "stop it, and recover from the history that you want; see them with: fireweed points REPO");
+          Advice.of("stop it, and recover from the history that you want; see them with: ")
+              .run("fireweed points REPO"));
     }
   }
 
@@ -219,7 +222,7 @@ public record Succession(
   private static RefusedException overtaken() {
     return new RefusedException(
         "another call has accepted a cluster meanwhile",
-        "see what is left to do: fireweed accept -c FILE");
+        Advice.of("see what is left to do: ").run("fireweed accept -c FILE"));
   }
 
   /// Removes an acceptance, and then its pins.

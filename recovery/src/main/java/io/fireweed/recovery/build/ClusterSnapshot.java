@@ -1,5 +1,6 @@
 package io.fireweed.recovery.build;
 
+import io.fireweed.format.fault.Advice;
 import io.fireweed.host.Room;
 import io.fireweed.recovery.probe.ClientProbe;
 import io.fireweed.recovery.saved.Backups;
@@ -35,7 +36,9 @@ final class ClusterSnapshot implements Closeable {
           file,
           serving.status().getDbSize(),
           "a snapshot, with which this machine's directory is compared",
-          "free some; TMPDIR names the disk for temporary files. To give up what only this directory has: fireweed node join --directory ignore");
+          Advice.of(
+                  "free some; TMPDIR names the disk for temporary files. To give up what only this directory has: ")
+              .run("fireweed node join --directory ignore"));
       fetched = Optional.of(file);
       serving.connection().save(backups.scratch().disk(), file, backups.progress());
     }

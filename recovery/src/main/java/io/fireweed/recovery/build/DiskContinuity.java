@@ -5,6 +5,7 @@ import io.fireweed.archive.object.RestoreRecord;
 import io.fireweed.archive.point.Tail;
 import io.fireweed.archive.point.write.BuiltPoint;
 import io.fireweed.backup.job.RecoveryRecords;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.text.ShellWord;
@@ -283,10 +284,11 @@ final class DiskContinuity {
     }
   }
 
-  private String howToChoose() {
-    return "look at it: fireweed ls "
-        + ShellWord.of(examined.dataDir())
-        + ". If it is the cluster that you want, run the command again with --directory use, which loses what only the backups have; else with --directory ignore, which leaves its writes out";
+  private Advice howToChoose() {
+    return Advice.of("look at it: ")
+        .run("fireweed ls " + ShellWord.of(examined.dataDir()))
+        .and(
+            ". If it is the cluster that you want, run the command again with --directory use, which loses what only the backups have; else with --directory ignore, which leaves its writes out");
   }
 
   /// Reports the backed-up writes that are missing from a directory which the operator chose with

@@ -14,6 +14,7 @@ import io.fireweed.format.bbolt.Bucket;
 import io.fireweed.format.bbolt.Cursor;
 import io.fireweed.format.bbolt.ReadTx;
 import io.fireweed.format.datadir.MemberDir;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.FailureText;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.schema.EtcdBucket;
@@ -53,7 +54,7 @@ record KubernetesReview(
     ClusterGeneration generation =
         generations.choose(
             new Moment.AtRevision(revision), plan.opening().findHistoryToName(generations));
-    List<String> warnings =
+    List<Advice> warnings =
         new ArrayList<>(
             new SecretKeys(folder, MachineFiles.all(backups.catalog(), generation), revision)
                 .check(used));
@@ -101,7 +102,7 @@ record KubernetesReview(
 
   /// Describes the changes of Kubernetes objects that are undone by going back to the restore
   /// point, as far as the later backups show them.
-  private List<String> undone(List<String> warnings) throws IOException {
+  private List<String> undone(List<Advice> warnings) throws IOException {
     Backups backups = dbOperations.backups();
     NetChanges changes = new NetChanges();
     Period period =
@@ -127,14 +128,14 @@ record KubernetesReview(
 
             @Override
             public void gap(Gap gap) {
-              warnings.add("the backups do not show all that was undone");
+              warnings.add(Advice.of("the backups do not show all that was undone"));
             }
 
             @Override
             public void restored(Restoration restoration) {}
           });
     } catch (Fault unread) {
-      warnings.add("what was undone is not known: " + FailureText.of(unread));
+      warnings.add(Advice.of("what was undone is not known: " + FailureText.of(unread)));
     }
     return changes.lines();
   }

@@ -17,6 +17,7 @@ import io.fireweed.format.checksum.Crc32c;
 import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.datadir.RecoveryMark;
 import io.fireweed.format.disk.Disk;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.FailureText;
@@ -103,13 +104,18 @@ public record LocalDbOperations(
         .map(stale::beyond)
         .orElse(stale)
         .findWarning(
-            "keep the former holders stopped until those leases have expired; to leave such keys out, a plan needs --drop-stale-locks")
+            Advice.of(
+                "keep the former holders stopped until those leases have expired; to leave such keys out, a plan needs --drop-stale-locks"))
         .ifPresent(
             found ->
                 node.waiter()
                     .warn(
                         found.code(),
-                        found.message() + (found.hint().isEmpty() ? "" : "; " + found.hint())));
+                        Advice.of(found.message())
+                            .and(
+                                found.hint().isEmpty()
+                                    ? Advice.NONE
+                                    : Advice.of("; ").and(found.hint()))));
   }
 
   @Override
@@ -427,7 +433,9 @@ public record LocalDbOperations(
           Code.DATA_DIR_DAMAGED,
           db
               + " has changed while this machine waited for the others, so the member was not started; the backups and the old directory are unchanged",
-          "that disk may be failing. Once the other members run, this replaces the member, and loses no write: fireweed node join --directory ignore");
+          Advice.of(
+                  "that disk may be failing. Once the other members run, this replaces the member, and loses no write: ")
+              .run("fireweed node join --directory ignore"));
     }
   }
 

@@ -7,9 +7,12 @@ import io.fireweed.archive.catalog.Moment;
 import io.fireweed.archive.files.FileSet;
 import io.fireweed.archive.files.SavedFile;
 import io.fireweed.format.datadir.MemberDir;
+import io.fireweed.format.fault.Advice;
+import io.fireweed.format.fault.AdviceSink;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.fault.RefusedException;
+import io.fireweed.format.fault.StoredAdvice;
 import io.fireweed.format.text.ShellWord;
 import io.fireweed.kubernetes.kubeadm.Component;
 import io.fireweed.kubernetes.kubeadm.KubeadmFolder;
@@ -36,7 +39,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -49,7 +51,7 @@ import java.util.stream.Stream;
 /// @param configuration where `fireweed.yaml` belongs
 /// @param say takes a line for the operator
 public record NewMachine(
-    Catalog catalog, Optional<String> history, Path configuration, Consumer<String> say) {
+    Catalog catalog, Optional<String> history, Path configuration, AdviceSink say) {
   /// Matches the files of the certificate authorities and the service account key. All machines of
   /// a control plane share these files, so files from two control planes must not be mixed.
   private static final Pattern SHARED = Pattern.compile("(.*-)?ca\\.(crt|key)|sa\\.(key|pub)");
@@ -149,9 +151,11 @@ public record NewMachine(
                 .map(peer -> peer.name() + "=" + String.join(",", peer.peerUrls()))
                 .distinct()
                 .toList(),
-        "give it that address. Or name the new addresses, once: fireweed recover REPO --members MEMBERS --lost "
-            + String.join(",", byMember.keySet())
-            + "; then run this command again");
+        Advice.of("give it that address. Or name the new addresses, once: ")
+            .run(
+                "fireweed recover REPO --members MEMBERS --lost "
+                    + String.join(",", byMember.keySet()))
+            .and("; then run this command again"));
   }
 
   private List<SavedFile> readdressed(FileSet set, Peer own) {
@@ -207,12 +211,13 @@ public record NewMachine(
         .forEach(
             lack ->
                 say.accept(
-                    "warning: "
-                        + Code.FILES_NOT_SAVED.tag(
-                            set.stillLacking().contains(lack)
-                                ? "no backup has this, so copy it from another machine if it is needed: "
-                                : "this comes from an earlier backup than the last: ")
-                        + lack.text()));
+                    Advice.of(
+                            "warning: "
+                                + Code.FILES_NOT_SAVED.tag(
+                                    set.stillLacking().contains(lack)
+                                        ? "no backup has this, so copy it from another machine if it is needed: "
+                                        : "this comes from an earlier backup than the last: "))
+                        .and(StoredAdvice.read(lack.text()))));
     holdBlankMember(folder);
     for (FileRestore.Item item : missing) {
       Optional<Path> _ = restore.write(item);

@@ -8,6 +8,7 @@ import io.fireweed.backup.connect.LeaderlessMember;
 import io.fireweed.backup.job.BackupHints;
 import io.fireweed.backup.workdir.KeptHead;
 import io.fireweed.client.Endpoint;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Finding;
 import io.fireweed.format.schema.ClusterId;
@@ -74,7 +75,7 @@ public record ClusterCheck(
   public record Unknown() implements Result {}
 
   public record Objection(Kind kind, Finding finding) implements Result {
-    Objection(Kind kind, Code code, String message, String hint) {
+    Objection(Kind kind, Code code, String message, Advice hint) {
       this(kind, new Finding(code, message, hint));
     }
   }
@@ -198,7 +199,9 @@ public record ClusterCheck(
       split = former().findWider(probe, cluster, wider -> wider.findSplit(cluster));
     }
     return split.map(
-        found -> new Objection(Kind.RIVAL, Code.CLUSTER_SPLIT, found, ClientProbe.AFTER_SPLIT));
+        found ->
+            new Objection(
+                Kind.RIVAL, Code.CLUSTER_SPLIT, found, Advice.of(ClientProbe.AFTER_SPLIT)));
   }
 
   /// Objects if a recovery plan for the same cluster exists under another `cluster.name`.
@@ -210,7 +213,8 @@ public record ClusterCheck(
                     Kind.NOT_SAVED,
                     Code.NEWER_WRITES_ELSEWHERE,
                     renamed.told(),
-                    renamed.advice() + ". If that was for a clone, first: fireweed backup"));
+                    Advice.of(renamed.advice() + ". If that was for a clone, first: ")
+                        .run("fireweed backup")));
   }
 
   /// Objects to starting a stopped cluster if a second cluster may be running in its place.
@@ -263,9 +267,12 @@ public record ClusterCheck(
     return Optional.of(new Objection(Kind.NOT_SAVED, finding));
   }
 
-  public static String insteadOfReplaced(Plan replacing) {
-    return "stop its members, and start the new ones, or if those are lost, run on each machine: fireweed node recover. Or, "
-        + replacing.howToAbandon();
+  public static Advice insteadOfReplaced(Plan replacing) {
+    return Advice.of(
+            "stop its members, and start the new ones, or if those are lost, run on each machine: ")
+        .runAnywhere("fireweed node recover")
+        .and(". Or, ")
+        .and(replacing.howToAbandon());
   }
 
   private Optional<Objection> findOtherClusterOrMember(
@@ -319,7 +326,7 @@ public record ClusterCheck(
                 Kind.RIVAL,
                 Code.TWO_CLUSTERS,
                 ClientProbe.describeOther(responder) + ", and fits the backups as well",
-                ClientProbe.STOP_ONE));
+                Advice.of(ClientProbe.STOP_ONE)));
       }
     }
     return Optional.empty();
@@ -373,7 +380,9 @@ public record ClusterCheck(
         Kind.OUTVOTED,
         Code.CLUSTER_SPLIT,
         found,
-        "stop that member, and keep its data directory. On its machine, this then tells how to get those writes: fireweed node join");
+        Advice.of(
+                "stop that member, and keep its data directory. On its machine, this then tells how to get those writes: ")
+            .run("fireweed node join"));
   }
 
   /// {@return an objection if a listed member does not respond, and a backup saw it diverge}
@@ -397,8 +406,11 @@ public record ClusterCheck(
                 Code.CLUSTER_SPLIT,
                 "%s had removed the serving members, as by --force-new-cluster; it does not answer, and may have writes that they lack"
                     .formatted(HashAgreement.nameOf(member)),
-                "for those writes, stop these members, start that one, and then on their machines: fireweed node join. To go on, and lose them: etcdctl member remove "
-                    + Long.toHexString(id)));
+                Advice.of(
+                        "for those writes, stop these members, start that one, and then on their machines: ")
+                    .run("fireweed node join")
+                    .and(". To go on, and lose them: ")
+                    .run("etcdctl member remove " + Long.toHexString(id))));
       }
       if (heads.stream().anyMatch(head -> head.isSplit() && head.apart().contains(id))) {
         return Optional.of(
@@ -407,8 +419,10 @@ public record ClusterCheck(
                 Code.CLUSTER_SPLIT,
                 "%s does not answer, and a backup has seen it with other writes than these members have"
                     .formatted(HashAgreement.nameOf(member)),
-                "on its machine, this tells how to get those writes: fireweed node join. To go on, and lose them: etcdctl member remove "
-                    + Long.toHexString(id)));
+                Advice.of("on its machine, this tells how to get those writes: ")
+                    .runAnywhere("fireweed node join")
+                    .and(". To go on, and lose them: ")
+                    .run("etcdctl member remove " + Long.toHexString(id))));
       }
     }
     return Optional.empty();

@@ -5,6 +5,7 @@ import io.fireweed.archive.catalog.ClusterGenerations;
 import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.compare.GracePeriods;
 import io.fireweed.archive.object.HistoryRecord;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.schema.ClusterId;
@@ -77,7 +78,9 @@ public record ForgottenPlan(Node node, Plan plan) {
             "plan %s would start a second cluster: %s already runs in its place at %s"
                 .formatted(
                     plan.id(), new ClusterId(other.get().clusterId()), other.get().endpoint()),
-            "if that one is not wanted, stop it, and run the command again. To join it instead, first: fireweed recover cancel REPO");
+            Advice.of(
+                    "if that one is not wanted, stop it, and run the command again. To join it instead, first: ")
+                .run("fireweed recover cancel REPO"));
       }
     }
   }
@@ -100,7 +103,8 @@ public record ForgottenPlan(Node node, Plan plan) {
           Code.PLAN_OUTDATED,
           "plan %s restores the history %s, which is gone from the repository"
               .formatted(plan.id(), Bytes.ofUtf8(history)),
-          "for the backups that there are now, first: fireweed recover cancel REPO");
+          Advice.of("for the backups that there are now, first: ")
+              .runAnywhere("fireweed recover cancel REPO"));
     }
     ClusterGeneration own = node.generationOf(plan);
     ClusterGenerations generations = new ClusterGenerations(node.backups().catalog());
@@ -184,8 +188,9 @@ public record ForgottenPlan(Node node, Plan plan) {
         Code.PLAN_OUTDATED,
         "plan %s seems to be left from an earlier outage: another cluster has been backed up since, in history %s up to revision %d"
             .formatted(plan.id(), Bytes.ofUtf8(folder.id()), folder.lastRevision()),
-        "to choose anew, first: fireweed recover cancel REPO. To go on, and lose that cluster's writes, add --plan "
-            + plan.id());
+        Advice.of("to choose anew, first: ")
+            .run("fireweed recover cancel REPO")
+            .and(". To go on, and lose that cluster's writes, add --plan " + plan.id()));
   }
 
   /// Returns whether a backup history began after the plan, or belongs to a cluster that the plan
@@ -211,9 +216,11 @@ public record ForgottenPlan(Node node, Plan plan) {
                       ? AHEAD
                       : "the cluster has been backed up for over %d minutes since"
                           .formatted(GracePeriods.SWITCHOVER.toMinutes())),
-          "to go back all the same, add --plan "
-              + plan.id()
-              + ". For the newest point, first: fireweed recover cancel REPO");
+          Advice.of(
+                  "to go back all the same, add --plan "
+                      + plan.id()
+                      + ". For the newest point, first: ")
+              .run("fireweed recover cancel REPO"));
     }
   }
 
@@ -242,8 +249,11 @@ public record ForgottenPlan(Node node, Plan plan) {
                   plan.id(),
                   String.join(", ", leftOut),
                   isAhead ? AHEAD : "the cluster has been backed up since"),
-          "to ask every machine, first: fireweed recover cancel REPO. To go on, and lose the writes that only their disks hold, add --plan "
-              + plan.id());
+          Advice.of("to ask every machine, first: ")
+              .run("fireweed recover cancel REPO")
+              .and(
+                  ". To go on, and lose the writes that only their disks hold, add --plan "
+                      + plan.id()));
     }
   }
 }

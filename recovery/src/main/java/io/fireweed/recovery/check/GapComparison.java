@@ -8,6 +8,7 @@ import io.fireweed.archive.catalog.Moment;
 import io.fireweed.archive.catalog.UnlinkedHistories;
 import io.fireweed.archive.compare.Lookup;
 import io.fireweed.archive.point.replay.Scratch;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.FailureText;
 import io.fireweed.format.fault.Fault;
@@ -91,7 +92,8 @@ public final class GapComparison {
               Code.CLUSTER_CONTRADICTS_BACKUPS,
               "the running cluster lacks writes of history %s, as after a start from old copies"
                   .formatted(generation.getFirst()),
-              "stop etcd on every machine, and then on each machine: fireweed node recover"));
+              Advice.of("stop etcd on every machine, and then on each machine: ")
+                  .runAnywhere("fireweed node recover")));
     } catch (Fault | IOException failure) {
       if (Lookup.isInterruption(failure)) {
         throw failure;
@@ -103,7 +105,9 @@ public final class GapComparison {
                 Code.SEVERAL_HISTORIES,
                 "the newest backups contradict the older ones of history %s, as after a start from old copies"
                     .formatted(String.join(" or ", earlier)),
-                "see both: fireweed doctor -c FILE; then run this command again with the right one as --history"));
+                Advice.of("see both: ")
+                    .run("fireweed doctor -c FILE")
+                    .and("; then run this command again with the right one as --history")));
       }
       unchecked.accept(
           "the cluster was not compared with the backups before a gap: " + FailureText.of(failure));

@@ -5,6 +5,7 @@ import io.fireweed.archive.catalog.ClusterGenerations;
 import io.fireweed.archive.object.RestoreRecord;
 import io.fireweed.backup.workdir.KeptHead;
 import io.fireweed.format.datadir.MemberDir;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Finding;
 import io.fireweed.format.fault.RefusedException;
@@ -152,8 +153,10 @@ public record JoinCheck(Node node, ClientProbe.Responder serving) {
                 Code.NEWER_WRITES_ELSEWHERE,
                 "the cluster lacks writes of this machine's spool: %s, and this machine has saved revision %d"
                     .formatted(found.get(), kept.revision()),
-                "to read them, copy the content of the spool in %s over a copy of the repository. To join, and lose them, add --directory ignore to: fireweed node join"
-                    .formatted(node.machine().workDir().resolve(kept.job())))
+                Advice.of(
+                        "to read them, copy the content of the spool in %s over a copy of the repository. To join, and lose them, add --directory ignore to: "
+                            .formatted(node.machine().workDir().resolve(kept.job())))
+                    .run("fireweed node join"))
             .refusal();
       }
     }
@@ -439,9 +442,10 @@ public record JoinCheck(Node node, ClientProbe.Responder serving) {
                   new ClusterId(serving.clusterId()),
                   new ClusterId(cluster),
                   here.revision()),
-          "look at them: fireweed ls "
-              + ShellWord.of(node.machine().place().dataDir())
-              + ". To join, and leave them out: fireweed node join --directory ignore");
+          Advice.of("look at them: ")
+              .run("fireweed ls " + ShellWord.of(node.machine().place().dataDir()))
+              .and(". To join, and leave them out: ")
+              .run("fireweed node join --directory ignore"));
     }
   }
 
@@ -451,7 +455,7 @@ public record JoinCheck(Node node, ClientProbe.Responder serving) {
     if (reportsLossesAfterJoin(plan)) {
       return;
     }
-    List<String> missing = MissingWrites.onReturn(node, plan);
+    List<Advice> missing = MissingWrites.onReturn(node, plan);
     if (!missing.isEmpty()) {
       throw new RefusedException(
           Code.DATA_DIR_HAS_MORE_WRITES,
@@ -459,8 +463,10 @@ public record JoinCheck(Node node, ClientProbe.Responder serving) {
               + plan.id()
               + " has not seen"
               + Finding.UNTOUCHED,
-          missing.getFirst()
-              + ". To join, and leave them out: fireweed node join --directory ignore");
+          missing
+              .getFirst()
+              .and(". To join, and leave them out: ")
+              .run("fireweed node join --directory ignore"));
     }
   }
 
@@ -490,9 +496,10 @@ public record JoinCheck(Node node, ClientProbe.Responder serving) {
           "%s does not belong to the running cluster %s but to %s; it cannot be read, and may have writes of its own"
               .formatted(
                   place.dataDir(), new ClusterId(serving.clusterId()), new ClusterId(cluster)),
-          "see what is left: fireweed doctor "
-              + ShellWord.of(place.dataDir())
-              + ". To join, and leave it out: fireweed node join --directory ignore");
+          Advice.of("see what is left: ")
+              .run("fireweed doctor " + ShellWord.of(place.dataDir()))
+              .and(". To join, and leave it out: ")
+              .run("fireweed node join --directory ignore"));
     }
     return revisions.orElse(Revisions.EMPTY);
   }
@@ -519,7 +526,10 @@ public record JoinCheck(Node node, ClientProbe.Responder serving) {
               + " cannot rejoin the cluster at "
               + serving.endpoint()
               + ": it would start as a cluster of one, as after --force-new-cluster or in an old copy",
-          "to join, and lose any writes that it took alone: fireweed node join --directory ignore. To keep those instead, and lose those of the others, stop the others, start this one, and replace them");
+          Advice.of("to join, and lose any writes that it took alone: ")
+              .run("fireweed node join --directory ignore")
+              .and(
+                  ". To keep those instead, and lose those of the others, stop the others, start this one, and replace them"));
     }
   }
 
@@ -529,15 +539,20 @@ public record JoinCheck(Node node, ClientProbe.Responder serving) {
                 ? Code.DATA_DIR_HAS_MORE_WRITES
                 : Code.NEWER_DATA_DIR_NEARBY,
             old.place().dataDir() + " may have writes that the running cluster lacks: " + found,
-            "%s. Or stop etcd on every machine, then on each: fireweed node recover. To join, and lose what only this %s, add --directory ignore to: fireweed node join"
-                .formatted(
-                    old.howToSalvage()
-                        + (old.place().equals(node.machine().place())
-                            ? ""
-                            : ". Then move it to another disk, and run the command again"),
+            old.howToSalvage()
+                .and(
                     old.place().equals(node.machine().place())
-                        ? "directory has"
-                        : "machine's directories have"))
+                        ? ""
+                        : ". Then move it to another disk, and run the command again")
+                .and(". Or stop etcd on every machine, then on each: ")
+                .runAnywhere("fireweed node recover")
+                .and(
+                    ". To join, and lose what only this %s, add --directory ignore to: "
+                        .formatted(
+                            old.place().equals(node.machine().place())
+                                ? "directory has"
+                                : "machine's directories have"))
+                .run("fireweed node join"))
         .refusal();
   }
 }

@@ -2,6 +2,7 @@ package io.fireweed.recovery.check;
 
 import io.fireweed.archive.object.RestoreRecord;
 import io.fireweed.format.datadir.MemberDir;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.FailureText;
@@ -72,7 +73,7 @@ public final class MissingWrites {
 
   /// Lists the writes that a recovered cluster lacks, on a machine that arrives after the recovery
   /// plan has finished.
-  public static List<String> ofLate(Node node, Plan plan, Optional<MemberDir> place)
+  public static List<Advice> ofLate(Node node, Plan plan, Optional<MemberDir> place)
       throws IOException {
     Optional<MissingWrites> late = findLate(node, plan);
     return late.isPresent() ? late.get().all(place) : withoutPoint(node, plan, place);
@@ -80,7 +81,7 @@ public final class MissingWrites {
 
   /// Lists the writes that a recovered cluster lacks, in a data directory that has reappeared after
   /// the recovery and in directories that the operator has moved aside.
-  static List<String> onReturn(Node node, Plan plan) throws IOException {
+  static List<Advice> onReturn(Node node, Plan plan) throws IOException {
     Optional<MissingWrites> late = findLate(node, plan);
     Optional<MemberDir> place = Optional.of(node.machine().place());
     return late.isPresent()
@@ -94,13 +95,15 @@ public final class MissingWrites {
             verdict -> new MissingWrites(node, plan, verdict, node.machine().name(), Arrival.LATE));
   }
 
-  private static List<String> withoutPoint(Node node, Plan plan, Optional<MemberDir> old) {
+  private static List<Advice> withoutPoint(Node node, Plan plan, Optional<MemberDir> old) {
     if (old.isEmpty() || node.options().directory() == NodeOptions.Directory.IGNORE) {
       return List.of();
     }
     return List.of(
-        "the old directory may have other writes than the point of plan %s, which was deleted; %s"
-            .formatted(plan.id(), new LeftoverDirectory(node, old.get()).howToSalvage()));
+        Advice.of(
+                "the old directory may have other writes than the point of plan %s, which was deleted; "
+                    .formatted(plan.id()))
+            .and(new LeftoverDirectory(node, old.get()).howToSalvage()));
   }
 
   public MissingWrites(Node node, Plan plan, Verdict verdict, String memberName, Arrival arrival) {
@@ -116,8 +119,8 @@ public final class MissingWrites {
   /// backups.
   ///
   /// @param place the directory that was this machine's data directory before the recovery
-  public List<String> all(Optional<MemberDir> place) throws IOException {
-    List<String> missing = onDisk(place, _ -> true);
+  public List<Advice> all(Optional<MemberDir> place) throws IOException {
+    List<Advice> missing = onDisk(place, _ -> true);
     long reached = verdict.reachedRevision();
     LocalBackups local = new LocalBackups(node, plan);
     Map<Source, Policy.Check> checks = new EnumMap<>(local.checksAt(reached));
@@ -129,9 +132,9 @@ public final class MissingWrites {
     boolean hasLocalLack =
         lacks.containsKey(Source.WORK_DIRECTORY) || lacks.containsKey(Source.STANDBY);
     if (missing.isEmpty() && !hasLocalLack) {
-      local.findUsers(verdict).ifPresent(missing::add);
+      local.findUsers(verdict).map(Advice::of).ifPresent(missing::add);
     }
-    local.findBeforeBump(verdict).ifPresent(missing::add);
+    local.findBeforeBump(verdict).map(Advice::of).ifPresent(missing::add);
     if (arrival == Arrival.LATE && place.isPresent()) {
       findUnknownToPlan(place.get()).ifPresent(missing::add);
     }
@@ -139,8 +142,12 @@ public final class MissingWrites {
         .findSavedBeyondPoint()
         .map(
             saved ->
-                "the old cluster has been backed up since the point %d was fixed; see its writes with: fireweed diff REPO@rev:%1$d REPO@rev:%d --history %s"
-                    .formatted(reached, saved, ShellWord.of(plan.opening().history())))
+                Advice.of(
+                        "the old cluster has been backed up since the point %d was fixed; see its writes with: "
+                            .formatted(reached))
+                    .run(
+                        "fireweed diff REPO@rev:%d REPO@rev:%d --history %s"
+                            .formatted(reached, saved, ShellWord.of(plan.opening().history()))))
         .ifPresent(missing::add);
     lacks.values().forEach(lack -> missing.add(lack.text()));
     return missing;
@@ -149,7 +156,7 @@ public final class MissingWrites {
   /// Returns a note if this member's log ends with entries that a later leader did not have. Most
   /// elections discard such entries, so they are no loss. But an election among members that run on
   /// old copies looks the same.
-  public Optional<String> findReplacedEnd(Optional<MemberDir> place) throws IOException {
+  public Optional<Advice> findReplacedEnd(Optional<MemberDir> place) throws IOException {
     Report own = plan.reports().get(memberName);
     Report source = plan.reports().get(verdict.source());
     if (place.isEmpty() || own == null || source == null) {
@@ -161,13 +168,14 @@ public final class MissingWrites {
     }
     MemberDir kept = place.get();
     return Optional.of(
-        "this log ends with writes that a later leader did not have, and they are left out. They were not acknowledged, unless other members ran on old copies; if so, "
-            + new LeftoverDirectory(node, kept).howToSalvage());
+        Advice.of(
+                "this log ends with writes that a later leader did not have, and they are left out. They were not acknowledged, unless other members ran on old copies; if so, ")
+            .and(new LeftoverDirectory(node, kept).howToSalvage()));
   }
 
   /// A recovery plan that goes back in time gives up only the writes that its operator could know
   /// of. A member whose machine took no part in the plan may have accepted more writes since.
-  private Optional<String> findUnknownToPlan(MemberDir place) throws IOException {
+  private Optional<Advice> findUnknownToPlan(MemberDir place) throws IOException {
     Optional<Long> cluster =
         old.findCluster(Optional.of(place)).filter(plan.opening().oldClusters()::contains);
     if (plan.opening().at().isEmpty()
@@ -202,11 +210,12 @@ public final class MissingWrites {
     return Optional.empty();
   }
 
-  private String describeLoss(MemberDir place, String text) {
-    return "the old directory " + text + "; " + new LeftoverDirectory(node, place).howToSalvage();
+  private Advice describeLoss(MemberDir place, String text) {
+    return Advice.of("the old directory " + text + "; ")
+        .and(new LeftoverDirectory(node, place).howToSalvage());
   }
 
-  private List<String> onDisk(Optional<MemberDir> place, Predicate<MemberDir> counts)
+  private List<Advice> onDisk(Optional<MemberDir> place, Predicate<MemberDir> counts)
       throws IOException {
     List<MemberDir> others = new ArrayList<>();
     if (old.isWanted()) {
@@ -216,7 +225,7 @@ public final class MissingWrites {
         }
       }
     }
-    List<String> missing = new ArrayList<>();
+    List<Advice> missing = new ArrayList<>();
     if (old.counts(place)) {
       MemberDir own = place.orElseThrow();
       findLossIn(own, needsComparison(own)).ifPresent(missing::add);
@@ -235,7 +244,7 @@ public final class MissingWrites {
   /// Looks for missing writes in another member's directory, which may have been rescued to this
   /// machine. Such a directory matters only if it is ahead of the restore point, because its own
   /// machine may have reported the same writes.
-  private Optional<String> findOfOtherMember(MemberDir other) throws IOException {
+  private Optional<Advice> findOfOtherMember(MemberDir other) throws IOException {
     if (NearbyDirectories.findTag(other).isPresent() || hasQuorumOfLogs()) {
       return Optional.empty();
     }
@@ -250,12 +259,10 @@ public final class MissingWrites {
     return findRevisionBetween(other, reached, verdict.startRevision())
         .map(
             revision ->
-                "a directory of %s lies here at revision %d, beyond the point %d; %s"
-                    .formatted(
-                        member.get().name(),
-                        revision,
-                        reached,
-                        new LeftoverDirectory(node, other).howToSalvage()));
+                Advice.of(
+                        "a directory of %s lies here at revision %d, beyond the point %d; "
+                            .formatted(member.get().name(), revision, reached))
+                    .and(new LeftoverDirectory(node, other).howToSalvage()));
   }
 
   private Optional<Peer> findOldVoterOf(MemberDir place) throws IOException {
@@ -290,7 +297,7 @@ public final class MissingWrites {
     return bothExist && Files.isSameFile(one.memberDir(), other.memberDir());
   }
 
-  private Optional<String> findLossIn(MemberDir place, boolean isToCompare) throws IOException {
+  private Optional<Advice> findLossIn(MemberDir place, boolean isToCompare) throws IOException {
     Plan first = firstReplacingPlan(place);
     boolean isOfThisPlan = first.id().equals(plan.id());
     Optional<String> found =

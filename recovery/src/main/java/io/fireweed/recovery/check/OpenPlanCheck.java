@@ -1,5 +1,6 @@
 package io.fireweed.recovery.check;
 
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Finding;
 import io.fireweed.format.fault.RefusedException;
@@ -37,7 +38,8 @@ public record OpenPlanCheck(Node node, long cluster) {
     if (node.options().directory() == NodeOptions.Directory.ASK) {
       new MovedAside(node)
           .requireNoneNewer(
-              "Or run the command again with --directory use, which loses the writes that only that holds");
+              Advice.of(
+                  "Or run the command again with --directory use, which loses the writes that only that holds"));
     }
   }
 
@@ -118,14 +120,20 @@ public record OpenPlanCheck(Node node, long cluster) {
       throw endThePlan(
           lone.get()
               .withHint(
-                  lone.get().hint()
-                      + ". To join that one all the same, and lose the writes that only the others have, add --accept-other-history to node join"));
+                  lone.get()
+                      .hint()
+                      .and(
+                          ". To join that one all the same, and lose the writes that only the others have, add --accept-other-history to node join")));
     }
   }
 
   private static RefusedException endThePlan(Finding finding) {
     return new RefusedException(
-        finding.withHint("end the open plan: fireweed recover cancel REPO; " + finding.hint()));
+        finding.withHint(
+            Advice.of("end the open plan: ")
+                .run("fireweed recover cancel REPO")
+                .and("; ")
+                .and(finding.hint())));
   }
 
   public boolean isSaved() {

@@ -13,6 +13,7 @@ import io.fireweed.format.bbolt.ReadTx;
 import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.disk.LocalDisk;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.FailureText;
 import io.fireweed.format.fault.Fault;
@@ -79,8 +80,13 @@ import java.util.stream.Stream;
 /// quorum, `node start` stops it again.
 public final class StartCheck {
   private static final Disk DISK = new LocalDisk();
-  private static final String INSTEAD_OF_OLD_COPY =
-      "if most members have their own directories, start those first, then here: fireweed node join. If not, on each machine: fireweed node recover. To start it all the same, and maybe lose writes: fireweed node start --accept-other-history";
+  private static final Advice INSTEAD_OF_OLD_COPY =
+      Advice.of("if most members have their own directories, start those first, then here: ")
+          .run("fireweed node join")
+          .and(". If not, on each machine: ")
+          .runAnywhere("fireweed node recover")
+          .and(". To start it all the same, and maybe lose writes: ")
+          .run("fireweed node start --accept-other-history");
 
   private final Node node;
   private Optional<List<Peer>> knownVoters = Optional.empty();
@@ -228,7 +234,9 @@ public final class StartCheck {
               "cannot compare this directory with the servers at %s, because their TLS handshake fails; one may have been forced, and have later writes"
                   .formatted(
                       running.stream().map(Endpoint::toString).collect(Collectors.joining(", "))),
-              "correct cluster.tls or their certificates, and run the command again. To start it all the same, and maybe lose writes: fireweed node start --accept-other-history")
+              Advice.of(
+                      "correct cluster.tls or their certificates, and run the command again. To start it all the same, and maybe lose writes: ")
+                  .run("fireweed node start --accept-other-history"))
           .refusal();
     }
   }
@@ -362,9 +370,15 @@ public final class StartCheck {
               "%s belongs to cluster %s, whose place a restored cluster has taken"
                   .formatted(node.machine().place().dataDir(), new ClusterId(cluster)),
               own.isEmpty()
-                  ? "only the other repository knows that; run the command " + other.switching()
-                  : "bring this machine in with: fireweed node join. If the restored one was a rehearsal: fireweed node start --history "
-                      + Collections.max(own, Comparator.comparingLong(Folder::lastRevision)).id())
+                  ? Advice.of(
+                      "only the other repository knows that; run the command " + other.switching())
+                  : Advice.of("bring this machine in with: ")
+                      .run("fireweed node join")
+                      .and(". If the restored one was a rehearsal: ")
+                      .run(
+                          "fireweed node start --history "
+                              + Collections.max(own, Comparator.comparingLong(Folder::lastRevision))
+                                  .id()))
           .refusal();
     }
   }
@@ -418,7 +432,12 @@ public final class StartCheck {
               "%s belongs to cluster %s, and does not continue the backups: %s"
                   .formatted(
                       node.machine().place().dataDir(), new ClusterId(cluster), against.get()),
-              "if the cluster of the backups runs: fireweed node join. If it is lost, on each machine: fireweed node recover. To start this one all the same, and give up what only the backups have: fireweed node start --accept-other-history")
+              Advice.of("if the cluster of the backups runs: ")
+                  .run("fireweed node join")
+                  .and(". If it is lost, on each machine: ")
+                  .runAnywhere("fireweed node recover")
+                  .and(". To start this one all the same, and give up what only the backups have: ")
+                  .run("fireweed node start --accept-other-history"))
           .refusal();
     }
   }
@@ -452,9 +471,13 @@ public final class StartCheck {
               node.machine().place().dataDir()
                   + " would start as a cluster of one: "
                   + lone.get().message(),
-              "if the others have a quorum, this replaces it, and loses the writes that only it has: fireweed node join --directory ignore. If not, "
-                  + lone.get().hint()
-                  + ". To go on alone, and lose the writes that only the others have: fireweed node start --accept-other-history")
+              Advice.of(
+                      "if the others have a quorum, this replaces it, and loses the writes that only it has: ")
+                  .run("fireweed node join --directory ignore")
+                  .and(". If not, ")
+                  .and(lone.get().hint())
+                  .and(". To go on alone, and lose the writes that only the others have: ")
+                  .run("fireweed node start --accept-other-history"))
           .refusal();
     }
   }
@@ -476,7 +499,8 @@ public final class StartCheck {
   private void requireNoNewerDirectory() throws IOException {
     new MovedAside(node)
         .requireNoneNewer(
-            "To start this one all the same, and give up what only that has: fireweed node start --accept-other-history");
+            Advice.of("To start this one all the same, and give up what only that has: ")
+                .run("fireweed node start --accept-other-history"));
   }
 
   private void requireNothingSpooled(long cluster) throws IOException {
@@ -594,7 +618,12 @@ public final class StartCheck {
               Code.DATA_DIR_OUTDATED,
               "%s is outdated: the last backup saw only %s, so %s was removed, as by --force-new-cluster, and may lack the writes since"
                   .formatted(node.machine().place().dataDir(), String.join(", ", last), name),
-              "start those, then here: fireweed node join. If they are lost, on each machine: fireweed node recover. If it was added again, or to give up their writes: fireweed node start --accept-other-history")
+              Advice.of("start those, then here: ")
+                  .run("fireweed node join")
+                  .and(". If they are lost, on each machine: ")
+                  .runAnywhere("fireweed node recover")
+                  .and(". If it was added again, or to give up their writes: ")
+                  .run("fireweed node start --accept-other-history"))
           .refusal();
     }
   }
@@ -610,7 +639,13 @@ public final class StartCheck {
               Code.DATA_DIR_DAMAGED,
               "the log in %s is damaged (%s), and etcd could drop writes if it started"
                   .formatted(place.walDir(), reason),
-              "if the cluster runs, or the other members can start it, replace this one: fireweed node join --directory ignore. If not, on each machine: fireweed node recover. To start it all the same, and maybe lose writes: fireweed node start --accept-other-history")
+              Advice.of(
+                      "if the cluster runs, or the other members can start it, replace this one: ")
+                  .run("fireweed node join --directory ignore")
+                  .and(". If not, on each machine: ")
+                  .runAnywhere("fireweed node recover")
+                  .and(". To start it all the same, and maybe lose writes: ")
+                  .run("fireweed node start --accept-other-history"))
           .refusal();
     }
     if (misfit instanceof DbOperations.Misfit.OtherDb(String reason)) {
@@ -618,9 +653,17 @@ public final class StartCheck {
               Code.DATA_DIR_DAMAGED,
               "%s does not match the log in %s: %s, as after a restore beside the old log"
                   .formatted(place.db(), place.walDir(), reason),
-              "if the cluster runs: fireweed node join. If not, move %s to another disk and keep the log, which may have the newest writes; then on each machine: fireweed node recover. To start it all the same, and maybe lose writes: fireweed node start --accept-other-history"
-                  .formatted(
-                      place.equals(MemberDir.of(place.dataDir())) ? place.db() : place.memberDir()))
+              Advice.of("if the cluster runs: ")
+                  .run("fireweed node join")
+                  .and(
+                      ". If not, move %s to another disk and keep the log, which may have the newest writes; then on each machine: "
+                          .formatted(
+                              place.equals(MemberDir.of(place.dataDir()))
+                                  ? place.db()
+                                  : place.memberDir()))
+                  .runAnywhere("fireweed node recover")
+                  .and(". To start it all the same, and maybe lose writes: ")
+                  .run("fireweed node start --accept-other-history"))
           .refusal();
     }
   }
@@ -631,7 +674,7 @@ public final class StartCheck {
               Code.DATA_DIR_OUTDATED,
               "%s has another raft log than the cluster at %s, as after etcdutl snapshot restore; it could win an election, and undo the writes since"
                   .formatted(node.machine().place().dataDir(), serving.endpoint()),
-              "replace this member: fireweed node join")
+              Advice.of("replace this member: ").run("fireweed node join"))
           .refusal();
     }
   }

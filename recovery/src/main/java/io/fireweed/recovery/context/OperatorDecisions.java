@@ -1,5 +1,6 @@
 package io.fireweed.recovery.context;
 
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.text.ListText;
@@ -116,7 +117,9 @@ public record OperatorDecisions(
       throw new RefusedException(
           Code.WRONG_MEMBERS,
           "--without leaves no member that can start the new cluster",
-          "for other members or another founder: fireweed recover cancel REPO, then a new plan");
+          Advice.of("for other members or another founder: ")
+              .run("fireweed recover cancel REPO")
+              .and(", then a new plan"));
     }
   }
 
@@ -140,7 +143,11 @@ public record OperatorDecisions(
           Code.PLAN_ALREADY_DECIDED,
           "--without leaves no quorum of %s, which the plan has already fixed as the new voters"
               .formatted(String.join(", ", voters)),
-          "end it: fireweed recover cancel REPO; then on each machine, with --lost and --without, which loses the writes that only those disks hold: fireweed node recover");
+          Advice.of("end it: ")
+              .run("fireweed recover cancel REPO")
+              .and(
+                  "; then on each machine, with --lost and --without, which loses the writes that only those disks hold: ")
+              .runAnywhere("fireweed node recover"));
     }
     if (uncommitted == UncommittedTail.DROP && !plan.has(Step.DROP, "")) {
       if (plan.findVerdict()

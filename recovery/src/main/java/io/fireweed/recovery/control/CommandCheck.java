@@ -171,7 +171,8 @@ public record CommandCheck(Machine machine, Optional<RunningMember> process) {
         .map(
             flaw ->
                 flaw.withHint(
-                    flaw.hint() + ". If it is right, stop the member yourself before a recovery"));
+                    flaw.hint()
+                        .and(". If it is right, stop the member yourself before a recovery")));
   }
 
   private static Optional<Finding> flaw(String setting, String mistake) {

@@ -1,6 +1,7 @@
 package io.fireweed.recovery.control;
 
 import io.fireweed.format.disk.Disk;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.fault.UnavailableException;
@@ -78,7 +79,7 @@ public final class MachineClients implements Clients {
         throw new UnavailableException(
             Code.COMMAND_FAILED,
             "etcd runs, but its clients may not: clients.start " + failure.get(),
-            "correct it; then: fireweed node start");
+            Advice.of("correct it; then: ").run("fireweed node start"));
       }
       files.delete(STOPPED);
       hasRunStop = false;

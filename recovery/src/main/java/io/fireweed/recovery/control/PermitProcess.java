@@ -1,6 +1,7 @@
 package io.fireweed.recovery.control;
 
 import io.fireweed.format.disk.Disk;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Finding;
 import io.fireweed.format.fault.RefusedException;
@@ -63,7 +64,9 @@ final class PermitProcess implements MemberProcess {
                     new Finding(
                             Code.DATA_DIR_EMPTY,
                             "cannot start %s: its volume has no member".formatted(machine.name()),
-                            "the pod joins or founds its cluster by itself; see what it waits for: fireweed status")
+                            Advice.of(
+                                    "the pod joins or founds its cluster by itself; see what it waits for: ")
+                                .run("fireweed status"))
                         .refusal());
     PodNote.HOLD.delete(files);
     if (!permit.isFor(member)) {

@@ -3,6 +3,7 @@ package io.fireweed.recovery.control;
 import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.disk.FileOwner;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.FailureText;
 import io.fireweed.format.fault.Finding;
@@ -248,7 +249,9 @@ final class ShellProcess implements MemberProcess {
             "member.start has run, but no member is running on "
                 + machine.place().dataDir()
                 + start.output(),
-            "see its log (journalctl -u etcd), check its --data-dir and the owner of that; then run the command again. If the directory is damaged, this replaces it, and loses the writes that only it has: fireweed node join --directory ignore");
+            Advice.of(
+                    "see its log (journalctl -u etcd), check its --data-dir and the owner of that; then run the command again. If the directory is damaged, this replaces it, and loses the writes that only it has: ")
+                .run("fireweed node join --directory ignore"));
       }
     }
   }

@@ -14,6 +14,7 @@ import io.fireweed.format.disk.AtomicFile;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.disk.DiskFile;
 import io.fireweed.format.disk.FileOwner;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.FailureText;
@@ -315,7 +316,8 @@ public final class DiskDirectories implements Directories {
           Code.WRONG_SETTING,
           "cannot replace this member's files: member.wal-dir %s is inside %s, or contains it"
               .formatted(place.walDir(), place.memberDir()),
-          "restore this member by hand: fireweed restore REPO@latest --members MEMBERS --output-dir NEW");
+          Advice.of("restore this member by hand: ")
+              .run("fireweed restore REPO@latest --members MEMBERS --output-dir NEW"));
     }
     long size = Math.max(dbBytes, disk.exists(place.db()) ? Files.size(place.db()) : 0);
     Map<Long, Long> needed = new HashMap<>();

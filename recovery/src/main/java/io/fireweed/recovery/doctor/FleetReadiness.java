@@ -1,6 +1,7 @@
 package io.fireweed.recovery.doctor;
 
 import io.fireweed.archive.catalog.Catalog;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Finding;
 import io.fireweed.format.text.Humanize;
@@ -56,7 +57,7 @@ public final class FleetReadiness {
               new Finding(
                   Code.BACKUPS_NOT_FOUND,
                   "there are no backups yet of " + ListText.ofFirst(unsaved),
-                  "see why with: fireweed status -c FILE")));
+                  Advice.of("see why with: ").run("fireweed status -c FILE"))));
     }
     return items;
   }

@@ -23,6 +23,7 @@ import io.fireweed.backup.connect.MemberListing;
 import io.fireweed.backup.job.BackupHints;
 import io.fireweed.backup.workdir.Spool;
 import io.fireweed.format.disk.LocalDisk;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.FailureText;
 import io.fireweed.format.fault.Fault;
@@ -96,7 +97,7 @@ public final class Readiness {
   private final Machine machine;
   private final Repository repository;
   private final OtherRepository other;
-  private final UnaryOperator<String> hintForOther;
+  private final UnaryOperator<Advice> hintForOther;
   private final FileSelection files;
   private final InstantSource clock;
   private final Instant now;
@@ -127,7 +128,7 @@ public final class Readiness {
 
   /// The result of one check.
   public record Item(
-      Part part, State state, Optional<Code> code, String message, Optional<String> next) {
+      Part part, State state, Optional<Code> code, String message, Optional<Advice> next) {
     public static Item ok(Part part, String message) {
       return new Item(part, State.OK, Optional.empty(), message, Optional.empty());
     }
@@ -157,7 +158,7 @@ public final class Readiness {
       Machine machine,
       Repository repository,
       OtherRepository other,
-      UnaryOperator<String> hintForOther,
+      UnaryOperator<Advice> hintForOther,
       FileSelection files,
       InstantSource clock) {
     this.other = other;
@@ -277,7 +278,9 @@ public final class Readiness {
                       new UnavailableException(
                           Code.NO_QUORUM,
                           "no quorum answered in time, so the settings cannot be compared with the cluster",
-                          "try again if the machine is overloaded, and check the configured endpoints and certificates; if the quorum is lost for good, on each machine: fireweed node recover"));
+                          Advice.of(
+                                  "try again if the machine is overloaded, and check the configured endpoints and certificates; if the quorum is lost for good, on each machine: ")
+                              .runAnywhere("fireweed node recover")));
       MemberListing seen =
           new MemberListing(
               serving.clusterId(),
@@ -333,13 +336,13 @@ public final class Readiness {
           () -> {
             // It fails if the members that answer have different keys.
             if (HashAgreement.check(probe, id -> id == serving.clusterId(), _ -> List.of())
-                instanceof HashAgreement.Result.Pending(_, String what)) {
+                instanceof HashAgreement.Result.Pending(_, Advice what)) {
               add(
                   Part.CLUSTER,
                   State.WARNING,
                   new Finding(
                       Code.CHECK_SKIPPED,
-                      "the keys of the members were not compared: still waiting " + what,
+                      "the keys of the members were not compared: still waiting " + what.text(),
                       "run the command again"));
             }
           });
@@ -356,7 +359,10 @@ public final class Readiness {
             new Finding(
                 Code.MEMBER_NOT_READY,
                 "no answer from " + String.join(", ", silent),
-                "on their machines: fireweed node start; one whose disk is lost is replaced there: fireweed node join"));
+                Advice.of("on their machines: ")
+                    .run("fireweed node start")
+                    .and("; one whose disk is lost is replaced there: ")
+                    .runAnywhere("fireweed node join")));
       } else if (items.stream().noneMatch(item -> item.part() == Part.CLUSTER)) {
         ok(
             Part.CLUSTER,
@@ -431,7 +437,9 @@ public final class Readiness {
                   add(
                       Part.CLUSTER,
                       State.WARNING,
-                      found.withHint("if they are right, back up: fireweed backup -c FILE")));
+                      found.withHint(
+                          Advice.of("if they are right, back up: ")
+                              .run("fireweed backup -c FILE"))));
       case ClusterCheck.Unknown _ ->
           add(
               Part.CLUSTER,
@@ -537,7 +545,10 @@ public final class Readiness {
                     new Finding(
                         Code.RECOVERY_IN_PROGRESS,
                         "plan " + open.id() + " is still open, and a recovery would follow it",
-                        "see it: fireweed recover status REPO; if it is not wanted: fireweed recover cancel REPO")));
+                        Advice.of("see it: ")
+                            .run("fireweed recover status REPO")
+                            .and("; if it is not wanted: ")
+                            .run("fireweed recover cancel REPO"))));
     Optional<ReplacedBackups> here = ReplacedBackups.find(catalog, plans.cluster(), now);
     (here.isPresent()
             ? here
@@ -566,7 +577,8 @@ public final class Readiness {
         add(
             Part.BACKUPS,
             State.FAILED,
-            new Finding(problem.code(), problem.text(), "see: fireweed points REPO"));
+            new Finding(
+                problem.code(), problem.text(), Advice.of("see: ").run("fireweed points REPO")));
       }
     }
     List<ObjectName> bases =
@@ -597,7 +609,10 @@ public final class Readiness {
                   add(
                       Part.BACKUPS,
                       State.FAILED,
-                      new Finding(Code.WRITES_MISSING, loss, "see: fireweed verify REPO")));
+                      new Finding(
+                          Code.WRITES_MISSING,
+                          loss.text(),
+                          Advice.of("see: ").run("fireweed verify REPO"))));
       ok(
           Part.KEYS,
           isEncrypted ? "the identity opens the newest point" : "the backups are not encrypted");
@@ -642,7 +657,7 @@ public final class Readiness {
             new Finding(
                 wrong.code(),
                 "on the machine " + wrong.machine() + ": " + wrong.text(),
-                "on that machine: fireweed doctor -c FILE"));
+                Advice.of("on that machine: ").runAnywhere("fireweed doctor -c FILE")));
       }
     }
     for (Clocks.Skew skew : recent.skews()) {
@@ -671,7 +686,8 @@ public final class Readiness {
               "there is no recent backup from "
                   + String.join(", ", unseen)
                   + ", so the settings and the access to the repository are unchecked there",
-              "set member: on each of them, and run there: fireweed backup"));
+              Advice.of("set member: on each of them, and run there: ")
+                  .runAnywhere("fireweed backup")));
     }
     List<String> founders =
         Stream.concat(
@@ -716,7 +732,7 @@ public final class Readiness {
       throw new RefusedException(
           Code.FILES_NOT_SAVED,
           "no files are saved: the setting files needs an encrypted repository, and the configuration has no recipients",
-          "make a new one: fireweed init NEW_REPO --encrypt");
+          Advice.of("make a new one: ").run("fireweed init NEW_REPO --encrypt"));
     }
     FileSet here = FileSet.of(files);
     here.lacks()
@@ -739,7 +755,7 @@ public final class Readiness {
       throw new NotFoundException(
           Code.FILES_NOT_SAVED,
           "the repository has no files of this machine",
-          "save them: fireweed backup -c FILE");
+          Advice.of("save them: ").run("fireweed backup -c FILE"));
     }
     StoredSet newest = own.get().newest();
     if (keys.hasIdentity()) {
@@ -753,7 +769,7 @@ public final class Readiness {
               Code.FILES_NOT_SAVED,
               "the files here are not those that were last saved, at "
                   + newest.name().timeOrEpoch(),
-              "save them: fireweed backup -c FILE"));
+              Advice.of("save them: ").run("fireweed backup -c FILE")));
     } else if (here.lacks().isEmpty()) {
       ok(Part.FILES, "those of this machine are saved as they are");
     }
@@ -776,7 +792,8 @@ public final class Readiness {
                 : "etcd's manifest lacks "
                     + StaticPods.NEVER_FOUNDING
                     + ": on a blank disk it would found an empty cluster",
-            "on one machine after the other, since it may restart etcd: fireweed init --kubeadm --guard"));
+            Advice.of("on one machine after the other, since it may restart etcd: ")
+                .run("fireweed init --kubeadm --guard")));
   }
 
   private void examineGuard(Optional<Catalog> catalog) throws IOException {

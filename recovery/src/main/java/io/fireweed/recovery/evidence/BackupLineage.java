@@ -9,6 +9,7 @@ import io.fireweed.archive.object.SeenMembers;
 import io.fireweed.backup.job.BackupHints;
 import io.fireweed.backup.job.RecoveryRecords;
 import io.fireweed.backup.workdir.KeptHead;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Finding;
 import io.fireweed.format.fault.UnavailableException;
@@ -60,7 +61,7 @@ public record BackupLineage(
 
     /// The running cluster does not continue the backups. The finding says why, and what to do.
     record Breaks(Finding finding) implements Result {
-      Breaks(Code code, String message, String hint) {
+      Breaks(Code code, String message, Advice hint) {
         this(new Finding(code, message, hint));
       }
     }
@@ -178,7 +179,8 @@ public record BackupLineage(
           Code.CLUSTER_CONTRADICTS_BACKUPS,
           "cluster %s at %s was restored from the other repository, and is unknown in this one"
               .formatted(new ClusterId(serving.clusterId()), serving.endpoint()),
-          "run the command " + other.switching() + ", or first: fireweed backup");
+          Advice.of("run the command " + other.switching() + ", or first: ")
+              .run("fireweed backup"));
     }
     if (!(own instanceof Result.Continues)) {
       return own;
@@ -369,8 +371,10 @@ public record BackupLineage(
                 new ClusterId(serving.clusterId()),
                 serving.endpoint(),
                 String.join(", ", contending)),
-        "see them: fireweed points REPO; then run this command again with the right one as --history. Or, "
-            + BackupHints.ACCEPT);
+        Advice.of("see them: ")
+            .run("fireweed points REPO")
+            .and("; then run this command again with the right one as --history. Or, ")
+            .and(BackupHints.ACCEPT));
   }
 
   private static Result breaks(ClientProbe.Responder serving, long revision, String why) {
@@ -378,9 +382,11 @@ public record BackupLineage(
         Code.CLUSTER_CONTRADICTS_BACKUPS,
         "cluster %s at %s, at revision %d, does not continue the backups: %s"
             .formatted(new ClusterId(serving.clusterId()), serving.endpoint(), revision, why),
-        "to get the cluster of the backups, stop etcd on every machine first, at least on those of "
-            + String.join(", ", Peer.names(serving.voters()))
-            + "; what it has written stays only in its directories. Then on each machine: fireweed node recover");
+        Advice.of(
+                "to get the cluster of the backups, stop etcd on every machine first, at least on those of "
+                    + String.join(", ", Peer.names(serving.voters()))
+                    + "; what it has written stays only in its directories. Then on each machine: ")
+            .runAnywhere("fireweed node recover"));
   }
 
   GenerationChoice choice() {

@@ -2,6 +2,7 @@ package io.fireweed.recovery.evidence;
 
 import io.fireweed.archive.rows.Ancestry;
 import io.fireweed.format.datadir.MemberDir;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.text.ShellWord;
 import io.fireweed.format.wal.WalMetadata;
 import io.fireweed.recovery.context.DbOperations;
@@ -101,22 +102,21 @@ public record LeftoverDirectory(Node node, MemberDir place) {
     };
   }
 
-  public String howToSalvage() {
+  public Advice howToSalvage() {
     return howToSalvage(place);
   }
 
-  static String howToSalvage(MemberDir place) {
+  static Advice howToSalvage(MemberDir place) {
     String word = ShellWord.of(place.dataDir());
     if (place.dataDir().equals(place.memberDir())) {
-      return "move "
-          + word
-          + " into a new folder as member, and get its writes from that with fireweed salvage";
+      return Advice.of(
+          "move "
+              + word
+              + " into a new folder as member, and get its writes from that with fireweed salvage");
     }
     boolean hasDefaultWalDir = place.equals(MemberDir.of(place.dataDir()));
     String walFlag = hasDefaultWalDir ? "" : " --wal-dir " + ShellWord.of(place.walDir());
-    return "get its writes with: fireweed salvage "
-        + word
-        + walFlag
-        + " --uncommitted keep --output FILE";
+    return Advice.of("get its writes with: ")
+        .run("fireweed salvage " + word + walFlag + " --uncommitted keep --output FILE");
   }
 }

@@ -6,6 +6,7 @@ import io.fireweed.archive.object.RestoreRecord;
 import io.fireweed.archive.rows.Users;
 import io.fireweed.archive.standby.StandbyPoint;
 import io.fireweed.backup.workdir.KeptHead;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.recovery.context.Node;
 import io.fireweed.recovery.context.NodeOptions;
@@ -48,7 +49,7 @@ public record LocalBackups(Node node, Plan plan) {
   /// The recovery is refused instead if the machine has no data directory that may hold those
   /// writes, unless the operator has passed `--directory`.
   public Optional<Lack> findForReport(BackupView.Saved saved) throws IOException {
-    if (StoredSentences.mayConcernRevisions(saved.losses())
+    if (StoredSentences.mayConcernRevisions(saved.losses().stream().map(Advice::text).toList())
         || node.options().access() != NodeOptions.Access.SHARED) {
       return Optional.empty();
     }
@@ -64,14 +65,15 @@ public record LocalBackups(Node node, Plan plan) {
         .findFirst();
   }
 
-  private String hintFor(Lack lack, long revision) throws IOException {
+  private Advice hintFor(Lack lack, long revision) throws IOException {
     OtherRepository other = node.backups().other();
     return (other.revision() > revision
-            ? "the other repository has more: fireweed recover cancel REPO; then this command on every machine "
-                + other.switching()
-            : "correct repository: if it names an old copy, or mount its disk")
-        + ". To go on without those writes, run the command again with --directory use"
-        + (lack.advice().isEmpty() ? "" : ". Or, " + lack.advice());
+            ? Advice.of("the other repository has more: ")
+                .run("fireweed recover cancel REPO")
+                .and("; then this command on every machine " + other.switching())
+            : Advice.of("correct repository: if it names an old copy, or mount its disk"))
+        .and(". To go on without those writes, run the command again with --directory use")
+        .and(lack.advice().isEmpty() ? Advice.NONE : Advice.of(". Or, ").and(lack.advice()));
   }
 
   /// Later writes in the standby are reported only if the work directory does not show missing
@@ -197,7 +199,7 @@ public record LocalBackups(Node node, Plan plan) {
             kept.revision(),
             "this machine has backed up revision %d, and the repository ends at %d"
                 .formatted(kept.revision(), revision),
-            ""));
+            Advice.NONE));
   }
 
   private Optional<KeptHead> findLastOwnBackup() throws IOException {

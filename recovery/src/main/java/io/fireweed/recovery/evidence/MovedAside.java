@@ -3,6 +3,7 @@ package io.fireweed.recovery.evidence;
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.object.RestoreRecord;
 import io.fireweed.format.datadir.MemberDir;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.FailureText;
 import io.fireweed.format.fault.Fault;
@@ -69,7 +70,7 @@ public record MovedAside(Node node) {
   /// data directory lacks.
   ///
   /// @param overruling the hint that tells the operator how to start the member anyway
-  public void requireNoneNewer(String overruling) throws IOException {
+  public void requireNoneNewer(Advice overruling) throws IOException {
     Directories directories = node.directories();
     Optional<WalMetadata> own = directories.findWholeIdentity();
     if (own.isEmpty() || directories.isInUse()) {
@@ -86,15 +87,17 @@ public record MovedAside(Node node) {
                         new ClusterId(own.get().clusterId()),
                         other.dataDir(),
                         more.get()),
-                "move that one back; or %s. Then move it to another disk. %s"
-                    .formatted(new LeftoverDirectory(node, other).howToSalvage(), overruling))
+                Advice.of("move that one back; or ")
+                    .and(new LeftoverDirectory(node, other).howToSalvage())
+                    .and(". Then move it to another disk. ")
+                    .and(overruling))
             .refusal();
       }
     }
     requireNoLaterDb(overruling);
   }
 
-  private void requireNoLaterDb(String overruling) throws IOException {
+  private void requireNoLaterDb(Advice overruling) throws IOException {
     MemberDir place = node.directories().place();
     Optional<StrayDb> stray = node.directories().findStray(node.directories().findVoters(place));
     if (stray.isEmpty()) {
@@ -106,8 +109,11 @@ public record MovedAside(Node node) {
               Code.NEWER_DATA_DIR_NEARBY,
               "%s does not have the newest db of this member: %s is further, at revision %d"
                   .formatted(place.dataDir(), stray.get().file(), stray.get().revision()),
-              "if other members have that revision, start them first. If not, on each machine: fireweed node recover. "
-                  + overruling)
+              Advice.of(
+                      "if other members have that revision, start them first. If not, on each machine: ")
+                  .runAnywhere("fireweed node recover")
+                  .and(". ")
+                  .and(overruling))
           .refusal();
     }
   }

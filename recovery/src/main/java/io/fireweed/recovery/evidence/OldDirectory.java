@@ -3,6 +3,7 @@ package io.fireweed.recovery.evidence;
 import io.fireweed.archive.object.RestoreRecord;
 import io.fireweed.backup.job.RecoveryRecords;
 import io.fireweed.format.datadir.MemberDir;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.schema.ClusterId;
@@ -139,7 +140,9 @@ public final class OldDirectory {
           Code.PLAN_OUTDATED,
           "plan %s has not read %s, which may have the newest writes"
               .formatted(plan.id(), kept.orElseThrow().dataDir()),
-          "the next plan reads it: fireweed recover cancel REPO; then this command on each machine");
+          Advice.of("the next plan reads it: ")
+              .run("fireweed recover cancel REPO")
+              .and("; then this command on each machine"));
     }
   }
 
@@ -241,10 +244,14 @@ public final class OldDirectory {
                 + report.logEnd()
                 + ": the old member has run since, or its disk was not there",
             plan.findClusterId().filter(node.backups().catalog()::hasBackupsOf).isPresent()
-                ? "the new cluster has backups by now, so a new plan would lack that disk too; "
-                    + LeftoverDirectory.howToSalvage(node.machine().place())
-                    + ". To go on, and lose them: --directory ignore"
-                : "to get those writes too: fireweed recover cancel REPO; stop every member; then this command on each machine. To go on, and lose them: --directory ignore");
+                ? Advice.of(
+                        "the new cluster has backups by now, so a new plan would lack that disk too; ")
+                    .and(LeftoverDirectory.howToSalvage(node.machine().place()))
+                    .and(". To go on, and lose them: --directory ignore")
+                : Advice.of("to get those writes too: ")
+                    .run("fireweed recover cancel REPO")
+                    .and(
+                        "; stop every member; then this command on each machine. To go on, and lose them: --directory ignore"));
       }
     }
   }
@@ -263,9 +270,11 @@ public final class OldDirectory {
           Code.DATA_DIR_OF_OTHER_CLUSTER,
           "%s is unknown to plan %s: it belongs to cluster %s, and has writes of its own"
               .formatted(place.dataDir(), plan.id(), new ClusterId(unknown.get())),
-          "look at them: fireweed ls "
-              + ShellWord.of(place.dataDir())
-              + ". To go on, and leave them out, add --directory ignore. If that cluster is to stay: fireweed recover cancel REPO");
+          Advice.of("look at them: ")
+              .run("fireweed ls " + ShellWord.of(place.dataDir()))
+              .and(
+                  ". To go on, and leave them out, add --directory ignore. If that cluster is to stay: ")
+              .run("fireweed recover cancel REPO"));
     }
   }
 

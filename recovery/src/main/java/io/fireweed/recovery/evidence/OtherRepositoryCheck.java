@@ -4,6 +4,7 @@ import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.ClusterGenerations;
 import io.fireweed.archive.catalog.Folder;
 import io.fireweed.backup.job.RecoveryRecords;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Finding;
 import io.fireweed.format.schema.ClusterId;
@@ -51,14 +52,15 @@ public record OtherRepositoryCheck(
       ClientProbe.Responder serving, Catalog catalog, List<Plan> plans) throws IOException {
     long id = serving.clusterId();
     String found = "cluster " + new ClusterId(id) + " at " + serving.endpoint();
-    String there =
-        "see what it has: fireweed points " + ShellWord.of(catalog.repository().store().location());
+    Advice there =
+        Advice.of("see what it has: ")
+            .run("fireweed points " + ShellWord.of(catalog.repository().store().location()));
     Optional<Plan> replacing = Optional.ofNullable(Plans.replaced(plans).get(id));
     if (replacing.isPresent()) {
       return breaks(
           Code.REPLACED_CLUSTER_RUNNING,
           "plan " + replacing.get().id() + " of the other repository has replaced " + found,
-          "stop its members, and run the command " + other.switching());
+          Advice.of("stop its members, and run the command " + other.switching()));
     }
     Optional<Long> later = findLaterCluster(serving, catalog);
     if (later.isPresent()) {
@@ -124,7 +126,7 @@ public record OtherRepositoryCheck(
   }
 
   private Optional<BackupLineage.Result> compareWithBackups(
-      ClientProbe.Responder serving, Catalog catalog, List<Plan> plans, String there)
+      ClientProbe.Responder serving, Catalog catalog, List<Plan> plans, Advice there)
       throws IOException {
     return switch (new BackupLineage(
             catalog,
@@ -141,8 +143,10 @@ public record OtherRepositoryCheck(
               finding.code(),
               "in the other repository, " + finding.message(),
               there
-                  + "; to go back to that, and lose what the running cluster has written, stop etcd on every machine, and run on each: fireweed node recover "
-                  + other.switching());
+                  .and(
+                      "; to go back to that, and lose what the running cluster has written, stop etcd on every machine, and run on each: ")
+                  .runAnywhere("fireweed node recover")
+                  .and(" " + other.switching()));
     };
   }
 
@@ -153,7 +157,7 @@ public record OtherRepositoryCheck(
     return RestoreGraph.isBumpBetween(1, there) && !RestoreGraph.isBumpBetween(there, revision);
   }
 
-  private static Optional<BackupLineage.Result> breaks(Code code, String message, String hint) {
+  private static Optional<BackupLineage.Result> breaks(Code code, String message, Advice hint) {
     return Optional.of(new BackupLineage.Result.Breaks(code, message, hint));
   }
 }

@@ -4,6 +4,7 @@ import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.ClusterGeneration;
 import io.fireweed.archive.catalog.ClusterGenerations;
 import io.fireweed.archive.catalog.Folder;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.recovery.saved.BackupView;
 import io.fireweed.recovery.saved.OtherRepository;
 import io.fireweed.restore.compare.Lack;
@@ -96,7 +97,7 @@ public final class RemoteBackups {
             revisionOf(backups.catalog()),
             OtherRepository.authRevisionsOf(current),
             Set.of())
-        .map(lack -> new Lack(lack.revision(), lack.message(), advice));
+        .map(lack -> new Lack(lack.revision(), lack.message(), Advice.of(advice)));
   }
 
   private Optional<Lack> findBeyondPoint(Plan plan, Verdict verdict, Set<Long> ignored)
@@ -117,7 +118,7 @@ public final class RemoteBackups {
           new Lack(
               0,
               "the other repository has histories of this cluster that contradict each other",
-              "see them with fireweed points, " + other.switching()));
+              Advice.of("see them with fireweed points, " + other.switching())));
     }
     return lack;
   }
@@ -142,7 +143,7 @@ public final class RemoteBackups {
           new Lack(
               0,
               "the other repository has later changes of users or roles than this point",
-              "a restore has them " + other.switching()));
+              Advice.of("a restore has them " + other.switching())));
     }
     Optional<UnusedReport> reported = there.findReported(folders, revision);
     if (reported.isPresent()) {
@@ -151,7 +152,7 @@ public final class RemoteBackups {
               reported.get().revision(),
               "in the other repository %s, and this point is %d"
                   .formatted(reported.get().told(), revision),
-              "a recovery has those writes " + other.switching()));
+              Advice.of("a recovery has those writes " + other.switching())));
     }
     long furthest = there.revisionOf(id -> !ignored.contains(id));
     if (furthest <= revision) {
@@ -162,7 +163,7 @@ public final class RemoteBackups {
             furthest,
             "the other repository has revisions up to %d, and this point is %d"
                 .formatted(furthest, revision),
-            "see them with fireweed changes, " + other.switching()));
+            Advice.of("see them with fireweed changes, " + other.switching())));
   }
 
   private Optional<Lack> findRenamed(long revision, String advice) throws IOException {
@@ -175,7 +176,8 @@ public final class RemoteBackups {
       Optional<RenamedCluster> found =
           RenamedCluster.find(new Catalog(all.repository(), further, List.of()), generation);
       if (found.isPresent()) {
-        return Optional.of(new Lack(found.get().revision(), found.get().message(), advice));
+        return Optional.of(
+            new Lack(found.get().revision(), found.get().message(), Advice.of(advice)));
       }
     }
     return Optional.empty();

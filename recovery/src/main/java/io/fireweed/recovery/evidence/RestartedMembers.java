@@ -5,6 +5,7 @@ import io.fireweed.archive.catalog.ClusterGenerations;
 import io.fireweed.archive.compare.GracePeriods;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.Label;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.recovery.context.Node;
@@ -82,8 +83,14 @@ public record RestartedMembers(Node node, Plan plan) {
               + plan.id()
               + " is outdated, because old members have run again since they reported: "
               + found.get(),
-          "what they have written since is in no report. End the plan: fireweed recover cancel REPO; if that cluster is not to go on, stop every member, then run this command on each machine"
-              + (plan.hasReplaced() ? ". If it is to go on: " + plan.howToAbandon() : ""));
+          Advice.of("what they have written since is in no report. End the plan: ")
+              .run("fireweed recover cancel REPO")
+              .and(
+                  "; if that cluster is not to go on, stop every member, then run this command on each machine")
+              .and(
+                  plan.hasReplaced()
+                      ? Advice.of(". If it is to go on: ").and(plan.howToAbandon())
+                      : Advice.NONE));
     }
   }
 

@@ -14,6 +14,7 @@ import io.fireweed.archive.standby.StandbyFolder;
 import io.fireweed.archive.standby.StandbyPoint;
 import io.fireweed.client.CallWords;
 import io.fireweed.client.Rpc;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.FailureText;
 import io.fireweed.format.fault.Fault;
@@ -48,8 +49,10 @@ public record StandbyCheck(Machine machine, BackupLineage lineage, Consumer<Stri
             "cluster %s at %s lacks writes that the standby of this machine has up to revision %d"
                 .formatted(
                     new ClusterId(serving.clusterId()), serving.endpoint(), point.get().revision()),
-            "stop the agent. To go on, and lose them, delete %s. For those writes, stop etcd on every machine, and run: %s"
-                .formatted(folder.path(), point.get().howToRestore())));
+            Advice.of(
+                    "stop the agent. To go on, and lose them, delete %s. For those writes, stop etcd on every machine, and run: "
+                        .formatted(folder.path()))
+                .and(point.get().howToRestore())));
   }
 
   private boolean lacks(ClientProbe.Responder serving, StandbyFolder folder, StandbyPoint point)

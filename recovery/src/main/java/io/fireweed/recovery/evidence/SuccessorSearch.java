@@ -11,6 +11,7 @@ import io.fireweed.archive.compare.GracePeriods;
 import io.fireweed.archive.object.HistoryRecord;
 import io.fireweed.archive.object.RestoreRecord;
 import io.fireweed.backup.workdir.KeptHead;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Finding;
 import io.fireweed.format.fault.RefusedException;
@@ -63,7 +64,7 @@ public record SuccessorSearch(BackupView backups, Plans plans) {
   ///
   /// @param advice what to do if the sign matters
   /// @param unless the condition under which the operator may ignore the sign
-  private record Sign(String message, String advice, String unless) {}
+  private record Sign(String message, Advice advice, String unless) {}
 
   public SuccessorSearch(Node node) {
     this(node.backups(), node.plans());
@@ -83,14 +84,16 @@ public record SuccessorSearch(BackupView backups, Plans plans) {
               "the last backup is %d days old; if there are later ones, stop this command, and correct repository and cluster.name"
                   .formatted(age.toDays()));
     }
-    String override =
-        ", write the plan yourself, and run this command again: fireweed recover REPO"
-            + history.map(id -> " --history " + ShellWord.of(id)).orElse("");
+    Advice override =
+        Advice.of(", write the plan yourself, and run this command again: ")
+            .run(
+                "fireweed recover REPO"
+                    + history.map(id -> " --history " + ShellWord.of(id)).orElse(""));
     refuse(findSign(own, history, node.now()), Code.NEWER_WRITES_ELSEWHERE, override);
     Policy policy = own.isEmpty() ? Policy.OPEN_WITHOUT_DISK : Policy.OPEN_WITH_DISK;
     policy.enforce(
         new RemoteBackups(backups, plans).checksBeforePlan(),
-        lack -> lack.advice() + ". To go on with these backups" + override);
+        lack -> lack.advice().and(". To go on with these backups").and(override));
     refuse(findSavedElsewhere(node), Code.WRONG_SETTING, override);
     refuse(findOtherOwner(node, opening), Code.WRONG_SETTING, override);
     refuse(findRunning(own, opening, node.network()), Code.NEWER_WRITES_ELSEWHERE, override);
@@ -106,7 +109,7 @@ public record SuccessorSearch(BackupView backups, Plans plans) {
               new Finding(
                   Code.NEWER_WRITES_ELSEWHERE,
                   one.message(),
-                  one.advice() + ". " + one.unless() + ", keep the plan as it is"));
+                  one.advice().and(". " + one.unless() + ", keep the plan as it is")));
     }
     return Policy.WRITE_PLAN
         .enforce(new RemoteBackups(backups, plans).checksBeforePlan())
@@ -116,9 +119,9 @@ public record SuccessorSearch(BackupView backups, Plans plans) {
         .map(lack -> new Finding(Code.NEWER_WRITES_ELSEWHERE, lack.message(), lack.advice()));
   }
 
-  private static void refuse(Optional<Sign> sign, Code code, String override) {
+  private static void refuse(Optional<Sign> sign, Code code, Advice override) {
     if (sign.isPresent()) {
-      String hint = sign.get().advice() + ". " + sign.get().unless() + override;
+      Advice hint = sign.get().advice().and(". " + sign.get().unless()).and(override);
       throw new Finding(code, sign.get().message(), hint).refusal();
     }
   }
@@ -131,7 +134,7 @@ public record SuccessorSearch(BackupView backups, Plans plans) {
             found ->
                 new Sign(
                     REPLACED + "there is " + found.told(),
-                    "if that one counts, back it up and join it",
+                    Advice.of("if that one counts, back it up and join it"),
                     "If it is a rehearsal"));
   }
 
@@ -151,7 +154,7 @@ public record SuccessorSearch(BackupView backups, Plans plans) {
                 new Sign(
                     "cluster.endpoints has no address of %s; %s was backed up there"
                         .formatted(plans.cluster(), Bytes.ofUtf8(name)),
-                    "correct cluster.name or cluster.endpoints",
+                    Advice.of("correct cluster.name or cluster.endpoints"),
                     "If these are the right backups"));
   }
 
@@ -186,7 +189,7 @@ public record SuccessorSearch(BackupView backups, Plans plans) {
                     new ClusterId(last.head().clusterId()),
                     last.revision(),
                     last.head().reached().truncatedTo(ChronoUnit.SECONDS)),
-            "correct repository or cluster.name",
+            Advice.of("correct repository or cluster.name"),
             "If these are the right backups"));
   }
 
@@ -223,7 +226,7 @@ public record SuccessorSearch(BackupView backups, Plans plans) {
       return Optional.of(
           new Sign(
               "--history does not name the newest history: " + heir.get(),
-              "join that cluster, or recover it: run the command without --history",
+              Advice.of("join that cluster, or recover it: run the command without --history"),
               "To lose those writes"));
     }
     return Optional.empty();
@@ -236,8 +239,11 @@ public record SuccessorSearch(BackupView backups, Plans plans) {
         return Optional.of(
             new Sign(
                 old.get().findLaterWrites().orElseThrow(),
-                "for those, and to lose what the restored cluster has written, write this plan and run the command with --directory ignore: fireweed recover REPO --history "
-                    + ShellWord.of(old.get().furthest().id()),
+                Advice.of(
+                        "for those, and to lose what the restored cluster has written, write this plan and run the command with --directory ignore: ")
+                    .run(
+                        "fireweed recover REPO --history "
+                            + ShellWord.of(old.get().furthest().id())),
                 "To go on without them"));
       }
     }
@@ -251,7 +257,7 @@ public record SuccessorSearch(BackupView backups, Plans plans) {
       return Optional.of(
           new Sign(
               "a second recovery would make a second cluster: " + misnamed.get().told(),
-              misnamed.get().advice(),
+              Advice.of(misnamed.get().advice()),
               "If that was for a clone"));
     }
     return Optional.empty();
@@ -267,7 +273,7 @@ public record SuccessorSearch(BackupView backups, Plans plans) {
         return Optional.of(
             new Sign(
                 REPLACED + "plan " + plan.id() + " of the other repository has made one",
-                join,
+                Advice.of(join),
                 "If it is gone with all its writes"));
       }
     }
@@ -284,7 +290,7 @@ public record SuccessorSearch(BackupView backups, Plans plans) {
                 REPLACED
                     + "the other repository knows %s at revision %d, which may run elsewhere"
                         .formatted(new ClusterId(cluster), revision),
-                join,
+                Advice.of(join),
                 "If it was a trial, or is gone"));
       }
     }
@@ -301,7 +307,7 @@ public record SuccessorSearch(BackupView backups, Plans plans) {
                         .formatted(
                             new ClusterId(restore.clusterId()),
                             restore.time().truncatedTo(ChronoUnit.SECONDS)),
-                "if that cluster runs, back it up and join it",
+                Advice.of("if that cluster runs, back it up and join it"),
                 "If it was a trial, or is gone"));
       }
     }
@@ -412,9 +418,11 @@ public record SuccessorSearch(BackupView backups, Plans plans) {
           Code.PLAN_OUTDATED,
           "plan %s would create a second cluster: %s was restored since it was opened"
               .formatted(plan.id(), new ClusterId(later.get())),
-          "end this plan: fireweed recover cancel REPO --id "
-              + plan.id()
-              + "; then join that cluster, or recover it. If it was only a trial, write a new plan: fireweed recover REPO");
+          Advice.of("end this plan: ")
+              .run("fireweed recover cancel REPO --id " + plan.id())
+              .and(
+                  "; then join that cluster, or recover it. If it was only a trial, write a new plan: ")
+              .run("fireweed recover REPO"));
     }
   }
 

@@ -1,5 +1,6 @@
 package io.fireweed.recovery.fence;
 
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Finding;
 import io.fireweed.format.fault.RefusedException;
@@ -22,7 +23,9 @@ public final class ForcedStart {
               "cannot start the member: --force-new-cluster in "
                   + settings.get()
                   + " would remove the other members",
-              "take the flag out, and run the command again. If the quorum is lost, then on each machine: fireweed node recover")
+              Advice.of(
+                      "take the flag out, and run the command again. If the quorum is lost, then on each machine: ")
+                  .runAnywhere("fireweed node recover"))
           .refusal();
     }
   }
@@ -38,7 +41,13 @@ public final class ForcedStart {
           Code.FORCED_MEMBER,
           "%s has started as a cluster of one, as after --force-new-cluster; it lacks the last writes of the other members, which had a quorum and may have stopped"
               .formatted(agreement.names().getFirst()),
-          "take that flag out of etcd's settings, then: fireweed node stop. Start the others again; then this replaces the member here, and loses the writes that it took alone: fireweed node join --directory ignore. If they do not start, on each machine: fireweed node recover");
+          Advice.of("take that flag out of etcd's settings, then: ")
+              .run("fireweed node stop")
+              .and(
+                  ". Start the others again; then this replaces the member here, and loses the writes that it took alone: ")
+              .run("fireweed node join --directory ignore")
+              .and(". If they do not start, on each machine: ")
+              .runAnywhere("fireweed node recover"));
     }
   }
 }

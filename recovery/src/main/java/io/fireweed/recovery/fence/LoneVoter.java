@@ -5,6 +5,7 @@ import io.fireweed.archive.compare.GracePeriods;
 import io.fireweed.archive.object.Head;
 import io.fireweed.backup.job.RecoveryRecords;
 import io.fireweed.client.Endpoint;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.FailureText;
@@ -28,8 +29,8 @@ import java.util.function.Consumer;
 /// of the other members.
 public final class LoneVoter {
 
-  private static final String RECOVER =
-      "stop etcd on every machine, then on each: fireweed node recover";
+  private static final Advice RECOVER =
+      Advice.of("stop etcd on every machine, then on each: ").runAnywhere("fireweed node recover");
 
   private LoneVoter() {}
 

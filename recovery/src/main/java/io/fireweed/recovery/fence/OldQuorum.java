@@ -1,5 +1,6 @@
 package io.fireweed.recovery.fence;
 
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Finding;
 import io.fireweed.format.text.ListText;
@@ -36,8 +37,12 @@ public record OldQuorum(Node node, ClientProbe probe, Advisor advisor) {
   private static final Duration FALSE_START = Duration.ofSeconds(30);
 
   private static final Duration PORT_PAUSE = Duration.ofMillis(500);
-  public static final String HEAL =
-      "heal the cluster instead: start the members that are down, or replace one on its machine: fireweed node join. To go back in time, stop etcd on every machine first: fireweed node stop";
+  public static final Advice HEAL =
+      Advice.of(
+              "heal the cluster instead: start the members that are down, or replace one on its machine: ")
+          .runAnywhere("fireweed node join")
+          .and(". To go back in time, stop etcd on every machine first: ")
+          .runAnywhere("fireweed node stop");
 
   /// The result of the count.
   public sealed interface Status {
@@ -64,10 +69,11 @@ public record OldQuorum(Node node, ClientProbe probe, Advisor advisor) {
         return new Finding(
             Code.OLD_CLUSTER_MAY_BE_RUNNING,
             "cannot recover yet: the cluster still had quorum during a recent backup",
-            "if it has died since, run the command again in "
-                + (fresh.toSeconds() + 1)
-                + " s. Else "
-                + HEAL);
+            Advice.of(
+                    "if it has died since, run the command again in "
+                        + (fresh.toSeconds() + 1)
+                        + " s. Else ")
+                .and(HEAL));
       }
     }
 
@@ -216,7 +222,10 @@ public record OldQuorum(Node node, ClientProbe probe, Advisor advisor) {
                                 running.stream()
                                     .flatMap(voter -> voter.peerUrls().stream())
                                     .toList())),
-                    "see whether their cluster comes back: fireweed node wait. If it does not, or has started empty, stop etcd on every machine first")));
+                    Advice.of("see whether their cluster comes back: ")
+                        .run("fireweed node wait")
+                        .and(
+                            ". If it does not, or has started empty, stop etcd on every machine first"))));
       }
     }
     return Optional.empty();

@@ -3,6 +3,7 @@ package io.fireweed.recovery.fence;
 import io.fireweed.api.rpc.Member;
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.object.RestoreRecord;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.FailureText;
 import io.fireweed.format.fault.Finding;
@@ -31,8 +32,10 @@ import java.util.stream.Stream;
 /// Finds old clusters that still run beside one that `fireweed restore` has made. That command
 /// writes no plan, so nothing has stopped the old members.
 public final class OtherClusters {
-  public static final String FOR_THOSE_WRITES =
-      "for those writes, stop etcd on every machine, then on each: fireweed node recover. To go on without them, stop that member, and keep its data directory";
+  public static final Advice FOR_THOSE_WRITES =
+      Advice.of("for those writes, stop etcd on every machine, then on each: ")
+          .runAnywhere("fireweed node recover")
+          .and(". To go on without them, stop that member, and keep its data directory");
   private static final String STOP_OTHER =
       "if that one counts, stop this one and join that. If not, stop it, and keep its data directories. If it is gone, or for a rehearsal beside it, which loses what the other is given, add --accept-other-history";
 

@@ -1,6 +1,7 @@
 package io.fireweed.recovery.fence;
 
 import io.fireweed.archive.object.Head;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Finding;
 import io.fireweed.format.fault.RefusedException;
@@ -127,7 +128,7 @@ public final class QuorumLossWait {
           new Finding(
               Code.CLUSTER_HAS_QUORUM,
               "cannot recover while a quorum is running: " + unlisted.get(),
-              "add its members to cluster.endpoints, and " + OldQuorum.HEAL));
+              Advice.of("add its members to cluster.endpoints, and ").and(OldQuorum.HEAL)));
     }
     return true;
   }
@@ -282,8 +283,8 @@ public final class QuorumLossWait {
           throw withdrawAndRefuse(
               ownName,
               recent.withHint(
-                  "if these machines are clones, give them a copy of the repository; "
-                      + recent.hint()));
+                  Advice.of("if these machines are clones, give them a copy of the repository; ")
+                      .and(recent.hint())));
         }
         waiter.pause(
             Code.OLD_CLUSTER_MAY_BE_RUNNING,
@@ -320,7 +321,8 @@ public final class QuorumLossWait {
               "cannot confirm that the old cluster is down: no answer from "
                   + String.join(", ", silent)
                   + ", which may still be running",
-              next + ". To start the old members instead, first: fireweed recover cancel REPO");
+              Advice.of(next + ". To start the old members instead, first: ")
+                  .run("fireweed recover cancel REPO"));
         }
         waiter.pause(
             Code.OLD_CLUSTER_MAY_BE_RUNNING,
@@ -361,9 +363,12 @@ public final class QuorumLossWait {
     return new RefusedException(
         finding.code(),
         finding.message() + (plan.has(Step.REPORT, ownName) ? "" : Finding.UNTOUCHED),
-        finding.hint()
-            + (plan.has(Step.CANCELLED, "")
-                ? ""
-                : ". To keep that cluster, first end the open plan: fireweed recover cancel REPO"));
+        finding
+            .hint()
+            .and(
+                plan.has(Step.CANCELLED, "")
+                    ? Advice.NONE
+                    : Advice.of(". To keep that cluster, first end the open plan: ")
+                        .run("fireweed recover cancel REPO")));
   }
 }

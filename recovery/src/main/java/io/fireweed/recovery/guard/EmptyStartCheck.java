@@ -7,6 +7,7 @@ import io.fireweed.archive.object.Repository;
 import io.fireweed.backup.workdir.KeptHead;
 import io.fireweed.client.ClientOptions;
 import io.fireweed.format.disk.LocalDisk;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.Finding;
@@ -36,8 +37,11 @@ import java.util.function.Supplier;
 ///
 /// @param skipped receives a warning for each head in the work directory that cannot be read
 public record EmptyStartCheck(Machine machine, Consumer<String> skipped) {
-  private static final String JOIN_OR_RECOVER =
-      "If the data is lost and other members have a quorum: fireweed node join. If they have none, on each machine: fireweed node recover";
+  private static final Advice JOIN_OR_RECOVER =
+      Advice.of("If the data is lost and other members have a quorum: ")
+          .run("fireweed node join")
+          .and(". If they have none, on each machine: ")
+          .runAnywhere("fireweed node recover");
 
   /// For commands in which another check names the unreadable heads.
   public EmptyStartCheck(Machine machine) {
@@ -63,7 +67,7 @@ public record EmptyStartCheck(Machine machine, Consumer<String> skipped) {
   /// @param isSaved whether the store has backups of the cluster
   public void requireNone(boolean isSaved, OtherRepository other) throws IOException {
     if (isEmpty() && (isSaved || !keptHeads().isEmpty() || other.revision() > 0)) {
-      throw refusal("the cluster has backups", "mount its disk. " + JOIN_OR_RECOVER);
+      throw refusal("the cluster has backups", Advice.of("mount its disk. ").and(JOIN_OR_RECOVER));
     }
   }
 
@@ -80,7 +84,10 @@ public record EmptyStartCheck(Machine machine, Consumer<String> skipped) {
               Code.DATA_DIR_EMPTY,
               machine.place().dataDir()
                   + " has no data, and no repository can be read to confirm that the cluster is new",
-              "mount their disks, or check the store. For a new repository: fireweed init REPO. To start empty all the same, and give up what any backups have: fireweed node start --accept-other-history")
+              Advice.of("mount their disks, or check the store. For a new repository: ")
+                  .run("fireweed init REPO")
+                  .and(". To start empty all the same, and give up what any backups have: ")
+                  .run("fireweed node start --accept-other-history"))
           .refusal();
     }
     Optional<String> former =
@@ -91,7 +98,9 @@ public record EmptyStartCheck(Machine machine, Consumer<String> skipped) {
               Code.DATA_DIR_EMPTY,
               "%s has no data, but the cluster is not new: %s was backed up at cluster.endpoints"
                   .formatted(machine.place().dataDir(), Bytes.ofUtf8(former.get())),
-              "correct cluster.name. To start a new cluster, and give up the data of that one: fireweed node start --accept-other-history")
+              Advice.of(
+                      "correct cluster.name. To start a new cluster, and give up the data of that one: ")
+                  .run("fireweed node start --accept-other-history"))
           .refusal();
     }
   }
@@ -119,8 +128,11 @@ public record EmptyStartCheck(Machine machine, Consumer<String> skipped) {
         refusal(
             "the backups have seen the member there"
                 + (wasAlone ? "" : ", and nobody at cluster.endpoints lists it as a new member"),
-            "mount its disk; if you have moved it, correct member.data-dir. "
-                + (wasAlone ? "If the data is lost: fireweed node recover" : JOIN_OR_RECOVER)));
+            Advice.of("mount its disk; if you have moved it, correct member.data-dir. ")
+                .and(
+                    wasAlone
+                        ? Advice.of("If the data is lost: ").run("fireweed node recover")
+                        : JOIN_OR_RECOVER)));
   }
 
   /// {@return the newest head that has seen a member of this name}
@@ -187,12 +199,12 @@ public record EmptyStartCheck(Machine machine, Consumer<String> skipped) {
         || network.isLocal(ClientProbe.peerOf(member));
   }
 
-  private RefusedException refusal(String evidence, String hint) {
+  private RefusedException refusal(String evidence, Advice hint) {
     return new Finding(
             Code.DATA_DIR_EMPTY,
             "%s must not start: %s has no data, but %s"
                 .formatted(machine.name(), machine.place().dataDir(), evidence),
-            hint + ". For a new cluster, change cluster.name")
+            hint.and(". For a new cluster, change cluster.name"))
         .refusal();
   }
 }

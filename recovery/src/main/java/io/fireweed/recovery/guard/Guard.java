@@ -6,6 +6,7 @@ import io.fireweed.backup.job.BackupHints;
 import io.fireweed.backup.workdir.KeptHead;
 import io.fireweed.format.datadir.RecoveryMark;
 import io.fireweed.format.disk.LocalDisk;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.FailureText;
 import io.fireweed.format.fault.RefusedException;
@@ -40,10 +41,15 @@ import java.util.stream.Stream;
 /// Unless a plan has put a directory aside on this machine, a directory of any cluster counts as
 /// old if a file of its log is older than the plan.
 public final class Guard {
-  private static final String JOIN =
-      "bring this machine in with: fireweed node join; its directory is kept";
-  private static final String JOIN_OR_RECOVER =
-      "if the cluster has a quorum: fireweed node join; if not, on each machine: fireweed node recover";
+  private static final Advice JOIN =
+      Advice.of("bring this machine in with: ")
+          .run("fireweed node join")
+          .and("; its directory is kept");
+  private static final Advice JOIN_OR_RECOVER =
+      Advice.of("if the cluster has a quorum: ")
+          .run("fireweed node join")
+          .and("; if not, on each machine: ")
+          .runAnywhere("fireweed node recover");
 
   /// The work file with the bans, for starts at which the store cannot be read.
   private static final String BANS = ".guard";
@@ -105,7 +111,7 @@ public final class Guard {
         ? objection(
             Code.CLUSTER_TOKEN_REUSED,
             "it was restored with a cluster id that plan " + replacing.get().id() + " has replaced",
-            BackupHints.NEW_TOKEN)
+            Advice.of(BackupHints.NEW_TOKEN))
         : Optional.empty();
   }
 
@@ -144,8 +150,10 @@ public final class Guard {
         ? objection(
             Code.RECOVERY_IN_PROGRESS,
             renamed.get().told(),
-            renamed.get().advice()
-                + ", then here: fireweed node join. If that plan was for a clone, start etcd once without the guard, and back up")
+            Advice.of(renamed.get().advice() + ", then here: ")
+                .run("fireweed node join")
+                .and(
+                    ". If that plan was for a clone, start etcd once without the guard, and back up"))
         : Optional.empty();
   }
 
@@ -189,14 +197,15 @@ public final class Guard {
           "its member was stopped for plan "
               + stoppedFor.get()
               + ", which cannot be found in the store",
-          "go on with: fireweed node recover; if that plan was given up, delete "
-              + directories.notePath());
+          Advice.of("go on with: ")
+              .run("fireweed node recover")
+              .and("; if that plan was given up, delete " + directories.notePath()));
     }
     if (directories.findNote().filter(note -> !note.unstarted().isEmpty()).isPresent()) {
       return objection(
           Code.RECOVERY_IN_PROGRESS,
           "a fireweed node command was interrupted while it replaced this directory",
-          "run that command again");
+          Advice.of("run that command again"));
     }
     return findCopied(plans, now)
         .flatMap(
@@ -207,9 +216,9 @@ public final class Guard {
                         + mark.member()
                         + " on the machine "
                         + mark.machine(),
-                    JOIN
-                        + ". If the disk was moved, not copied, delete "
-                        + RecoveryMark.path(machine.place())));
+                    JOIN.and(
+                        ". If the disk was moved, not copied, delete "
+                            + RecoveryMark.path(machine.place()))));
   }
 
   /// {@return the mark of a directory that was built elsewhere} Once its plan is over, a machine
@@ -367,7 +376,8 @@ public final class Guard {
       return objection(
           Code.DATA_DIR_OUTDATED,
           "a recovery forbids it, and the details in " + machine.workFile(BANS) + " are damaged",
-          "make the store readable, and start again; if no recovery counts any more, delete that file");
+          Advice.of(
+              "make the store readable, and start again; if no recovery counts any more, delete that file"));
     }
     return findBan(plans, cluster, now).flatMap(ban -> objection(ban, cluster, find(plans, ban)));
   }
@@ -394,11 +404,15 @@ public final class Guard {
           objection(
               Code.RECOVERY_IN_PROGRESS,
               "plan " + ban.plan() + " counts on its member being stopped",
-              "go on with: fireweed node recover; or "
-                  + plan.map(
-                          open ->
-                              "give the plan up: fireweed recover cancel REPO --id " + open.id())
-                      .orElse(forget));
+              Advice.of("go on with: ")
+                  .run("fireweed node recover")
+                  .and("; or ")
+                  .and(
+                      plan.map(
+                              open ->
+                                  Advice.of("give the plan up: ")
+                                      .run("fireweed recover cancel REPO --id " + open.id()))
+                          .orElse(Advice.of(forget))));
       case REPLACED, REPLACED_BY_ONE ->
           objection(
               cluster.isEmpty() ? Code.DATA_DIR_EMPTY : Code.DATA_DIR_OUTDATED,
@@ -411,16 +425,17 @@ public final class Guard {
                   .formatted(ban.plan()),
               (ban.cause() == StartBan.Cause.REPLACED
                       ? (cluster.isEmpty() ? JOIN_OR_RECOVER : JOIN)
-                      : "it was the only member; bring it back from the backups: fireweed node recover")
-
-                  // Giving the plan up brings nothing back to an empty directory.
-                  + (cluster.isEmpty() && plan.isPresent()
-                      ? ""
-                      : ". Or, " + plan.map(Plan::howToAbandon).orElse(forget)));
+                      : Advice.of("it was the only member; bring it back from the backups: ")
+                          .run("fireweed node recover"))
+                  .and(
+                      cluster.isEmpty() && plan.isPresent()
+                          ? Advice.NONE
+                          : Advice.of(". Or, ")
+                              .and(plan.map(Plan::howToAbandon).orElse(Advice.of(forget)))));
     };
   }
 
-  private Optional<RefusedException> objection(Code code, String reason, String hint) {
+  private Optional<RefusedException> objection(Code code, String reason, Advice hint) {
     return Optional.of(
         new RefusedException(
             code, "etcd must not start on " + machine.place().dataDir() + ": " + reason, hint));

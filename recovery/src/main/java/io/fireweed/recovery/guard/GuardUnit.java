@@ -1,5 +1,6 @@
 package io.fireweed.recovery.guard;
 
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Finding;
 import java.io.IOException;
@@ -30,20 +31,24 @@ public record GuardUnit(Path root) {
     if (memberUnit.filter(unit -> !unit.equals(GUARDED)).isPresent()) {
       return unguarded(
           "the member runs in " + memberUnit.get(),
-          "let that unit skip its start if this exits with 4: fireweed node guard");
+          Advice.of("let that unit skip its start if this exits with 4: ")
+              .run("fireweed node guard"));
     }
     if (isMasked()) {
-      return unguarded("it is masked", "systemctl unmask fireweed-guard");
+      return unguarded("it is masked", Advice.of("systemctl unmask fireweed-guard"));
     }
     if (!has(GUARDED + ".wants/" + NAME)) {
       return unguarded(
           "it is not enabled",
-          "systemctl enable fireweed-guard; an etcd that is not etcd.service must be started after: fireweed node guard");
+          Advice.of(
+                  "systemctl enable fireweed-guard; an etcd that is not etcd.service must be started after: ")
+              .run("fireweed node guard"));
     }
     if (!has(GUARDED + ".d/fireweed-guard.conf")) {
       return unguarded(
           "fireweed-guard.conf is missing",
-          "copy that file from share/systemd of the package into /etc/systemd/system/etcd.service.d, then: systemctl daemon-reload");
+          Advice.of(
+              "copy that file from share/systemd of the package into /etc/systemd/system/etcd.service.d, then: systemctl daemon-reload"));
     }
     return workDir.toAbsolutePath().normalize().equals(WORK_DIR)
         ? Optional.empty()
@@ -55,7 +60,7 @@ public record GuardUnit(Path root) {
                 "leave backup.work-dir out, and mount or link its disk there"));
   }
 
-  private static Optional<Finding> unguarded(String reason, String hint) {
+  private static Optional<Finding> unguarded(String reason, Advice hint) {
     return Optional.of(
         new Finding(
             Code.GUARD_NOT_ACTIVE,

@@ -1,6 +1,8 @@
 package io.fireweed.recovery.guard;
 
 import io.fireweed.format.disk.LocalDisk;
+import io.fireweed.format.fault.Advice;
+import io.fireweed.format.fault.AdviceSink;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.kubernetes.kubeadm.Component;
@@ -21,7 +23,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Consumer;
 
 /// The guard of a static pod. It cannot refuse the start, so it takes the manifests from the
 /// kubelet.
@@ -30,7 +31,7 @@ import java.util.function.Consumer;
 /// keeps `--initial-cluster-state=existing` in the manifest, with which etcd founds no cluster.
 ///
 /// @param say takes a line for the operator
-public record PodGuard(Machine machine, Consumer<String> say) {
+public record PodGuard(Machine machine, AdviceSink say) {
   /// Asks the store, which is needed only for a blank directory.
   public interface Store {
     /// {@return true only if it has answered, and has none of the cluster}
@@ -53,7 +54,12 @@ public record PodGuard(Machine machine, Consumer<String> say) {
             Code.DATA_DIR_EMPTY,
             "%s has no data of the member %s of %s, so etcd would create an empty cluster there"
                 .formatted(machine.place().dataDir(), machine.name(), machine.cluster().name()),
-            "mount its disk, and restart the kubelet. If the data is lost and other members have a quorum: fireweed node join. If they have none: fireweed node recover. For a new cluster, change cluster.name"));
+            Advice.of(
+                    "mount its disk, and restart the kubelet. If the data is lost and other members have a quorum: ")
+                .run("fireweed node join")
+                .and(". If they have none: ")
+                .run("fireweed node recover")
+                .and(". For a new cluster, change cluster.name")));
   }
 
   /// Takes the pods from the kubelet, if it has etcd's. Without that, `kubeadm join` may be at
@@ -70,7 +76,9 @@ public record PodGuard(Machine machine, Consumer<String> say) {
       if (RunningMember.all().stream()
           .anyMatch(one -> one.isDeleted() && one.runsOn(machine.place()))) {
         say.accept(
-            "warning: etcd runs on its deleted directory, and is left running; save what it has: fireweed backup -c FILE");
+            Advice.of(
+                    "warning: etcd runs on its deleted directory, and is left running; save what it has: ")
+                .run("fireweed backup -c FILE"));
       } else {
         new Manifests(folder.get()).hold();
         say.accept("the manifests wait in " + folder.get().stopped());
@@ -130,7 +138,7 @@ public record PodGuard(Machine machine, Consumer<String> say) {
                     : "the cluster would lose its quorum, with no answer from "
                         + String.join(", ", silent))
                 + "; etcd was not restarted",
-            "when they are back: fireweed init --kubeadm --guard");
+            Advice.of("when they are back: ").run("fireweed init --kubeadm --guard"));
       }
       if (voters.size() < 3) {
         say.accept(

@@ -1,5 +1,6 @@
 package io.fireweed.recovery.kubeadm;
 
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.text.ShellWord;
@@ -146,9 +147,11 @@ public record Certificates(KubeadmFolder folder) {
           "the certificate "
               + file
               + (unread instanceof NoSuchFileException ? " is missing" : " is damaged"),
-          "issue it with kubeadm init phase certs, or get it back: fireweed files restore REPO@latest "
-              + ShellWord.of(file)
-              + " --root / --overwrite");
+          Advice.of("issue it with kubeadm init phase certs, or get it back: ")
+              .run(
+                  "fireweed files restore REPO@latest "
+                      + ShellWord.of(file)
+                      + " --root / --overwrite"));
     }
   }
 

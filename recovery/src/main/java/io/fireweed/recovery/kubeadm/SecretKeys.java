@@ -6,6 +6,7 @@ import io.fireweed.archive.files.StoredSet;
 import io.fireweed.format.bbolt.Bucket;
 import io.fireweed.format.bbolt.Cursor;
 import io.fireweed.format.bbolt.ReadTx;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.RefusedException;
@@ -37,13 +38,14 @@ public record SecretKeys(KubeadmFolder folder, List<MachineFiles> saved, long re
 
   /// The files of one machine, and the command that brings one of them back.
   private record Source(MachineFiles machine, StoredSet stored, FileSet set) {
-    String restoring(Path file) {
-      return "fireweed files restore REPO@rev:%d %s --root / --overwrite --machine %s --history %s"
-          .formatted(
-              stored.name().to(),
-              ShellWord.of(file),
-              ShellWord.of(machine.machine()),
-              ShellWord.of(String.valueOf(Path.of(stored.history()).getFileName())));
+    Advice restoring(Path file) {
+      return Advice.toRun(
+          "fireweed files restore REPO@rev:%d %s --root / --overwrite --machine %s --history %s"
+              .formatted(
+                  stored.name().to(),
+                  ShellWord.of(file),
+                  ShellWord.of(machine.machine()),
+                  ShellWord.of(String.valueOf(Path.of(stored.history()).getFileName()))));
     }
   }
 
@@ -74,8 +76,8 @@ public record SecretKeys(KubeadmFolder folder, List<MachineFiles> saved, long re
   /// {@return what will not work as it did, and cannot be mended from the saved files alone}
   ///
   /// @throws RefusedException if values need a key that this machine lacks, and saved files have
-  public List<String> check(Set<Encryption> used) throws IOException {
-    List<String> warnings = new ArrayList<>();
+  public List<Advice> check(Set<Encryption> used) throws IOException {
+    List<Advice> warnings = new ArrayList<>();
     List<Source> sources = sources(warnings);
     Optional<Path> file = folder.findEncryptionConfiguration();
     EncryptionKeys here =
@@ -85,9 +87,10 @@ public record SecretKeys(KubeadmFolder folder, List<MachineFiles> saved, long re
     for (Encryption key : used) {
       if (!isSaved(key, here, sources) && !here.has(key)) {
         warnings.add(
-            "values are encrypted with "
-                + told(key)
-                + ", which neither this machine nor the saved files have: the API server cannot read them");
+            Advice.of(
+                "values are encrypted with "
+                    + told(key)
+                    + ", which neither this machine nor the saved files have: the API server cannot read them"));
       }
     }
     Optional<StaticPod> server = folder.find(Component.API_SERVER);
@@ -102,7 +105,7 @@ public record SecretKeys(KubeadmFolder folder, List<MachineFiles> saved, long re
   }
 
   /// Those at the point first, then those that may have replaced them just before it.
-  private List<Source> sources(List<String> warnings) throws IOException {
+  private List<Source> sources(List<Advice> warnings) throws IOException {
     List<Source> sources = new ArrayList<>();
     for (boolean isNext : List.of(false, true)) {
       for (MachineFiles machine : saved) {
@@ -114,7 +117,8 @@ public record SecretKeys(KubeadmFolder folder, List<MachineFiles> saved, long re
           }
         } catch (CorruptException | RefusedException unread) {
           warnings.add(
-              "this machine's keys were not compared with saved ones: " + unread.getMessage());
+              Advice.of(
+                  "this machine's keys were not compared with saved ones: " + unread.getMessage()));
         }
       }
     }
@@ -133,9 +137,10 @@ public record SecretKeys(KubeadmFolder folder, List<MachineFiles> saved, long re
                   + ", but the API server's encryption configuration "
                   + (here.has(key) ? "has another key of that name" : "lacks it")
                   + ". etcd runs, and the API server was not started",
-              "get that file back, then run this command again: "
-                  + source.restoring(file.path())
-                  + "; or add the key yourself, and then: fireweed node start");
+              Advice.of("get that file back, then run this command again: ")
+                  .and(source.restoring(file.path()))
+                  .and("; or add the key yourself, and then: ")
+                  .run("fireweed node start"));
         }
         if (then.has(key)) {
           return true;
@@ -157,7 +162,7 @@ public record SecretKeys(KubeadmFolder folder, List<MachineFiles> saved, long re
     }
   }
 
-  private static Optional<String> findReplaced(Path file, List<Source> sources) throws IOException {
+  private static Optional<Advice> findReplaced(Path file, List<Source> sources) throws IOException {
     Bytes now = Bytes.of(Files.readAllBytes(file));
     List<Source> having =
         sources.stream().filter(source -> source.set().find(file).isPresent()).toList();
@@ -168,9 +173,10 @@ public record SecretKeys(KubeadmFolder folder, List<MachineFiles> saved, long re
             .findFirst()
             .map(
                 source ->
-                    file
-                        + " is another than at that point, so tokens or certificates from then may be refused; to get it back: "
-                        + source.restoring(file));
+                    Advice.of(
+                            file
+                                + " is another than at that point, so tokens or certificates from then may be refused; to get it back: ")
+                        .and(source.restoring(file)));
   }
 
   private static String told(Encryption key) {

@@ -1,6 +1,7 @@
 package io.fireweed.recovery.kubeadm;
 
 import io.fireweed.format.disk.LocalDisk;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.fault.UnavailableException;
@@ -198,7 +199,9 @@ public record StaticPods(KubeadmFolder folder, Consumer<String> say) {
             "etcd runs, but kube-apiserver is not ready after "
                 + START_LIMIT.toMinutes()
                 + " minutes",
-            "see journalctl -u kubelet, and the pod's log under /var/log/pods; then start the other pods: fireweed node start");
+            Advice.of(
+                    "see journalctl -u kubelet, and the pod's log under /var/log/pods; then start the other pods: ")
+                .run("fireweed node start"));
       }
       Waiting.pause(retry.nextPause());
     }

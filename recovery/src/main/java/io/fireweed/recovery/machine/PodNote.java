@@ -2,6 +2,7 @@ package io.fireweed.recovery.machine;
 
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Finding;
+import io.fireweed.format.fault.StoredAdvice;
 import io.fireweed.format.wire.Bytes;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -41,14 +42,17 @@ public enum PodNote {
             usualCode,
             "the reason is unknown, because its note is damaged",
             "delete the file in backup.work-dir whose name ends with " + ending)
-        : new Finding(Code.find(lines.get(0)).orElse(usualCode), lines.get(1), lines.get(2));
+        : new Finding(
+            Code.find(lines.get(0)).orElse(usualCode),
+            StoredAdvice.read(lines.get(1)),
+            StoredAdvice.read(lines.get(2)));
   }
 
   public void write(WorkFiles files, Finding finding) throws IOException {
     files.write(
         ending,
         Bytes.ofUtf8(
-            Stream.of(finding.code().word(), finding.message(), finding.hint())
+            Stream.of(finding.code().word(), finding.message(), finding.hint().text())
                 .map(text -> text.replace('\n', ' ') + "\n")
                 .collect(Collectors.joining())));
   }

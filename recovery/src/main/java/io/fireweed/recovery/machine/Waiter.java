@@ -1,5 +1,7 @@
 package io.fireweed.recovery.machine;
 
+import io.fireweed.format.fault.Advice;
+import io.fireweed.format.fault.AdviceSink;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Finding;
 import io.fireweed.format.fault.UnavailableException;
@@ -17,12 +19,12 @@ public final class Waiter {
   private static final Duration LONGEST_PAUSE = Duration.ofSeconds(5);
 
   private final Duration limit;
-  private final Consumer<String> say;
+  private final AdviceSink say;
   private final Consumer<Finding> warn;
   private final Time time;
   private final long beganNanos;
   private final Set<String> warnings = ConcurrentHashMap.newKeySet();
-  private String awaited = "";
+  private Advice awaited = Advice.NONE;
   private long awaitedNanos;
 
   /// A monotonic clock.
@@ -46,15 +48,15 @@ public final class Waiter {
 
   /// @param limit for the whole command
   /// @param say takes a line for the operator
-  public Waiter(Duration limit, Consumer<String> say) {
+  public Waiter(Duration limit, AdviceSink say) {
     this(limit, say, new SystemTime());
   }
 
-  public Waiter(Duration limit, Consumer<String> say, Time time) {
-    this(limit, say, finding -> say.accept("warning: " + finding.printed()), time);
+  public Waiter(Duration limit, AdviceSink say, Time time) {
+    this(limit, say, finding -> say.accept(finding.asWarning()), time);
   }
 
-  private Waiter(Duration limit, Consumer<String> say, Consumer<Finding> warn, Time time) {
+  private Waiter(Duration limit, AdviceSink say, Consumer<Finding> warn, Time time) {
     this.warn = warn;
     this.limit = limit;
     this.say = say;
@@ -88,9 +90,17 @@ public final class Waiter {
     say.accept(line);
   }
 
+  public void say(Advice line) {
+    say.accept(line);
+  }
+
   /// Says a warning, unless it has been said.
   public void warn(Code code, String text) {
-    warn(new Finding(code, text, ""));
+    warn(code, Advice.of(text));
+  }
+
+  public void warn(Code code, Advice text) {
+    warn(new Finding(code, text, Advice.NONE));
   }
 
   /// The same for a warning with a hint.
@@ -116,27 +126,39 @@ public final class Waiter {
     pause(Code.WAITING_FOR_MACHINES, what);
   }
 
+  public void pause(Advice what) throws IOException {
+    pause(Code.WAITING_FOR_MACHINES, what);
+  }
+
   /// The same for a known cause, whose code is printed, and is that of the timeout.
   public void pause(Code code, String what) throws IOException {
-    pause(code, what, "; all machines: fireweed node status");
+    pause(code, Advice.of(what));
+  }
+
+  public void pause(Code code, Advice what) throws IOException {
+    pause(code, what, Advice.of("; all machines: ").run("fireweed node status"));
   }
 
   /// The same where there is no plan to look at.
   public void pauseWithoutPlan(Code code, String what) throws IOException {
-    pause(code, what, "");
+    pauseWithoutPlan(code, Advice.of(what));
   }
 
-  private void pause(Code code, String what, String more) throws IOException {
+  public void pauseWithoutPlan(Code code, Advice what) throws IOException {
+    pause(code, what, Advice.NONE);
+  }
+
+  private void pause(Code code, Advice what, Advice more) throws IOException {
     if (isTimedOut()) {
       throw new UnavailableException(
           code,
-          "--timeout is over while waiting " + what,
-          "run the same command again to go on" + more);
+          Advice.of("--timeout is over while waiting ").and(what),
+          Advice.of("run the same command again to go on").and(more));
     }
     if (!what.equals(awaited)) {
       awaited = what;
       awaitedNanos = time.nanos();
-      say(code.tag("waiting " + what));
+      say(code.tag(Advice.of("waiting ").and(what)));
     }
     time.pause(
         Duration.ofNanos(

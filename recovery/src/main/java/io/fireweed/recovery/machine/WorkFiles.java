@@ -7,6 +7,7 @@ import io.fireweed.format.disk.DiskFile;
 import io.fireweed.format.disk.FileOwner;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.disk.LockMode;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.wire.Bytes;
@@ -170,7 +171,7 @@ public interface WorkFiles {
         throw new RefusedException(
             Code.ALREADY_RUNNING,
             "another fireweed node command is running on this machine",
-            "let it finish; to see what it waits for: fireweed node status");
+            Advice.of("let it finish; to see what it waits for: ").run("fireweed node status"));
       }
     }
   }

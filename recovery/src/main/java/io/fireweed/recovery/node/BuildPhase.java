@@ -5,11 +5,13 @@ import io.fireweed.archive.object.HistoryRecord;
 import io.fireweed.archive.object.Label;
 import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.datadir.RecoveryMark;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.Finding;
 import io.fireweed.format.fault.RefusedException;
+import io.fireweed.format.fault.StoredAdvice;
 import io.fireweed.format.peers.NewCluster;
 import io.fireweed.format.peers.NewMember;
 import io.fireweed.format.peers.PeerUrl;
@@ -60,7 +62,7 @@ final class BuildPhase {
   private final DbOperations dbOperations;
   private final LearnerJoin.Wait waiting;
   private final List<Path> kept = new ArrayList<>();
-  private final List<String> leftOut = new ArrayList<>();
+  private final List<Advice> leftOut = new ArrayList<>();
   private Optional<DbOperations.Staged> staged = Optional.empty();
 
   /// @param waiting lets a moment pass, or refuses to wait any longer
@@ -205,7 +207,7 @@ final class BuildPhase {
 
   private Comparison warnOfMissingWrites(Part part, MissingWrites lacking) throws IOException {
     String tag = part.plan().id();
-    warnOf(part.verdict().offer().losses());
+    warnOf(part.verdict().offer().losses().stream().map(StoredAdvice::read).toList());
     lacking
         .findReplacedEnd(directories.findMovedAside(tag))
         .ifPresent(text -> node.waiter().warn(Code.WRITES_MISSING, text));
@@ -238,7 +240,7 @@ final class BuildPhase {
                 .with("member", id)
                 .with("revision", agreement.revision())
                 .with("hash", agreement.hash())
-                .withAll("loss", leftOut));
+                .withAll("loss", leftOut.stream().map(Advice::text).toList()));
     if (agreement.names().containsAll(plan.expected())) {
       directories.deleteMark();
     }
@@ -252,7 +254,7 @@ final class BuildPhase {
 
   /// Starts this machine's clients, if it has any, once all members are equal. Until that is done
   /// the directory keeps its note, by which a second call finds the plan.
-  private RecoveryOutcome finish(Part part, HashAgreement atStart, List<String> missing)
+  private RecoveryOutcome finish(Part part, HashAgreement atStart, List<Advice> missing)
       throws IOException {
     HashAgreement agreement = atStart;
     Optional<ClientNotes> clientNotes = Optional.empty();
@@ -274,7 +276,7 @@ final class BuildPhase {
         clientNotes);
   }
 
-  private ClientNotes reviewForClients(Part part, List<String> missing) throws IOException {
+  private ClientNotes reviewForClients(Part part, List<Advice> missing) throws IOException {
     Optional<MemberDir> late =
         missing.isEmpty() ? Optional.empty() : directories.findMovedAside(part.plan().id());
     ClientNotes notes = dbOperations.review(part.plan(), part.verdict(), late);
@@ -307,11 +309,11 @@ final class BuildPhase {
           case HashAgreement.Result.Agreed(HashAgreement agreement) -> {
             return agreement;
           }
-          case HashAgreement.Result.Pending(Code code, String what) ->
+          case HashAgreement.Result.Pending(Code code, Advice what) ->
               waiting.pause(
                   code,
-                  what
-                      + ", before the clients start; to leave a machine out until it joins: fireweed recover REPO --without NAME");
+                  what.and(", before the clients start; to leave a machine out until it joins: ")
+                      .run("fireweed recover REPO --without NAME"));
         }
       }
     }
@@ -373,7 +375,7 @@ final class BuildPhase {
         ForcedStart.requireNone(probe, agreement);
       }
     }
-    List<String> missing = compared.missing();
+    List<Advice> missing = compared.missing();
     Optional<ClientNotes> clientNotes = Optional.empty();
     if (node.clients().isPresent() && node.clients().get().areStopped()) {
       startClients();
@@ -394,7 +396,7 @@ final class BuildPhase {
 
   /// Lists the writes of this machine's old directories that the restore point lacks.
   private interface Comparison {
-    List<String> missing() throws IOException;
+    List<Advice> missing() throws IOException;
   }
 
   private Comparison compareLate(Plan missed) throws InterruptedIOException {
@@ -406,7 +408,7 @@ final class BuildPhase {
   /// command whose start fails. If the comparison itself fails, it is repeated after the start.
   private Comparison compareBeforeStart(Comparison comparison) throws InterruptedIOException {
     try {
-      List<String> missing = comparison.missing();
+      List<Advice> missing = comparison.missing();
       warnOf(missing);
       return () -> missing;
     } catch (InterruptedIOException interrupted) {
@@ -416,10 +418,12 @@ final class BuildPhase {
     }
   }
 
-  private void warnOf(List<String> losses) {
+  private void warnOf(List<Advice> losses) {
     leftOut.addAll(losses);
     losses.forEach(
-        text -> node.waiter().warn(Code.WRITES_MISSING, "left out of the new cluster: " + text));
+        text ->
+            node.waiter()
+                .warn(Code.WRITES_MISSING, Advice.of("left out of the new cluster: ").and(text)));
   }
 
   /// {@return whether the member has started on a blank disk under its old id}
@@ -505,7 +509,11 @@ final class BuildPhase {
           Code.PLAN_OUTDATED,
           "cannot build %s from plan %s: that is done only once, and only where the repository records it. Its directory is not here, and it cannot join because the others have no quorum without it"
               .formatted(machine.name(), plan.id()),
-          "on a copy of that machine, correct member.name and run: fireweed node join. If its disk is lost: fireweed recover cancel REPO, then a new plan");
+          Advice.of("on a copy of that machine, correct member.name and run: ")
+              .run("fireweed node join")
+              .and(". If its disk is lost: ")
+              .run("fireweed recover cancel REPO")
+              .and(", then a new plan"));
     }
   }
 
@@ -606,13 +614,13 @@ final class BuildPhase {
               List.of(), round % 4 == 3 ? ClientProbe.Wait.FOR_ALL : ClientProbe.Wait.BRIEFLY)) {
         Optional<String> lacking = LearnerJoin.promote(probe, cluster, id);
         switch (lacking.isPresent()
-            ? new HashAgreement.Result.Pending(Code.MEMBER_NOT_READY, lacking.get())
+            ? new HashAgreement.Result.Pending(Code.MEMBER_NOT_READY, Advice.of(lacking.get()))
             : HashAgreement.check(
                 probe, one -> one == cluster, listed -> List.of(nameIn(listed, id)))) {
           case HashAgreement.Result.Agreed(HashAgreement agreement) -> {
             return agreement;
           }
-          case HashAgreement.Result.Pending(Code code, String what) -> waiting.pause(code, what);
+          case HashAgreement.Result.Pending(Code code, Advice what) -> waiting.pause(code, what);
         }
       }
       node.process().requireAlive();
@@ -642,7 +650,10 @@ final class BuildPhase {
         throw new RefusedException(
             Code.FORCED_MEMBER,
             "the member has started without the others of the plan, as a cluster of one, as after --force-new-cluster",
-            "take that flag out of member.start, and restart etcd. Then end the plan: fireweed recover cancel REPO; and on the other machines: fireweed node join");
+            Advice.of("take that flag out of member.start, and restart etcd. Then end the plan: ")
+                .run("fireweed recover cancel REPO")
+                .and("; and on the other machines: ")
+                .run("fireweed node join"));
       }
     }
   }
@@ -659,7 +670,7 @@ final class BuildPhase {
                     "member "
                         + Long.toHexString(id)
                         + " was removed from the cluster while this command waited for it",
-                    "bring this machine in again with: fireweed node join"));
+                    Advice.of("bring this machine in again with: ").run("fireweed node join")));
   }
 
   /// Until the first write, the running members must have the hash of the db that was built.
@@ -679,7 +690,8 @@ final class BuildPhase {
             Code.MEMBERS_DIFFER,
             "%s differs from what %s built: expected hash %d, found %d"
                 .formatted(what, other, expected, found),
-            "keep clients out; use one release of fireweed everywhere, and a new plan: fireweed recover cancel REPO");
+            Advice.of("keep clients out; use one release of fireweed everywhere, and a new plan: ")
+                .run("fireweed recover cancel REPO"));
       }
     }
   }

@@ -2,6 +2,7 @@ package io.fireweed.recovery.node;
 
 import io.fireweed.api.rpc.Member;
 import io.fireweed.archive.object.Head;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Finding;
 import io.fireweed.format.fault.RefusedException;
@@ -53,8 +54,8 @@ record JoinCommand(Node node) {
                         "cannot join: neither the cluster nor a recovery plan knows the peer URLs of "
                             + node.machine().name()
                             + Finding.UNTOUCHED,
-                        "if member.name is right, name them: fireweed node join --peer-urls "
-                            + formerUrls()));
+                        Advice.of("if member.name is right, name them: ")
+                            .run("fireweed node join --peer-urls " + formerUrls())));
     IdentityCheck check = new IdentityCheck(node);
     check.requireOwn(own, members);
     check.requireDirectories(own);
@@ -139,7 +140,7 @@ record JoinCommand(Node node) {
         objection.kind() == ClusterCheck.Kind.NOT_SAVED
             ? ". To join it all the same, and give up what the backups and this disk hold, add --accept-other-history"
             : "";
-    return objection.finding().withHint(objection.finding().hint() + overruling).refusal();
+    return objection.finding().withHint(objection.finding().hint().and(overruling)).refusal();
   }
 
   /// A cluster of one has nobody to join.
@@ -161,7 +162,7 @@ record JoinCommand(Node node) {
       throw new RefusedException(
           Code.RECOVERY_NEEDED,
           "there is no cluster to join: " + alone.getFirst() + " was its only member",
-          "bring it back from the backups: fireweed node recover");
+          Advice.of("bring it back from the backups: ").run("fireweed node recover"));
     }
   }
 

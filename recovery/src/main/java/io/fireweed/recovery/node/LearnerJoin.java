@@ -7,6 +7,7 @@ import io.fireweed.api.rpc.MemberRemoveRequest;
 import io.fireweed.api.rpc.StatusRequest;
 import io.fireweed.client.CallWords;
 import io.fireweed.client.Rpc;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.Finding;
@@ -22,7 +23,6 @@ import io.fireweed.recovery.probe.HashAgreement;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Collectors;
 
 /// Makes this machine a new member of a cluster that runs: a learner first, a voter when it has
 /// caught up. Each step follows from the cluster's members and the directory, so it can be
@@ -43,7 +43,7 @@ final class LearnerJoin {
 
   /// As [Waiter#pause].
   interface Wait {
-    void pause(Code code, String what) throws IOException;
+    void pause(Code code, Advice what) throws IOException;
   }
 
   /// Puts a member with that id into the directories.
@@ -111,8 +111,10 @@ final class LearnerJoin {
     boolean isStopped = false;
     while (true) {
       Code cause = Code.NO_QUORUM;
-      String awaited =
-          "for a quorum of the other members; if they cannot have one, end an open plan before a new recovery: fireweed recover cancel REPO";
+      Advice awaited =
+          Advice.of(
+                  "for a quorum of the other members; if they cannot have one, end an open plan before a new recovery: ")
+              .run("fireweed recover cancel REPO");
       try (ClientProbe probe = node.probeClients(List.of(), ClientProbe.Wait.FOR_ALL)) {
         Optional<ClientProbe.Responder> serving = probe.findServing(id -> id == cluster);
         List<Member> listed = serving.map(ClientProbe.Responder::members).orElse(List.of());
@@ -135,9 +137,8 @@ final class LearnerJoin {
             ClientProbe.requireLoginAccepted(refused);
             cause = Code.MEMBER_NOT_READY;
             awaited =
-                "for the cluster to take a learner: "
-                    + CallWords.of(refused)
-                    + adviceOnSilentMembers(listed, probe);
+                Advice.of("for the cluster to take a learner: " + CallWords.of(refused))
+                    .and(adviceOnSilentMembers(listed, probe));
           }
         }
       }
@@ -146,16 +147,14 @@ final class LearnerJoin {
   }
 
   /// etcd adds no member beside a learner, or while a voter is down.
-  private String adviceOnSilentMembers(List<Member> listed, ClientProbe probe) {
+  private Advice adviceOnSilentMembers(List<Member> listed, ClientProbe probe) {
     return listed.stream()
         .filter(member -> !isOfThisMachine(member) && probe.find(member.getID()).isEmpty())
         .map(
             member ->
-                "; if the member at "
-                    + member.getPeerURLsList()
-                    + " is gone for good: etcdctl member remove "
-                    + Long.toHexString(member.getID()))
-        .collect(Collectors.joining());
+                Advice.of("; if the member at " + member.getPeerURLsList() + " is gone for good: ")
+                    .run("etcdctl member remove " + Long.toHexString(member.getID())))
+        .reduce(Advice.NONE, Advice::and);
   }
 
   /// {@return the member that has this machine's name or address} Refuses if two members do.

@@ -6,6 +6,7 @@ import io.fireweed.backup.workdir.KeptHead;
 import io.fireweed.client.ClientOptions;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.disk.LocalDisk;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Finding;
 import io.fireweed.format.fault.RefusedException;
@@ -53,7 +54,7 @@ public record MemberSwitch(Machine machine, Waiter waiter) {
             new Finding(
                 Code.MEMBER_STOPPED,
                 machine.name() + " was stopped by an operator",
-                "to go on as before: fireweed node start"));
+                Advice.of("to go on as before: ").run("fireweed node start")));
       }
       process().stop();
     }
@@ -146,7 +147,8 @@ public record MemberSwitch(Machine machine, Waiter waiter) {
             + machine.name()
             + (stillRuns ? " still answers after member.stop: stop it" : " was stopped again"),
         flaw.hint()
-            + ". To start it all the same, and give up the writes that it lacks: fireweed node start --accept-other-history");
+            .and(". To start it all the same, and give up the writes that it lacks: ")
+            .run("fireweed node start --accept-other-history"));
   }
 
   /// Refuses what would make a second cluster.
@@ -175,7 +177,10 @@ public record MemberSwitch(Machine machine, Waiter waiter) {
                         machine.place().dataDir(),
                         new ClusterId(own.get().clusterId()),
                         other.get()),
-                "if that one counts: fireweed node join. If not, stop it and keep its data directories, or correct the endpoints; then run the command again")
+                Advice.of("if that one counts: ")
+                    .run("fireweed node join")
+                    .and(
+                        ". If not, stop it and keep its data directories, or correct the endpoints; then run the command again"))
             .refusal();
       }
       if (clusterChoice == NodeOptions.ClusterChoice.OF_THE_BACKUPS) {
@@ -204,7 +209,7 @@ public record MemberSwitch(Machine machine, Waiter waiter) {
                       machine.place().dataDir(),
                       serving.endpoint(),
                       new MemberId(identity.nodeId())),
-              "replace it: fireweed node join")
+              Advice.of("replace it: ").run("fireweed node join"))
           .refusal();
     }
   }
@@ -219,7 +224,8 @@ public record MemberSwitch(Machine machine, Waiter waiter) {
               Code.WRONG_MACHINE,
               "cannot start %s: member.data-dir, %s, is the directory of %s"
                   .formatted(machine.name(), machine.place().dataDir(), held.get().name()),
-              "correct member.name or member.data-dir; if it is a copy, replace it: fireweed node join")
+              Advice.of("correct member.name or member.data-dir; if it is a copy, replace it: ")
+                  .run("fireweed node join"))
           .refusal();
     }
   }

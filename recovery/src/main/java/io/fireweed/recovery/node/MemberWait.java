@@ -11,10 +11,12 @@ import io.fireweed.client.Rpc;
 import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.datadir.RecoveryMark;
 import io.fireweed.format.disk.LocalDisk;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.FailureText;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.Finding;
+import io.fireweed.format.fault.StoredAdvice;
 import io.fireweed.format.fault.UnavailableException;
 import io.fireweed.format.schema.ClusterId;
 import io.fireweed.format.wire.Bytes;
@@ -65,7 +67,8 @@ import java.util.stream.Stream;
 
 /// `fireweed node wait`: returns when clients may come in.
 public final class MemberWait {
-  private static final Pending FOR_QUORUM = new Pending(Code.NO_QUORUM, HashAgreement.FOR_QUORUM);
+  private static final Pending FOR_QUORUM =
+      new Pending(Code.NO_QUORUM, Advice.of(HashAgreement.FOR_QUORUM));
 
   /// Listing all objects is too expensive to repeat at every poll.
   private static final Duration LIST_LIFE = Duration.ofSeconds(10);
@@ -147,13 +150,15 @@ public final class MemberWait {
       try {
         result = poll(plans, other, clock);
       } catch (UnavailableException passing) {
-        result = new Pending(Code.STORAGE_UNREACHABLE, "for the store: " + FailureText.of(passing));
+        result =
+            new Pending(
+                Code.STORAGE_UNREACHABLE, Advice.of("for the store: " + FailureText.of(passing)));
       }
       switch (result) {
-        case Pending(Code code, String what)
+        case Pending(Code code, Advice what)
             when plans.filter(read -> read.all().isEmpty()).isPresent() ->
             waiter.pauseWithoutPlan(code, what);
-        case Pending(Code code, String what) -> waiter.pause(code, what);
+        case Pending(Code code, Advice what) -> waiter.pause(code, what);
         case HashAgreement.Result.Agreed(HashAgreement agreement) -> {
           if (wish.scope() == Scope.ALL
               && findMark()
@@ -180,9 +185,8 @@ public final class MemberWait {
     if (open.isPresent() && made.isEmpty()) {
       return new Pending(
           Code.RECOVERY_IN_PROGRESS,
-          "for plan "
-              + open.get().id()
-              + " to make its cluster; if it is not wanted: fireweed recover cancel REPO");
+          Advice.of("for plan " + open.get().id() + " to make its cluster; if it is not wanted: ")
+              .run("fireweed recover cancel REPO"));
     }
     Map<Long, Plan> replaced = plans.isPresent() ? plans.get().replaced() : Map.of();
     LongPredicate allowed =
@@ -376,16 +380,20 @@ public final class MemberWait {
         return Optional.of(
             new Pending(
                 Code.REPLACED_CLUSTER_RUNNING,
-                "for the new cluster alone; %s. This ends two runs after you %s"
-                    .formatted(apart.get().text(), apart.get().hint())));
+                Advice.of(
+                        "for the new cluster alone; %s. This ends two runs after you "
+                            .formatted(apart.get().text()))
+                    .and(apart.get().hint())));
       }
     }
     return isForcedOut(serving, clock.instant()) && probe.findSplit(serving.clusterId()).isEmpty()
         ? Optional.of(
             new Pending(
                 Code.DATA_DIR_OUTDATED,
-                "for %s, which the cluster no longer lists, as after --force-new-cluster; %s may have writes that it lacks. Compare them, and bring it in: fireweed node join"
-                    .formatted(machine.name(), machine.place().dataDir())))
+                Advice.of(
+                        "for %s, which the cluster no longer lists, as after --force-new-cluster; %s may have writes that it lacks. Compare them, and bring it in: "
+                            .formatted(machine.name(), machine.place().dataDir()))
+                    .run("fireweed node join")))
         : Optional.empty();
   }
 
@@ -408,8 +416,9 @@ public final class MemberWait {
               here ->
                   new Pending(
                       Code.WRONG_SETTING,
-                      "for %s, whose address this machine has; correct member.name, which is %s"
-                          .formatted(here.name(), machine.name())));
+                      Advice.of(
+                          "for %s, whose address this machine has; correct member.name, which is %s"
+                              .formatted(here.name(), machine.name()))));
     }
     long idle = idleRevision(serving.clusterId());
     if (idle == 0 || serving.findRevision().filter(revision -> revision < idle).isEmpty()) {
@@ -429,8 +438,9 @@ public final class MemberWait {
     return Optional.of(
         new Pending(
             Code.WRONG_SETTING,
-            "for %s on member.data-dir: it %s. Stop it, and %s"
-                .formatted(machine.name(), found, DirectoryCheck.NAME_THE_NEWER)));
+            Advice.of(
+                "for %s on member.data-dir: it %s. Stop it, and %s"
+                    .formatted(machine.name(), found, DirectoryCheck.NAME_THE_NEWER))));
   }
 
   /// {@return the revision of the data directory if it belongs to that cluster and is unused, or
@@ -472,10 +482,11 @@ public final class MemberWait {
         warnOfOther(probe, cluster, machine, waiter);
       }
     }
-    if (result instanceof Pending(Code code, String what) && isLearner(probe, cluster)) {
+    if (result instanceof Pending(Code code, Advice what) && isLearner(probe, cluster)) {
       return new Pending(
           code,
-          what + "; this member is a learner. Unless its join still runs: fireweed node join");
+          what.and("; this member is a learner. Unless its join still runs: ")
+              .run("fireweed node join"));
     }
     return result;
   }
@@ -498,13 +509,15 @@ public final class MemberWait {
             .map(status -> status.getHeader().getRevision());
     if (wanted.isEmpty() || reached.isEmpty() || reached.get() < wanted.get()) {
       return new Pending(
-          Code.MEMBER_NOT_READY, "for the learner " + machine.name() + " to catch up and answer");
+          Code.MEMBER_NOT_READY,
+          Advice.of("for the learner " + machine.name() + " to catch up and answer"));
     }
     HashAgreement.Result result = HashAgreement.check(probe, id -> id == cluster, _ -> List.of());
     if (result instanceof HashAgreement.Result.Agreed) {
       warnOfOther(probe, cluster, machine, waiter);
       waiter.say(
-          "note: this member is a learner, and has caught up. If it is meant to vote: fireweed node join");
+          Advice.of("note: this member is a learner, and has caught up. If it is meant to vote: ")
+              .run("fireweed node join"));
     }
     return result;
   }
@@ -535,7 +548,11 @@ public final class MemberWait {
       for (String name : recent.map(plan -> plan.having(Step.IN)).orElse(List.of())) {
         recent.orElseThrow().find(Step.IN, name).stream()
             .flatMap(step -> step.all("loss").stream())
-            .forEach(loss -> waiter.warn(Code.WRITES_MISSING, "left out of this cluster: " + loss));
+            .forEach(
+                loss ->
+                    waiter.warn(
+                        Code.WRITES_MISSING,
+                        Advice.of("left out of this cluster: ").and(StoredAdvice.read(loss))));
       }
       if (recent.filter(plan -> plan.opening().at().isEmpty()).isPresent()) {
         warnOfOldMembers(recent.get(), probe);
@@ -558,8 +575,10 @@ public final class MemberWait {
             .beyond(point.get(), plan.opening().oldClusters()::contains)) {
       waiter.warn(
           Code.WRITES_MISSING,
-          "left out of this cluster: an old member still answers at %s, at revision %d, and the point was %d. On its machine, this tells how to get those writes: fireweed node join"
-              .formatted(old.endpoint(), old.revision(), point.get()));
+          Advice.of(
+                  "left out of this cluster: an old member still answers at %s, at revision %d, and the point was %d. On its machine, this tells how to get those writes: "
+                      .formatted(old.endpoint(), old.revision(), point.get()))
+              .run("fireweed node join"));
     }
   }
 
@@ -615,7 +634,10 @@ public final class MemberWait {
           && MemberCheck.isOpen(machine.place().dataDir())) {
         new DirectoryCheck(directories, List::of)
             .findFlaw(own.get())
-            .ifPresent(flaw -> waiter.warn(flaw.code(), flaw.message() + "; see: fireweed doctor"));
+            .ifPresent(
+                flaw ->
+                    waiter.warn(
+                        flaw.code(), Advice.of(flaw.message() + "; see: ").run("fireweed doctor")));
       }
     } catch (IOException failure) {
       warnUnlessDenied(failure);
@@ -653,18 +675,21 @@ public final class MemberWait {
   private static Pending forTheBackups(Finding finding) {
     return new Pending(
         finding.code(),
-        "for the cluster of the backups: %s. To use the running cluster, and give up what it lacks, add --accept-other-history. Otherwise, %s"
-            .formatted(finding.message(), finding.hint()));
+        Advice.of(
+                "for the cluster of the backups: %s. To use the running cluster, and give up what it lacks, add --accept-other-history. Otherwise, "
+                    .formatted(finding.message()))
+            .and(finding.hint()));
   }
 
   private static Pending forOne(Finding finding) {
-    String hint = finding.hint();
+    Advice hint = finding.hint();
     return new Pending(
         finding.code(),
-        "for one cluster: "
-            + finding.message()
-            + (Character.isUpperCase(hint.charAt(0)) ? ". " : "; ")
-            + hint);
+        Advice.of(
+                "for one cluster: "
+                    + finding.message()
+                    + (Character.isUpperCase(hint.text().charAt(0)) ? ". " : "; "))
+            .and(hint));
   }
 
   private Listed lists(Plans plans) throws IOException {
@@ -723,9 +748,10 @@ public final class MemberWait {
             plan ->
                 new Pending(
                     Code.REPLACED_CLUSTER_RUNNING,
-                    "for the new cluster alone; the cluster that plan "
-                        + plan.id()
-                        + " has replaced answers, and does not count: stop it; or, "
-                        + plan.howToAbandon()));
+                    Advice.of(
+                            "for the new cluster alone; the cluster that plan "
+                                + plan.id()
+                                + " has replaced answers, and does not count: stop it; or, ")
+                        .and(plan.howToAbandon())));
   }
 }

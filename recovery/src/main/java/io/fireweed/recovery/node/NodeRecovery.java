@@ -6,6 +6,7 @@ import io.fireweed.archive.compare.GracePeriods;
 import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.point.Shortcut;
 import io.fireweed.format.disk.Disk;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Finding;
 import io.fireweed.format.fault.RefusedException;
@@ -58,7 +59,8 @@ public final class NodeRecovery {
       new Finding(
           Code.KEYS_NEEDED,
           "a recovery cannot save this disk's last writes: the repository is encrypted, and the configuration has no recipients",
-          "add them from the recovery kit: sed -n 's/^#> //p' KIT >>CONFIGURATION");
+          Advice.of("add them from the recovery kit: ")
+              .run("sed -n 's/^#> //p' KIT >>CONFIGURATION"));
 
   private final Node node;
   private final Machine machine;
@@ -145,7 +147,9 @@ public final class NodeRecovery {
       node.waiter()
           .pause(
               Code.NO_QUORUM,
-              "for a cluster to join, or for its founder to be restored; if the quorum is lost and no machine is a founder, run instead: fireweed node recover");
+              Advice.of(
+                      "for a cluster to join, or for its founder to be restored; if the quorum is lost and no machine is a founder, run instead: ")
+                  .run("fireweed node recover"));
       plans.refresh();
       plan = plans.findOpen(node.now());
     }
@@ -168,7 +172,7 @@ public final class NodeRecovery {
                 + " is not a plan of the repository "
                 + node.backups().repository().store().location()
                 + Finding.UNTOUCHED,
-            "see its plans with: fireweed recover status REPO");
+            Advice.of("see its plans with: ").run("fireweed recover status REPO"));
       }
     }
     Optional<Plan> interrupted = findInterrupted();
@@ -206,7 +210,8 @@ public final class NodeRecovery {
           Code.PLAN_NOT_OPEN,
           node.backups().repository().store().location()
               + " has no open recovery plan, and none can be opened in a copy of the repository",
-          "name its file with --plan; if the cluster runs again: fireweed node join --from DIR");
+          Advice.of("name its file with --plan; if the cluster runs again: ")
+              .run("fireweed node join --from DIR"));
     }
     Optional<String> founder =
         options.verb() == NodeOptions.Verb.RESTORE
@@ -252,7 +257,10 @@ public final class NodeRecovery {
               + founder
                   .map(name -> "this is " + machine.name() + " and the founder is " + name)
                   .orElse("the open plan starts all members together"),
-          "run here: fireweed node join. For another founder, set member.founder, and end any open plan: fireweed recover cancel REPO");
+          Advice.of("run here: ")
+              .run("fireweed node join")
+              .and(". For another founder, set member.founder, and end any open plan: ")
+              .run("fireweed recover cancel REPO"));
     }
   }
 
@@ -293,7 +301,9 @@ public final class NodeRecovery {
           Code.PLAN_ALREADY_DECIDED,
           "cannot use --history %s: the open plan %s restores history %s"
               .formatted(options.history().orElseThrow(), opening.id(), opening.history()),
-          "run the command without it; if the plan is wrong: fireweed recover cancel REPO, then this command on each machine");
+          Advice.of("run the command without it; if the plan is wrong: ")
+              .run("fireweed recover cancel REPO")
+              .and(", then this command on each machine"));
     }
   }
 
@@ -325,8 +335,10 @@ public final class NodeRecovery {
       node.waiter()
           .warn(
               finding.code(),
-              finding.message()
-                  + "; if that is not wanted, interrupt this command, and run: fireweed recover cancel");
+              Advice.of(
+                      finding.message()
+                          + "; if that is not wanted, interrupt this command, and run: ")
+                  .run("fireweed recover cancel"));
     } else if (plan.opening().at().isPresent()) {
       node.waiter()
           .say(

@@ -7,6 +7,7 @@ import io.fireweed.archive.catalog.Predecessor;
 import io.fireweed.archive.object.HistoryRecord;
 import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.object.RestoreRecord;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.peers.NewCluster;
@@ -42,7 +43,7 @@ public record OpenPhase(BackupView backups, Plans plans) {
   /// A plan that is not written yet.
   ///
   /// @param revision that the repository alone gives
-  public record Draft(Opening opening, long revision, long dbBytes, List<String> losses) {
+  public record Draft(Opening opening, long revision, long dbBytes, List<Advice> losses) {
     public Draft dropping(DroppedLocks locks) {
       return new Draft(opening.dropping(locks), revision, dbBytes, losses);
     }
@@ -88,7 +89,7 @@ public record OpenPhase(BackupView backups, Plans plans) {
                         point.revision(),
                         moment.word(),
                         point.ends().stream().map(ObjectName::digest).toList(),
-                        point.losses())),
+                        point.losses().stream().map(Advice::text).toList())),
             List.copyOf(clusters),
             oldMembers.voters(),
             Peer.names(oldMembers.learners()),
@@ -246,9 +247,9 @@ public record OpenPhase(BackupView backups, Plans plans) {
             Code.PLAN_NOT_OPEN,
             "cannot open a new plan: plan %s of %s is unfinished, and has expired only by this machine's clock, which says %s"
                 .formatted(plan.id(), opened, now),
-            "set this machine's clock; if it is right: fireweed recover cancel REPO --id "
-                + plan.id()
-                + ", then this command again");
+            Advice.of("set this machine's clock; if it is right: ")
+                .run("fireweed recover cancel REPO --id " + plan.id())
+                .and(", then this command again"));
       }
     }
   }
@@ -302,14 +303,15 @@ public record OpenPhase(BackupView backups, Plans plans) {
                       + String.join(", ", names)
                       + " at "
                       + String.join(", ", urls)),
-          "name them: fireweed recover REPO --members members.yaml");
+          Advice.of("name them: ").run("fireweed recover REPO --members members.yaml"));
     }
     if (!names.containsAll(opening.founder().stream().toList())) {
       throw new RefusedException(
           Code.WRONG_MEMBERS,
           "cannot write a plan: the founder %s is not among the members %s"
               .formatted(opening.founder().orElseThrow(), String.join(", ", names)),
-          "correct member.founder or member.name; for other members: fireweed recover REPO --members members.yaml --founder NAME");
+          Advice.of("correct member.founder or member.name; for other members: ")
+              .run("fireweed recover REPO --members members.yaml --founder NAME"));
     }
     NewCluster _ = opening.clusterOf(names);
   }

@@ -1,5 +1,6 @@
 package io.fireweed.recovery.node;
 
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.fault.RefusedException;
@@ -21,7 +22,10 @@ public record PlanCommand(Plans plans) {
                 new NotFoundException(
                     Code.PLAN_NOT_OPEN,
                     "cannot record that decision: no recovery plan is open",
-                    "see the last one with: fireweed recover status REPO; to open one, with the same flags on each machine: fireweed node recover"));
+                    Advice.of("see the last one with: ")
+                        .run("fireweed recover status REPO")
+                        .and("; to open one, with the same flags on each machine: ")
+                        .runAnywhere("fireweed node recover")));
   }
 
   public void requireNoneOpen(Instant now) throws IOException {
@@ -45,6 +49,9 @@ public record PlanCommand(Plans plans) {
     return new RefusedException(
         Code.RECOVERY_IN_PROGRESS,
         "cannot write a new plan: plan " + plan.id() + " is still open",
-        "see it with: fireweed recover status REPO; to write another, first: fireweed recover cancel REPO");
+        Advice.of("see it with: ")
+            .run("fireweed recover status REPO")
+            .and("; to write another, first: ")
+            .run("fireweed recover cancel REPO"));
   }
 }

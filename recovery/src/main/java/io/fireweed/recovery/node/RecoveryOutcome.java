@@ -1,5 +1,6 @@
 package io.fireweed.recovery.node;
 
+import io.fireweed.format.fault.Advice;
 import io.fireweed.recovery.context.ClientNotes;
 import io.fireweed.recovery.probe.HashAgreement;
 import io.fireweed.restore.plan.Verdict;
@@ -19,7 +20,7 @@ public record RecoveryOutcome(
     Optional<Verdict> verdict,
     Optional<HashAgreement> agreement,
     List<Path> kept,
-    List<String> missing,
+    List<Advice> missing,
     Optional<ClientNotes> clients) {
   public RecoveryOutcome {
     kept = List.copyOf(kept);

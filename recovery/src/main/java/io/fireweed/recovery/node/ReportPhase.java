@@ -2,6 +2,7 @@ package io.fireweed.recovery.node;
 
 import io.fireweed.archive.catalog.ClusterGeneration;
 import io.fireweed.archive.object.Label;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Finding;
 import io.fireweed.format.fault.RefusedException;
@@ -72,8 +73,14 @@ final class ReportPhase {
   /// More names would not fit into a label. The base and the last segment imply the others.
   private static final int MAX_NAMED_OBJECTS = 5000;
 
-  private static final String WITHOUT_STORE =
-      "If no first member reaches the store: name the copy as repository: on one machine, and there run: fireweed recover cancel; then: fireweed node restore --lost NAMES; on the others, with a copy of that: fireweed node join --from DIR";
+  private static final Advice WITHOUT_STORE =
+      Advice.of(
+              "If no first member reaches the store: name the copy as repository: on one machine, and there run: ")
+          .runAnywhere("fireweed recover cancel")
+          .and("; then: ")
+          .run("fireweed node restore --lost NAMES")
+          .and("; on the others, with a copy of that: ")
+          .runAnywhere("fireweed node join --from DIR");
 
   /// The field of a report with the revision at which its whole log ends, if the ticks go further.
   private static final String BEFORE_TICKS = "before-ticks";
@@ -137,8 +144,9 @@ final class ReportPhase {
             "plan "
                 + plan.id()
                 + " still waits for reports, so the member cannot be built yet; this machine's report is now in the copy",
-            "bring the new files of all folders of the copy into the repository; when the point is fixed there, bring a new copy and run this command again. "
-                + WITHOUT_STORE);
+            Advice.of(
+                    "bring the new files of all folders of the copy into the repository; when the point is fixed there, bring a new copy and run this command again. ")
+                .and(WITHOUT_STORE));
       }
       List<String> unreported = plan.unreported();
       List<String> unconfirmed = barrier.unconfirmed();
@@ -146,13 +154,14 @@ final class ReportPhase {
       if (!unreported.isEmpty()) {
         node.waiter()
             .pause(
-                "for the reports of "
-                    + unreported
-                    + (node.machine().isPod()
-                        ? ", whose pods follow by themselves; see their logs. "
-                        : ": run this command there too. ")
-                    + howToGoOn(unreported)
-                    + SharedStoreCheck.adviceIfUnshared(node, plan));
+                Advice.of(
+                        "for the reports of "
+                            + unreported
+                            + (node.machine().isPod()
+                                ? ", whose pods follow by themselves; see their logs. "
+                                : ": run this command there too. "))
+                    .and(howToGoOn(unreported))
+                    .and(SharedStoreCheck.adviceIfUnshared(node, plan)));
       } else if (!unconfirmed.isEmpty()) {
         node.waiter()
             .pause(
@@ -193,12 +202,14 @@ final class ReportPhase {
               Code.DATA_DIR_OUTDATED,
               "this machine has no part in plan %s: %s has not joined the cluster since plan %s"
                   .formatted(plan.id(), name, missed.get().id()),
-              (addresses.isEmpty()
-                      ? ""
-                      : "keep its etcd stopped; if the other machines wait for its address, add there: --lost "
-                          + ShellWord.of(String.join(",", addresses))
-                          + ". ")
-                  + "When the cluster runs, here: fireweed node join")
+              Advice.of(
+                      (addresses.isEmpty()
+                              ? ""
+                              : "keep its etcd stopped; if the other machines wait for its address, add there: --lost "
+                                  + ShellWord.of(String.join(",", addresses))
+                                  + ". ")
+                          + "When the cluster runs, here: ")
+                  .run("fireweed node join"))
           .refusal();
     }
   }
@@ -267,7 +278,9 @@ final class ReportPhase {
           "member.name is %s, but the recovery knows only %s"
                   .formatted(node.machine().name(), String.join(", ", view.opening().names()))
               + Finding.UNTOUCHED,
-          "correct it. If it became a member after the last backup, first run this command on a machine whose disk knows that. For other members: fireweed recover REPO --members members.yaml");
+          Advice.of(
+                  "correct it. If it became a member after the last backup, first run this command on a machine whose disk knows that. For other members: ")
+              .run("fireweed recover REPO --members members.yaml"));
     }
   }
 
@@ -303,10 +316,11 @@ final class ReportPhase {
             Code.REPLACED_CLUSTER_RUNNING,
             "cannot continue the recovery: the old cluster answers again at "
                 + serving.get().endpoint(),
-            "stop its members, and run the command again; or, "
-                + (plan.hasReplaced()
-                    ? plan.howToAbandon()
-                    : "to keep it: fireweed recover cancel REPO"));
+            Advice.of("stop its members, and run the command again; or, ")
+                .and(
+                    plan.hasReplaced()
+                        ? plan.howToAbandon()
+                        : Advice.of("to keep it: ").run("fireweed recover cancel REPO")));
       }
       new RestartedMembers(node, plan).requireNone(probe);
     }
@@ -360,7 +374,7 @@ final class ReportPhase {
     Report report = old.as(role.name()).report(role.voter().map(Peer::name), saved.revision());
     if (unsaved.isPresent()
         && (report.witness().isEmpty() || report.whole().revision() < unsaved.get().revision())) {
-      report = report.withUnsaved(unsaved.get().revision(), unsaved.get().text());
+      report = report.withUnsaved(unsaved.get().revision(), unsaved.get().text().text());
     }
     node.waiter()
         .say(
@@ -414,7 +428,7 @@ final class ReportPhase {
                       revision,
                       "its member has answered at revision %d, on files that were deleted"
                           .formatted(revision),
-                      ""));
+                      Advice.NONE));
     }
   }
 
@@ -427,7 +441,9 @@ final class ReportPhase {
               + " cannot choose a restore point: the reports of "
               + String.join(", ", plan.misreported())
               + " came from former addresses, not from where those members ran last",
-          "the next plan knows the new ones: fireweed recover cancel REPO; then this command on each machine that has a member now");
+          Advice.of("the next plan knows the new ones: ")
+              .run("fireweed recover cancel REPO")
+              .and("; then this command on each machine that has a member now"));
     }
     Optional<List<Peer>> later = plan.findLaterVoters(0);
     if (later.isPresent()) {
@@ -440,7 +456,9 @@ final class ReportPhase {
               + ListText.of(Peer.names(unknown))
               + " at "
               + ListText.of(unknown.stream().flatMap(voter -> voter.peerUrls().stream()).toList()),
-          "the next plan counts them: fireweed recover cancel REPO; then this command on each machine, theirs too");
+          Advice.of("the next plan counts them: ")
+              .run("fireweed recover cancel REPO")
+              .and("; then this command on each machine, theirs too"));
     }
     if (plan.starters().isEmpty()) {
       throw new RefusedException(
@@ -448,7 +466,10 @@ final class ReportPhase {
           "plan "
               + plan.id()
               + " cannot start a cluster: none of its first members reaches the repository",
-          "choose others after: fireweed recover cancel REPO. " + WITHOUT_STORE);
+          Advice.of("choose others after: ")
+              .run("fireweed recover cancel REPO")
+              .and(". ")
+              .and(WITHOUT_STORE));
     }
     RivalLogs.requireNone(plan.id(), plan.reports());
     Verdict verdict =
@@ -476,7 +497,9 @@ final class ReportPhase {
           Code.PLAN_OUTDATED,
           "plan %s would lose writes: the reports end at revision %d, but the backups reach %d now"
               .formatted(plan.id(), offer.revision(), saved),
-          "the next plan has those writes: fireweed recover cancel REPO; then this command on each machine");
+          Advice.of("the next plan has those writes: ")
+              .run("fireweed recover cancel REPO")
+              .and("; then this command on each machine"));
     }
     requireCompared(offer, source, saved);
   }
@@ -506,7 +529,9 @@ final class ReportPhase {
           Code.PLAN_OUTDATED,
           "plan %s could lose writes: the backups ended at revision %d when the disks reported, and reach %d now; the disk of %s has not been compared with those writes, and may have others"
               .formatted(plan.id(), compared.get(), saved, source),
-          "the next plan compares them: fireweed recover cancel REPO; then this command on each machine");
+          Advice.of("the next plan compares them: ")
+              .run("fireweed recover cancel REPO")
+              .and("; then this command on each machine"));
     }
   }
 
@@ -527,8 +552,15 @@ final class ReportPhase {
           Code.BACKUPS_MAY_BE_OF_CLONE,
           "plan %s cannot choose a restore point: the agents' temporary increments reach revision %d, but the logs of the majority %s are whole and end by %d. Either a clone wrote those increments, or the disks are old copies"
               .formatted(plan.id(), offer.revision(), ListText.of(ends.keySet()), end),
-          "see what they add: fireweed diff REPO@rev:%d REPO@rev:%d. Then: fireweed recover cancel REPO; to leave that out: fireweed recover REPO --at rev:%1$d; to have it: fireweed recover REPO --at rev:%2$d. Then this command on each machine"
-              .formatted(end, offer.revision()));
+          Advice.of("see what they add: ")
+              .run("fireweed diff REPO@rev:%d REPO@rev:%d".formatted(end, offer.revision()))
+              .and(". Then: ")
+              .run("fireweed recover cancel REPO")
+              .and("; to leave that out: ")
+              .run("fireweed recover REPO --at rev:" + end)
+              .and("; to have it: ")
+              .run("fireweed recover REPO --at rev:" + offer.revision())
+              .and(". Then this command on each machine"));
     }
   }
 
@@ -552,20 +584,29 @@ final class ReportPhase {
           Code.PLAN_OUTDATED,
           "this recovery would bring back the writes up to revision %d that plan %s has undone: no disk or backup is left of the cluster that went back in time"
               .formatted(offer.revision(), id),
-          "to go back again: fireweed recover cancel REPO; fireweed recover REPO --at "
-              + rewind.word(generation)
-              + rewind.dropped().map(_ -> " --drop-stale-locks").orElse("")
-              + ". To have those writes after all, end both plans: fireweed recover cancel REPO; fireweed recover cancel REPO --id "
-              + id
-              + ". Then this command on each machine");
+          Advice.of("to go back again: ")
+              .run("fireweed recover cancel REPO")
+              .and("; ")
+              .run(
+                  "fireweed recover REPO --at "
+                      + rewind.word(generation)
+                      + rewind.dropped().map(_ -> " --drop-stale-locks").orElse(""))
+              .and(". To have those writes after all, end both plans: ")
+              .run("fireweed recover cancel REPO")
+              .and("; ")
+              .run("fireweed recover cancel REPO --id " + id)
+              .and(". Then this command on each machine"));
     }
   }
 
-  private String howToGoOn(List<String> unreported) {
+  private Advice howToGoOn(List<String> unreported) {
     return OperatorDecisions.leavesNone(unreported, plan.opening(), plan.expected())
-        ? "No member can start without them. If they are lost, write a plan with other members, after: fireweed recover cancel REPO"
-        : "Or go on with --without "
-            + String.join(",", unreported)
-            + ", which loses the writes after the last backup that only their disks hold; first make sure that no etcd serves there";
+        ? Advice.of(
+                "No member can start without them. If they are lost, write a plan with other members, after: ")
+            .run("fireweed recover cancel REPO")
+        : Advice.of(
+            "Or go on with --without "
+                + String.join(",", unreported)
+                + ", which loses the writes after the last backup that only their disks hold; first make sure that no etcd serves there");
   }
 }

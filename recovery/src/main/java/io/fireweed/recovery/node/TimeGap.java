@@ -8,6 +8,7 @@ import io.fireweed.archive.object.ObjectKind;
 import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.object.RestoreRecord;
 import io.fireweed.archive.object.RevisionTimes;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.text.ShellWord;
@@ -67,8 +68,11 @@ public record TimeGap(ClusterGeneration generation, Instant time, long revision)
           Code.POINT_UNAVAILABLE,
           "cannot recover to %s: the backups end at %s, with revision %d, and disks or spools may have later writes"
               .formatted(time, generation.reached().truncatedTo(ChronoUnit.SECONDS), revision),
-          "if the cluster runs, first: fireweed backup. For all that the disks have, leave --at out. For the end of the backups, run the command again with --at "
-              + point(catalog, generation, revision));
+          Advice.of("if the cluster runs, first: ")
+              .run("fireweed backup")
+              .and(
+                  ". For all that the disks have, leave --at out. For the end of the backups, run the command again with --at "
+                      + point(catalog, generation, revision)));
     }
   }
 
@@ -86,7 +90,7 @@ public record TimeGap(ClusterGeneration generation, Instant time, long revision)
   }
 
   /// {@return a warning if revisions that were saved later may have been written before the time}
-  public Optional<String> findUndated(Catalog catalog) throws IOException {
+  public Optional<Advice> findUndated(Catalog catalog) throws IOException {
     if (wasWatched(catalog)) {
       return Optional.empty();
     }
@@ -96,11 +100,13 @@ public record TimeGap(ClusterGeneration generation, Instant time, long revision)
         .filter(next -> next.kind() != ObjectKind.TICK && next.to() > revision + 1)
         .map(
             next ->
-                "revisions %d to %d were first saved at %s, and are left out, though some may be older than --at\nhint: see them, and name one with --at rev:N: fireweed changes REPO"
-                    .formatted(
-                        revision + 1,
-                        next.to(),
-                        next.timeOrEpoch().truncatedTo(ChronoUnit.SECONDS)));
+                Advice.of(
+                        "revisions %d to %d were first saved at %s, and are left out, though some may be older than --at\nhint: see them, and name one with --at rev:N: "
+                            .formatted(
+                                revision + 1,
+                                next.to(),
+                                next.timeOrEpoch().truncatedTo(ChronoUnit.SECONDS)))
+                    .run("fireweed changes REPO"));
   }
 
   /// {@return whether the segment with the next revision says when that was written}

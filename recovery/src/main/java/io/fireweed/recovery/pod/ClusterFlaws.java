@@ -2,6 +2,7 @@ package io.fireweed.recovery.pod;
 
 import io.fireweed.api.rpc.AuthStatusRequest;
 import io.fireweed.client.Rpc;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Finding;
 import io.fireweed.format.text.ListText;
@@ -68,7 +69,8 @@ final class ClusterFlaws {
             new Finding(
                 Code.WRONG_MEMBERS,
                 voter.name() + " has no pod any more, but still counts for the quorum",
-                "remove it: etcdctl member remove " + Long.toHexString(voter.id())));
+                Advice.of("remove it: ")
+                    .run("etcdctl member remove " + Long.toHexString(voter.id()))));
       }
       if (ports.get(voter) == Network.Port.SILENT) {
         silent.add(voter.name());
@@ -99,7 +101,9 @@ final class ClusterFlaws {
         new Finding(
             Code.WRONG_SETTING,
             "a password is configured, but etcd's authentication is off, so clients need none",
-            "create the user root with that password if it is missing, give your clients their logins, and run: etcdctl auth enable"));
+            Advice.of(
+                    "create the user root with that password if it is missing, give your clients their logins, and run: ")
+                .run("etcdctl auth enable")));
   }
 
   private enum Authentication {

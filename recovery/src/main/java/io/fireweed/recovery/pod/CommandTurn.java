@@ -4,6 +4,8 @@ import io.fireweed.format.disk.Disk;
 import io.fireweed.format.disk.DiskFile;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.disk.LockMode;
+import io.fireweed.format.fault.Advice;
+import io.fireweed.format.fault.AdviceSink;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.host.Retry;
@@ -16,7 +18,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.Optional;
-import java.util.function.Consumer;
 
 /// Lets an operator's command in a pod go before `fireweed node run`, and before an earlier
 /// command.
@@ -48,7 +49,7 @@ public record CommandTurn(Machine machine) {
   ///
   /// In a pod it gives way to the next command, because a command goes on when its
   /// `kubectl exec` is interrupted.
-  public Waiter waiter(Duration limit, Consumer<String> say) {
+  public Waiter waiter(Duration limit, AdviceSink say) {
     return machine.isPod()
         ? new Waiter(limit, say, new GivingWay.Clock(this, ChronoUnit.FOREVER.getDuration()))
         : new Waiter(limit, say);
@@ -88,7 +89,7 @@ public record CommandTurn(Machine machine) {
     throw new RefusedException(
         Code.ALREADY_RUNNING,
         "another fireweed node command is running in this pod",
-        "let it finish; to see what it waits for: fireweed node status");
+        Advice.of("let it finish; to see what it waits for: ").run("fireweed node status"));
   }
 
   private Optional<Closeable> tryLock(String ending) throws IOException {

@@ -3,6 +3,7 @@ package io.fireweed.recovery.pod;
 import io.fireweed.archive.compare.GracePeriods;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.disk.LocalDisk;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Finding;
 import io.fireweed.format.fault.RefusedException;
@@ -267,9 +268,10 @@ public final class PodLoop {
               Code.WRITES_MISSING,
               Stream.concat(
                       outcome.verdict().stream().flatMap(point -> point.offer().losses().stream()),
-                      outcome.missing().stream())
+                      outcome.missing().stream().map(Advice::text))
                   .collect(Collectors.joining("; ", "left out of the recovered cluster: ", "")),
-              "to end this alarm: rm " + ShellWord.of(PodNote.LOSS.path(machine))));
+              Advice.of("to end this alarm: ")
+                  .run("rm " + ShellWord.of(PodNote.LOSS.path(machine)))));
     }
     outcome.agreement().ifPresent(_ -> backUp.run());
   }
@@ -321,7 +323,7 @@ public final class PodLoop {
         Optional.of(
             new ClientProbe(
                 network, machine.cluster().client(), List.of(), ClientProbe.Wait.FOR_ALL));
-    return probe.get().warnOfTlsFailures(text -> reporter.progress("warning: " + text));
+    return probe.get().warnOfTlsFailures(text -> reporter.progress(Advice.of("warning: " + text)));
   }
 
   private void closeProbe() {

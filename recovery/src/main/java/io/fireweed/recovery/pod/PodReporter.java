@@ -1,5 +1,7 @@
 package io.fireweed.recovery.pod;
 
+import io.fireweed.format.fault.Advice;
+import io.fireweed.format.fault.AdviceSink;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.FailureText;
 import io.fireweed.format.fault.Fault;
@@ -12,9 +14,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Consumer;
 import java.util.function.LongSupplier;
-import java.util.regex.Matcher;
 import java.util.stream.Stream;
 
 /// Tells the log and the agent how a pod is doing. The log gets each line once, however often the
@@ -33,21 +33,20 @@ public final class PodReporter {
       Set.of(Code.RECOVERY_NEEDED, Code.CERTIFICATE_UNUSABLE);
 
   private final Machine machine;
-  private final Consumer<String> log;
+  private final AdviceSink log;
   private final LongSupplier freeBytes;
   private final PodAlarm alarm;
-  private final Set<String> logged = new HashSet<>();
+  private final Set<Advice> logged = new HashSet<>();
   private String activity = "";
   private boolean isServing;
   private Optional<Finding> lastRaised = Optional.empty();
   private volatile Optional<Finding> loss = Optional.empty();
 
-  public PodReporter(Machine machine, LongSupplier nanoTime, Consumer<String> log) {
+  public PodReporter(Machine machine, LongSupplier nanoTime, AdviceSink log) {
     this(machine, nanoTime, () -> Room.freeBytes(machine.place().dataDir()), log);
   }
 
-  PodReporter(
-      Machine machine, LongSupplier nanoTime, LongSupplier freeBytes, Consumer<String> log) {
+  PodReporter(Machine machine, LongSupplier nanoTime, LongSupplier freeBytes, AdviceSink log) {
     this.freeBytes = freeBytes;
     this.machine = machine;
     this.log = log;
@@ -83,9 +82,9 @@ public final class PodReporter {
     Finding reason = findFullVolume().orElse(apparent);
     isServing = false;
     activity = "";
-    progress("waiting: " + reason.message());
+    progress(Advice.of("waiting: ").and(reason.statement()));
     if (!SYMPTOMS_OF_FULL_VOLUME.contains(apparent.code())) {
-      progress("waiting: " + apparent.message());
+      progress(Advice.of("waiting: ").and(apparent.statement()));
     }
     note(reason);
   }
@@ -103,7 +102,7 @@ public final class PodReporter {
     if (lastRaised.isPresent()
         && !raised.equals(lastRaised)
         && raised.equals(Optional.of(reason))) {
-      log.accept("warning: " + fromOutside(reason).printed());
+      log.accept(fromOutside(reason).asWarning());
     }
     lastRaised = raised;
   }
@@ -113,7 +112,7 @@ public final class PodReporter {
     isServing = false;
     if (!what.equals(activity)) {
       activity = what;
-      progress(what);
+      progress(Advice.of(what));
       alarm.note(
           findFullVolume()
               .orElseGet(
@@ -127,18 +126,16 @@ public final class PodReporter {
     Finding cause = Finding.of(failure, Code.COMMAND_FAILED, READ_LOG);
     boolean isExpected = failure instanceof Fault || failure instanceof IOException;
     Finding reason =
-        cause
-            .withHint(cause.code() == Code.LOGIN_REFUSED ? CORRECT_PASSWORD : cause.hint())
-            .withMessage(
-                "%s has failed: %s"
-                    .formatted(
-                        activity.isEmpty() ? "checking the member" : activity,
-                        isExpected ? cause.message() : FailureText.ofDefect(failure)));
+        new Finding(
+            cause.code(),
+            Advice.of((activity.isEmpty() ? "checking the member" : activity) + " has failed: ")
+                .and(isExpected ? cause.statement() : Advice.of(FailureText.ofDefect(failure))),
+            cause.code() == Code.LOGIN_REFUSED ? Advice.of(CORRECT_PASSWORD) : cause.hint());
     alarm.note(findFullVolume().orElse(reason));
-    progress("warning: " + fromOutside(reason).printed());
+    progress(fromOutside(reason).asWarning());
   }
 
-  synchronized void progress(String line) {
+  synchronized void progress(Advice line) {
     if (logged.size() >= MAX_REMEMBERED_LINES) {
       logged.clear();
     }
@@ -149,12 +146,17 @@ public final class PodReporter {
 
   private Finding fromOutside(Finding finding) {
     String namespace = machine.environment().getOrDefault("POD_NAMESPACE", "");
-    String exec = ": kubectl exec -n %s %s -c fireweed -- ".formatted(namespace, machine.name());
+    String exec = "kubectl exec -n %s %s -c fireweed -- ".formatted(namespace, machine.name());
     return namespace.isEmpty()
         ? finding
-        : finding.withHint(
-            finding
-                .hint()
-                .replaceAll(": (?=(fireweed|etcdctl|rm) )", Matcher.quoteReplacement(exec)));
+        : finding.withHint(finding.hint().map(part -> launchedBy(exec, part)));
+  }
+
+  /// `kubectl exec` starts no shell, so a command that needs one stays as it is.
+  private static Advice.Part launchedBy(String exec, Advice.Part part) {
+    return part instanceof Advice.Command command
+            && command.text().matches("(?s)(fireweed|etcdctl|rm) .*")
+        ? new Advice.Command(exec, command.call(), command.machine())
+        : part;
   }
 }

@@ -3,6 +3,7 @@ package io.fireweed.recovery.pod;
 import io.fireweed.archive.object.Head;
 import io.fireweed.client.Endpoint;
 import io.fireweed.client.RefusedCertificate;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Finding;
 import io.fireweed.format.text.ListText;
@@ -78,7 +79,8 @@ record WaitReasons(
               "no repository exists at the configured place, so "
                   + name
                   + " cannot know whether its cluster is new",
-              "correct the repository. If the cluster is new, create it: fireweed init");
+              Advice.of("correct the repository. If the cluster is new, create it: ")
+                  .run("fireweed init"));
       case FOUNDER ->
           new Finding(
               Code.MEMBER_NOT_READY,
@@ -89,19 +91,21 @@ record WaitReasons(
           new Finding(
               Code.MEMBER_NOT_READY,
               name + " joins once the repository has a complete backup of the cluster",
-              "read the log of the first pod. If its volume is lost, see what is saved: fireweed points REPO");
+              Advice.of("read the log of the first pod. If its volume is lost, see what is saved: ")
+                  .run("fireweed points REPO"));
       case OWN_REPOSITORY -> foreignRepository();
       case END_OF_PLAN ->
           new Finding(
               Code.RECOVERY_IN_PROGRESS,
               "%s cannot join while plan %s is open".formatted(name, planId()),
-              "if that plan is not wanted: fireweed recover cancel REPO");
+              Advice.of("if that plan is not wanted: ").run("fireweed recover cancel REPO"));
       case BEING_CALLED_LOST ->
           new Finding(
               Code.RECOVERY_IN_PROGRESS,
               "plan %s waits for %s, whose volume lacks that member; its former pod may still be running"
                   .formatted(planId(), name),
-              "if the former pod is gone for good: fireweed recover REPO --lost " + name);
+              Advice.of("if the former pod is gone for good: ")
+                  .run("fireweed recover REPO --lost " + name));
     };
   }
 
@@ -165,19 +169,22 @@ record WaitReasons(
 
   private Finding lostQuorum() {
     boolean isBlank = survey.facts().volume() == PodFacts.Volume.BLANK;
-    List<String> hints = new ArrayList<>();
+    List<Advice> hints = new ArrayList<>();
     if (crashes.isLikely()) {
-      hints.add(readEtcdLog());
+      hints.add(Advice.of(readEtcdLog()));
     }
     if (machine.pods().size() > 1) {
       hints.add(
-          "read the logs of the other pods first, which may name a full volume or a service mesh");
+          Advice.of(
+              "read the logs of the other pods first, which may name a full volume or a service mesh"));
     }
     if (survey.plan().flatMap(plan -> plan.opening().at()).isPresent()) {
-      hints.add("to keep the writes after that revision, first: fireweed recover cancel REPO");
+      hints.add(
+          Advice.of("to keep the writes after that revision, first: ")
+              .run("fireweed recover cancel REPO"));
     }
     KitSecret.findHint(machine.environment())
-        .ifPresent(hint -> hints.add("before a recovery, " + hint));
+        .ifPresent(hint -> hints.add(Advice.of("before a recovery, " + hint)));
     hints.add(howToRecover());
     return new Finding(
         Code.RECOVERY_NEEDED,
@@ -187,11 +194,11 @@ record WaitReasons(
             + silence()
             + openPorts()
             + survey.plan().map(WaitReasons::describe).orElse(""),
-        String.join(NEXT_HINT, hints));
+        Advice.join(NEXT_HINT, hints));
   }
 
   /// A recovery waits for every pod that it is not told to leave out.
-  private String howToRecover() {
+  private Advice howToRecover() {
     List<String> silent = votersAmong(podsWith(Network.Port.SILENT));
     String lost =
         Stream.concat(votersAmong(podsWith(Network.Port.CLOSED)).stream(), silent.stream())
@@ -200,15 +207,17 @@ record WaitReasons(
             .collect(Collectors.joining(","));
     String command = "fireweed node recover" + (lost.isEmpty() ? "" : " --lost " + lost);
     if (silent.isEmpty()) {
-      return "the quorum comes back by itself if most volumes are intact. If they are lost, and no deleted pod still runs on an unreachable node, run this once: "
-          + command;
+      return Advice.of(
+              "the quorum comes back by itself if most volumes are intact. If they are lost, and no deleted pod still runs on an unreachable node, run this once: ")
+          .run(command);
     }
     String advice = "bring back the pods that do not answer; this log then says what to do";
     return silent.contains(machine.name())
-        ? advice
-        : advice
-            + ". Only if they are stopped and cannot come back, go on without them, and lose the writes that only they have: %s --without %s"
-                .formatted(command, String.join(",", silent));
+        ? Advice.of(advice)
+        : Advice.of(
+                advice
+                    + ". Only if they are stopped and cannot come back, go on without them, and lose the writes that only they have: ")
+            .run(command + " --without " + String.join(",", silent));
   }
 
   private static String describe(Plan plan) {
@@ -228,8 +237,8 @@ record WaitReasons(
           Code.REPOSITORY_IN_USE,
           "no cluster is founded, because the repository holds backups or plans that are not of "
               + machine.cluster().name(),
-          separate
-              + "To move a cluster here, set cluster.name to its name; see: fireweed status REPO");
+          Advice.of(separate + "To move a cluster here, set cluster.name to its name; see: ")
+              .run("fireweed status REPO"));
     }
     List<String> voters = last.get().notes(Head.VOTER);
     if (last.get().isOfImport()) {
@@ -239,11 +248,11 @@ record WaitReasons(
         Code.REPOSITORY_IN_USE,
         "no cluster is founded, because the repository holds the backups of a cluster at "
             + ListText.of(last.get().listedAddresses().stream().sorted().toList()),
-        separate
-            + "To move that cluster here, stop it for good, and "
-            + howToMoveIn(
-                " --lost "
-                    + (voters.isEmpty() ? "NAMES" : ShellWord.of(String.join(",", voters)))));
+        Advice.of(separate + "To move that cluster here, stop it for good, and ")
+            .and(
+                howToMoveIn(
+                    " --lost "
+                        + (voters.isEmpty() ? "NAMES" : ShellWord.of(String.join(",", voters))))));
   }
 
   private Finding importedSnapshot(Head head, List<String> voters) {
@@ -251,22 +260,28 @@ record WaitReasons(
         Code.RECOVERY_NEEDED,
         "the repository holds an imported snapshot of %s, at revision %d, and no cluster has started from it yet"
             .formatted(head.reached().truncatedTo(ChronoUnit.SECONDS), head.revision()),
-        KitSecret.findHint(machine.environment())
-                .map(hint -> "first " + hint + NEXT_HINT)
-                .orElse("")
-            + "stop the snapshot's old cluster for good, and "
-            + howToMoveIn(
-                voters.isEmpty() ? "" : " --lost " + ShellWord.of(String.join(",", voters))));
+        Advice.of(
+                KitSecret.findHint(machine.environment())
+                        .map(hint -> "first " + hint + NEXT_HINT)
+                        .orElse("")
+                    + "stop the snapshot's old cluster for good, and ")
+            .and(
+                howToMoveIn(
+                    voters.isEmpty() ? "" : " --lost " + ShellWord.of(String.join(",", voters)))));
   }
 
   /// @param lost the flag that names the old members, with a blank before it
-  private String howToMoveIn(String lost) {
-    return "write a plan: fireweed recover REPO --members %s%s; then run this once: fireweed node recover"
-        .formatted(
-            machine.member().pods().stream()
-                .map(Settings.Pod::toString)
-                .collect(Collectors.joining(",")),
-            lost);
+  private Advice howToMoveIn(String lost) {
+    return Advice.of("write a plan: ")
+        .run(
+            "fireweed recover REPO --members %s%s"
+                .formatted(
+                    machine.member().pods().stream()
+                        .map(Settings.Pod::toString)
+                        .collect(Collectors.joining(",")),
+                    lost))
+        .and("; then run this once: ")
+        .run("fireweed node recover");
   }
 
   private Optional<Head> findLastHead() {

@@ -15,6 +15,7 @@ import io.fireweed.client.ClientOptions;
 import io.fireweed.client.Endpoint;
 import io.fireweed.client.Rpc;
 import io.fireweed.format.bbolt.ReadTx;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.FailureText;
 import io.fireweed.format.fault.Fault;
@@ -309,7 +310,7 @@ public final class ClientProbe implements AutoCloseable {
   /// {@return a member outside a cluster that answers too, and would give clients different data}
   ///
   /// @param endpoints those that clients use. Other addresses may have been reassigned.
-  Optional<String> findOutsider(long cluster, List<Endpoint> endpoints) {
+  Optional<Advice> findOutsider(long cluster, List<Endpoint> endpoints) {
     List<Long> listed =
         findServing(id -> id == cluster).stream()
             .flatMap(serving -> serving.members().stream())
@@ -320,11 +321,13 @@ public final class ClientProbe implements AutoCloseable {
           && !listed.isEmpty()
           && !listed.contains(responder.id())) {
         return Optional.of(
-            "a member runs at %s that the cluster does not list, as after --force-new-cluster, and it may have writes that the cluster lacks. On that machine, stop it, then: fireweed node join"
-                .formatted(responder.endpoint()));
+            Advice.of(
+                    "a member runs at %s that the cluster does not list, as after --force-new-cluster, and it may have writes that the cluster lacks. On that machine, stop it, then: "
+                        .formatted(responder.endpoint()))
+                .runAnywhere("fireweed node join"));
       }
     }
-    return findOther(cluster, endpoints).map(other -> other + ". " + STOP_ONE);
+    return findOther(cluster, endpoints).map(other -> Advice.of(other + ". " + STOP_ONE));
   }
 
   /// {@return another cluster that serves at an endpoint which clients know}

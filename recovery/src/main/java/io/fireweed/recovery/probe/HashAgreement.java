@@ -5,6 +5,7 @@ import io.fireweed.api.rpc.HashKVResponse;
 import io.fireweed.api.rpc.Member;
 import io.fireweed.client.Endpoint;
 import io.fireweed.client.Rpc;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.schema.ClusterId;
@@ -31,8 +32,10 @@ public record HashAgreement(ClusterId cluster, List<String> names, long revision
       "for a quorum of the cluster to answer at cluster.endpoints";
 
   private static final Duration HASH_LIMIT = Duration.ofMinutes(3);
-  private static final String REPLACE =
-      "keep clients out; stop the member that differs. This replaces it there, and loses the writes that only it has, which fireweed salvage gets from its old directory: fireweed node join --directory ignore";
+  private static final Advice REPLACE =
+      Advice.of(
+              "keep clients out; stop the member that differs. This replaces it there, and loses the writes that only it has, which fireweed salvage gets from its old directory: ")
+          .runAnywhere("fireweed node join --directory ignore");
 
   public HashAgreement {
     names = List.copyOf(names);
@@ -49,7 +52,7 @@ public record HashAgreement(ClusterId cluster, List<String> names, long revision
     record Agreed(HashAgreement agreement) implements Result {}
 
     /// @param what completes "waiting", as in "for a quorum"
-    record Pending(Code code, String what) implements Result {}
+    record Pending(Code code, Advice what) implements Result {}
   }
 
   /// Compares the required voters, and all other voters that have caught up.
@@ -61,7 +64,7 @@ public record HashAgreement(ClusterId cluster, List<String> names, long revision
     List<Member> listed = serving.map(ClientProbe.Responder::members).orElse(List.of());
     Optional<Long> revision = serving.flatMap(ClientProbe.Responder::findRevision);
     if (listed.isEmpty() || revision.isEmpty()) {
-      return new Result.Pending(Code.NO_QUORUM, FOR_QUORUM);
+      return new Result.Pending(Code.NO_QUORUM, Advice.of(FOR_QUORUM));
     }
     Optional<String> split = probe.findSplit(serving.orElseThrow().clusterId());
     if (split.isPresent()) {
@@ -80,9 +83,10 @@ public record HashAgreement(ClusterId cluster, List<String> names, long revision
     if (!missing.isEmpty() || in.isEmpty()) {
       return new Result.Pending(
           Code.MEMBER_NOT_READY,
-          "for "
-              + (missing.isEmpty() ? "a member" : String.join(", ", missing))
-              + " to vote, catch up and answer");
+          Advice.of(
+              "for "
+                  + (missing.isEmpty() ? "a member" : String.join(", ", missing))
+                  + " to vote, catch up and answer"));
     }
     return compare(new ClusterId(serving.orElseThrow().clusterId()), in, revision.get());
   }
@@ -96,7 +100,9 @@ public record HashAgreement(ClusterId cluster, List<String> names, long revision
         ? probe
             .findOutsider(agreed.cluster().value(), endpoints)
             .<Result>map(
-                found -> new Result.Pending(Code.TWO_CLUSTERS, "for one cluster: " + found))
+                found ->
+                    new Result.Pending(
+                        Code.TWO_CLUSTERS, Advice.of("for one cluster: ").and(found)))
             .orElse(result)
         : result;
   }
@@ -120,7 +126,7 @@ public record HashAgreement(ClusterId cluster, List<String> names, long revision
                     }));
     if (hashes.size() < in.size() || compactions.size() > 1) {
       return new Result.Pending(
-          Code.MEMBER_NOT_READY, "for the members to give HashKV at one revision");
+          Code.MEMBER_NOT_READY, Advice.of("for the members to give HashKV at one revision"));
     }
     if (Set.copyOf(hashes.values()).size() > 1) {
       throw new CorruptException(
@@ -188,6 +194,7 @@ public record HashAgreement(ClusterId cluster, List<String> names, long revision
 
   private static Result awaitingOne(String split) {
     return new Result.Pending(
-        Code.CLUSTER_SPLIT, "for one cluster: " + split + "; " + ClientProbe.AFTER_SPLIT);
+        Code.CLUSTER_SPLIT,
+        Advice.of("for one cluster: " + split + "; " + ClientProbe.AFTER_SPLIT));
   }
 }

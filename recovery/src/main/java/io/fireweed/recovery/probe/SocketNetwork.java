@@ -22,6 +22,7 @@ import io.fireweed.client.MemberMetrics;
 import io.fireweed.client.Rpc;
 import io.fireweed.format.bbolt.ReadTx;
 import io.fireweed.format.disk.Disk;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.Fault;
@@ -139,7 +140,9 @@ public final class SocketNetwork implements Network {
                 + endpoint
                 + " cannot be compared with this machine's directory: "
                 + found.told(),
-            "look at that member: fireweed doctor; a join would copy its damage, and this directory may be the better one");
+            Advice.of("look at that member: ")
+                .run("fireweed doctor")
+                .and("; a join would copy its damage, and this directory may be the better one"));
       }
     }
   }

@@ -10,6 +10,7 @@ import io.fireweed.archive.object.ObjectKind;
 import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.object.Repository;
 import io.fireweed.archive.standby.StandbyPoint;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.schema.MemberRow;
 import io.fireweed.restore.plan.Offer;
 import io.fireweed.restore.plan.Opening;
@@ -38,7 +39,7 @@ public interface BackupView {
       List<String> generation,
       List<MemberRow> members,
       List<ObjectName> ends,
-      List<String> losses) {
+      List<Advice> losses) {
     public Saved {
       losses = List.copyOf(losses);
       generation = List.copyOf(generation);

@@ -21,10 +21,12 @@ import io.fireweed.archive.point.replay.Scratch;
 import io.fireweed.archive.point.write.BuiltPoint;
 import io.fireweed.archive.point.write.QuotaCheck;
 import io.fireweed.archive.standby.StandbyPoint;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.FailureText;
 import io.fireweed.format.fault.RefusedException;
+import io.fireweed.format.fault.StoredAdvice;
 import io.fireweed.format.schema.EtcdVersion;
 import io.fireweed.format.schema.Revision;
 import io.fireweed.host.Progress;
@@ -246,7 +248,10 @@ public final class Backups implements BackupView {
                             .collect(Collectors.toSet())
                             .equals(generation.data().collect(Collectors.toSet())));
     BuiltPoint point = kept.isPresent() ? kept.get() : build(catalog, moment, history, pin);
-    return point.lacking(opening.rewind().map(Rewind::losses).orElse(List.of()));
+    return point.lacking(
+        opening.rewind().map(Rewind::losses).orElse(List.of()).stream()
+            .map(StoredAdvice::read)
+            .toList());
   }
 
   /// {@return the stale locks in the point of a plan} The newest point has none.
@@ -281,7 +286,10 @@ public final class Backups implements BackupView {
           Code.BACKUP_DAMAGED,
           "%s: some backups of revision %d have expired or been lost since plan %s was written"
               .formatted(repository().store().location(), rewind.revision(), opening.id()),
-          "see what is left: fireweed points REPO; for a new plan, first: fireweed recover cancel REPO");
+          Advice.of("see what is left: ")
+              .run("fireweed points REPO")
+              .and("; for a new plan, first: ")
+              .run("fireweed recover cancel REPO"));
     }
     return objects.isEmpty()
         ? Optional.empty()
@@ -346,7 +354,9 @@ public final class Backups implements BackupView {
       throw new CorruptException(
           damaged.code().orElse(Code.BACKUP_DAMAGED),
           FailureText.of(damaged),
-          "the next plan does without what is damaged: fireweed recover cancel REPO; then this command on each machine");
+          Advice.of("the next plan does without what is damaged: ")
+              .run("fireweed recover cancel REPO")
+              .and("; then this command on each machine"));
     }
     if (!point.chain().needed().getLast().equals(offer.tail().orElse(offer.last()))) {
       throw lacking(offer.tail().orElse(offer.last()));
@@ -383,7 +393,11 @@ public final class Backups implements BackupView {
         Code.BACKUP_DAMAGED,
         "%s: the plan needs %s, but that file or an earlier one is missing or damaged"
             .formatted(repository().store().location(), name),
-        "copy it there; or see fireweed verify REPO, then fireweed recover cancel REPO for a new plan");
+        Advice.of("copy it there; or see ")
+            .run("fireweed verify REPO")
+            .and(", then ")
+            .run("fireweed recover cancel REPO")
+            .and(" for a new plan"));
   }
 
   private void adopt(Plan plan, Offer offer, ObjectName tail) throws IOException {

@@ -4,6 +4,7 @@ import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.ClusterGeneration;
 import io.fireweed.archive.catalog.ClusterGenerations;
 import io.fireweed.archive.catalog.Folder;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.FailureText;
 import io.fireweed.format.fault.Fault;
@@ -57,7 +58,9 @@ public final class OtherClusterNames {
                         new ClusterId(serving.clusterId()),
                         serving.endpoint(),
                         renamed.get().message()),
-                "set cluster.name to that on every machine, and run the command again. If that is a clone, back this one up while it runs: fireweed backup"));
+                Advice.of(
+                        "set cluster.name to that on every machine, and run the command again. If that is a clone, back this one up while it runs: ")
+                    .run("fireweed backup")));
       }
     }
     return Optional.empty();

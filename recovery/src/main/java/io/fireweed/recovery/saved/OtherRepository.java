@@ -10,6 +10,7 @@ import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.object.Repository;
 import io.fireweed.archive.object.RestoreRecord;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.FailureText;
@@ -226,7 +227,8 @@ public final class OtherRepository implements Closeable {
                   "the restore could not be recorded in "
                       + ShellWord.of(location)
                       + "; until the new cluster is backed up there, a recovery may make a second beside it",
-                  "as soon as that repository answers, back up the new cluster: fireweed backup"));
+                  Advice.of("as soon as that repository answers, back up the new cluster: ")
+                      .run("fireweed backup")));
         }
       }
     }

@@ -1,6 +1,7 @@
 package io.fireweed.recovery.settings;
 
 import io.fireweed.format.datadir.MemberDir;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Finding;
 import io.fireweed.format.wal.WalMetadata;
@@ -35,7 +36,11 @@ public record DirectoryCheck(Directories directories, Supplier<List<RunningMembe
               Code.DATA_DIR_EMPTY,
               "member.data-dir is %s, which was deleted under the running member %s"
                   .formatted(place.dataDir(), own.name()),
-              "its data ends with its process. If the other members have a quorum, replace this one: fireweed node join; if not, on each machine: fireweed node recover"));
+              Advice.of(
+                      "its data ends with its process. If the other members have a quorum, replace this one: ")
+                  .run("fireweed node join")
+                  .and("; if not, on each machine: ")
+                  .runAnywhere("fireweed node recover")));
     }
     Optional<MemberDir> real = findProcess(own).map(RunningMember::place);
     if (hasDb) {

@@ -1,6 +1,7 @@
 package io.fireweed.recovery.settings;
 
 import io.fireweed.format.datadir.MemberDir;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Finding;
 import io.fireweed.format.fault.RefusedException;
@@ -32,8 +33,12 @@ public record IdentityCheck(Node node) {
 
   private static final Duration PAUSE = Duration.ofSeconds(1);
 
-  private static final String FOR_OTHER_ADDRESS =
-      "correct member.name or --peer-urls. If the member is to move here, end an open plan: fireweed recover cancel REPO; then join a cluster that runs, or write a plan with the new address: fireweed recover REPO --members members.yaml";
+  private static final Advice FOR_OTHER_ADDRESS =
+      Advice.of(
+              "correct member.name or --peer-urls. If the member is to move here, end an open plan: ")
+          .run("fireweed recover cancel REPO")
+          .and("; then join a cluster that runs, or write a plan with the new address: ")
+          .run("fireweed recover REPO --members members.yaml");
 
   /// Refuses settings with which its member would not come up again.
   public void requireRestartable() throws IOException {
@@ -61,8 +66,10 @@ public record IdentityCheck(Node node) {
       if (flaw.isPresent()) {
         throw flaw.get()
             .withHint(
-                flaw.get().hint()
-                    + ". If you have changed etcd since this member started, first: fireweed node stop")
+                flaw.get()
+                    .hint()
+                    .and(". If you have changed etcd since this member started, first: ")
+                    .run("fireweed node stop"))
             .refusal();
       }
     }
@@ -310,7 +317,8 @@ public record IdentityCheck(Node node) {
   private static RefusedException overridableRefusal(Finding flaw) {
     return flaw.withHint(
             flaw.hint()
-                + "; if the settings are right, run the command again with --directory use, which loses the writes that only another directory holds")
+                .and(
+                    "; if the settings are right, run the command again with --directory use, which loses the writes that only another directory holds"))
         .refusal();
   }
 }

@@ -2,6 +2,7 @@ package io.fireweed.recovery.settings;
 
 import io.fireweed.archive.object.Head;
 import io.fireweed.backup.connect.MemberListing;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Finding;
 import io.fireweed.recovery.probe.ClientProbe;
@@ -24,8 +25,11 @@ import java.util.stream.Stream;
 ///
 /// @param namesByUrl by their entries in `cluster.endpoints`
 public record LeftOutMembers(SortedMap<String, String> namesByUrl) {
-  public static final String HINT =
-      "when it is back, run on its machine: fireweed node join. Use that machine's own configuration. If the machine is gone for good, remove it from cluster.endpoints";
+  public static final Advice HINT =
+      Advice.of("when it is back, run on its machine: ")
+          .runAnywhere("fireweed node join")
+          .and(
+              ". Use that machine's own configuration. If the machine is gone for good, remove it from cluster.endpoints");
 
   /// The note of a head with an endpoint and its member's name. It saves later runs from reading
   /// the plans, which may be out of reach.

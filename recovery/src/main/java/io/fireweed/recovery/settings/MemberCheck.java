@@ -3,6 +3,7 @@ package io.fireweed.recovery.settings;
 import io.fireweed.backup.connect.MemberListing;
 import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.disk.LocalDisk;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Finding;
 import io.fireweed.format.schema.EtcdRelease;
@@ -206,7 +207,8 @@ public final class MemberCheck {
               "member.data-dir is %s, which belongs to %s and not to %s"
                   .formatted(
                       machine.place().dataDir(), held.get().name(), own.orElseThrow().name()),
-              "set member.data-dir as etcd's --data-dir; if it is a copy, replace it: fireweed node join"));
+              Advice.of("set member.data-dir as etcd's --data-dir; if it is a copy, replace it: ")
+                  .run("fireweed node join")));
     }
     return isUnnamed ? Optional.empty() : own;
   }
@@ -216,7 +218,9 @@ public final class MemberCheck {
         Code.DATA_DIR_EMPTY,
         "%s does not answer, and member.data-dir is empty: %s holds no member's log"
             .formatted(own.name(), machine.place().walDir()),
-        "mount its disk, or correct member.data-dir. If its data is lost, replace the member: fireweed node join");
+        Advice.of(
+                "mount its disk, or correct member.data-dir. If its data is lost, replace the member: ")
+            .run("fireweed node join"));
   }
 
   private Finding notOwn(Peer own, Optional<WalMetadata> identity) {
@@ -227,7 +231,9 @@ public final class MemberCheck {
                 own.name(),
                 machine.place().walDir(),
                 identity.map(found -> "the log of " + found).orElse("no member's log")),
-        "set member.data-dir and member.wal-dir as etcd's --data-dir and --wal-dir; if its disk was lost, replace the member: fireweed node join");
+        Advice.of(
+                "set member.data-dir and member.wal-dir as etcd's --data-dir and --wal-dir; if its disk was lost, replace the member: ")
+            .run("fireweed node join"));
   }
 
   /// @param version of the member that runs on that machine
@@ -291,7 +297,9 @@ public final class MemberCheck {
               "cluster.endpoints lists "
                   + String.join(", ", idle)
                   + ", where this cluster has no member, and which a recovery would wait for",
-              "remove what is no member any more. If it is to come back, run on its machine: fireweed node join"));
+              Advice.of(
+                      "remove what is no member any more. If it is to come back, run on its machine: ")
+                  .runAnywhere("fireweed node join")));
     }
   }
 }

@@ -2,6 +2,7 @@ package io.fireweed.recovery.settings;
 
 import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.object.Head;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Finding;
 import io.fireweed.format.text.ShellWord;
@@ -33,8 +34,8 @@ public record MovedMember(Node node) {
       }
       require(
           machine,
-          "If that machine is gone for good, and to lose the writes that only it has: fireweed node recover --lost "
-              + ShellWord.of(own.get().name()));
+          Advice.of("If that machine is gone for good, and to lose the writes that only it has: ")
+              .runAnywhere("fireweed node recover --lost " + ShellWord.of(own.get().name())));
     }
   }
 
@@ -44,17 +45,18 @@ public record MovedMember(Node node) {
     if (voters.size() == 1) {
       require(
           find(List.of(cluster), voters.getFirst(), voters),
-          "To start this one all the same, and lose the writes since: fireweed node start --accept-other-history");
+          Advice.of("To start this one all the same, and lose the writes since: ")
+              .run("fireweed node start --accept-other-history"));
     }
   }
 
-  private void require(Optional<String> machine, String overruling) {
+  private void require(Optional<String> machine, Advice overruling) {
     if (machine.isPresent()) {
       throw new Finding(
               Code.WRONG_MACHINE,
               "%s has moved away from this machine: the backups have seen it since on the machine %s"
                   .formatted(node.machine().name(), machine.get()),
-              "run the command there. " + overruling)
+              Advice.of("run the command there. ").and(overruling))
           .refusal();
     }
   }

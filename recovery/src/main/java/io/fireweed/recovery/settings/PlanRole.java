@@ -1,5 +1,6 @@
 package io.fireweed.recovery.settings;
 
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Finding;
 import io.fireweed.format.fault.RefusedException;
@@ -175,7 +176,9 @@ public record PlanRole(String name, Optional<Peer> voter) {
             Code.PLAN_OUTDATED,
             "this machine has already taken part in plan %s as %s, and cannot also report for %s"
                 .formatted(plan.id(), other, name),
-            "begin anew: fireweed recover cancel REPO; then this command on each machine");
+            Advice.of("begin anew: ")
+                .run("fireweed recover cancel REPO")
+                .and("; then this command on each machine"));
       }
     }
     node.files().write(FILE, Bytes.ofUtf8(plan.path(Step.DOWN, name)));

@@ -3,6 +3,7 @@ package io.fireweed.recovery.settings;
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.health.Alarms;
 import io.fireweed.archive.object.Repository;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Finding;
 import io.fireweed.host.Room;
@@ -45,7 +46,9 @@ public final class SharedStoreCheck {
         "the repository must be a place that all machines share, but "
             + repository.store().location()
             + " is on this machine's own disk, and no machine with another machine-id has saved there",
-        "name a store or a network disk; if the others do reach this one, give each its own machine-id, and run there: fireweed backup");
+        Advice.of(
+                "name a store or a network disk; if the others do reach this one, give each its own machine-id, and run there: ")
+            .runAnywhere("fireweed backup"));
   }
 
   /// {@return advice to append to a wait for other machines, if they may not see this repository;

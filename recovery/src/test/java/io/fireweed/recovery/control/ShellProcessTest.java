@@ -45,7 +45,8 @@ class ShellProcessTest {
   @TempDir Path folder;
 
   private final List<String> said = new ArrayList<>();
-  private final Waiter waiter = new Waiter(Duration.ofDays(1), said::add, new SkippedTime());
+  private final Waiter waiter =
+      new Waiter(Duration.ofDays(1), line -> said.add(line.text()), new SkippedTime());
 
   private static final class SkippedTime implements Waiter.Time {
     private long nanos;

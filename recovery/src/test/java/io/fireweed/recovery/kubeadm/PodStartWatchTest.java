@@ -12,7 +12,8 @@ import org.junit.jupiter.api.Test;
 
 class PodStartWatchTest {
   private final List<String> said = new ArrayList<>();
-  private final PodStartWatch watch = new PodStartWatch(Duration.ZERO, said::add);
+  private final PodStartWatch watch =
+      new PodStartWatch(Duration.ZERO, line -> said.add(line.text()));
   private int second;
 
   private void see(Sign sign, int seconds) {

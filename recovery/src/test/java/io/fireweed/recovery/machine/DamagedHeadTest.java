@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Without the store, the head in the work directory is all that a machine knows of its backups.
 class DamagedHeadTest {
   private final List<String> said = new ArrayList<>();
-  private final Waiter waiter = new Waiter(Duration.ZERO, said::add);
+  private final Waiter waiter = new Waiter(Duration.ZERO, line -> said.add(line.text()));
   private Machine machine;
   private Path head;
 

@@ -3,6 +3,7 @@ package io.fireweed.recovery.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.archive.object.Keys;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.Fault;
@@ -284,11 +285,11 @@ final class Night {
         limit,
         line -> {
           tell(machine + ": " + line);
-          if (line.startsWith("the backups reach revision")
-              || line.startsWith("the plan goes back to revision")) {
+          if (line.text().startsWith("the backups reach revision")
+              || line.text().startsWith("the plan goes back to revision")) {
             reported.put(newest() + machine.host, held(machine));
           }
-          if (line.startsWith("the old cluster cannot have a quorum")) {
+          if (line.text().startsWith("the old cluster cannot have a quorum")) {
             assertThat(world.serves(machine))
                 .as("%s stops a member that serves", machine)
                 .isFalse();
@@ -424,7 +425,7 @@ final class Night {
       assertThat(refusal).isNotInstanceOf(CorruptException.class);
       if (refusal.code().equals(Optional.of(Code.CLUSTER_HAS_QUORUM))
           && refusal.getMessage().contains(" answers at ")
-          && refusal.hint().orElse("").contains("node join")) {
+          && refusal.hint().orElse(Advice.NONE).text().contains("node join")) {
         assertThat(world.running().map(ModelWorld::holding))
             .as("what %s is told to join", machine)
             .anyMatch(holding -> holding.continues(world.backups.saved));

@@ -3,6 +3,7 @@ package io.fireweed.recovery.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.archive.catalog.Moment;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.Fault;
@@ -216,6 +217,7 @@ final class Sites {
       machine.folders.values().forEach(folder -> folder.isTold |= !outcome.missing().isEmpty());
       if (untold.removeAll(machine.folders.values())) {
         assertThat(outcome.missing())
+            .map(Advice::text)
             .as("what %s tells of its old directory", machine)
             .isNotEmpty();
       }

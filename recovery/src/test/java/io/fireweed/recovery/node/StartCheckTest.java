@@ -47,7 +47,7 @@ class StartCheckTest {
             options,
             new Plans(world.repository, ModelWorld.CLUSTER),
             Optional.empty(),
-            new Waiter(Duration.ZERO, said::add)));
+            new Waiter(Duration.ZERO, line -> said.add(line.text()))));
   }
 
   @Test

@@ -57,7 +57,7 @@ class WatchedBackupsTest {
     Waiter waiter =
         new Waiter(
             Duration.ofMinutes(3),
-            said::add,
+            line -> said.add(line.text()),
             new Waiter.Time() {
               @Override
               public long nanos() {

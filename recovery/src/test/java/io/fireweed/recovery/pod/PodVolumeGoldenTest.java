@@ -86,7 +86,7 @@ class PodVolumeGoldenTest {
   void everyChangeOfARaisedAlarmIsLogged() throws IOException {
     AtomicLong nanos = new AtomicLong();
     List<String> log = new ArrayList<>();
-    PodReporter reporter = new PodReporter(machine(), nanos::get, log::add);
+    PodReporter reporter = new PodReporter(machine(), nanos::get, line -> log.add(line.text()));
     Finding first = new Finding(Code.RECOVERY_NEEDED, "no quorum", "--lost etcd-1");
     reporter.waiting(first);
     nanos.set(Duration.ofMinutes(1).toNanos());

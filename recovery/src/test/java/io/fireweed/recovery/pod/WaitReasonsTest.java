@@ -51,7 +51,7 @@ class WaitReasonsTest {
             settings.member().orElseThrow(),
             volume,
             Map.of());
-    reporter = new PodReporter(machine, () -> nanos, () -> freeBytes, log::add);
+    reporter = new PodReporter(machine, () -> nanos, () -> freeBytes, line -> log.add(line.text()));
   }
 
   @Test
@@ -65,7 +65,8 @@ class WaitReasonsTest {
     reporter.failed(new IOException("No space left on device"));
     assertThat(alarmsAfterAMinute()).containsExactly(Code.NOT_ENOUGH_SPACE);
     reporter.serving(Optional.empty());
-    assertThat(reporter.alarms().getFirst().hint()).contains("data-etcd-0", "Enlarge the volumes");
+    assertThat(reporter.alarms().getFirst().hint().text())
+        .contains("data-etcd-0", "Enlarge the volumes");
 
     freeBytes = Long.MAX_VALUE;
     reporter.waiting(noQuorum);
@@ -85,9 +86,9 @@ class WaitReasonsTest {
   @Test
   void anOpenPortOfAPodWithoutEtcdShowsAMesh() {
     for (PodAction.Wait wait : List.of(PodAction.Wait.FOUNDER, PodAction.Wait.QUORUM)) {
-      assertThat(reason(wait, Network.Port.OPEN, "a handshake has failed").printed())
+      assertThat(reason(wait, Network.Port.OPEN, "a handshake has failed").printed().text())
           .contains(Code.WRONG_SETTING.tag(), "etcd-0:2380", "etcd-1:2380", "service mesh");
-      assertThat(reason(wait, Network.Port.CLOSED).printed())
+      assertThat(reason(wait, Network.Port.CLOSED).printed().text())
           .contains("accepted at http://etcd-1:2380")
           .doesNotContain(Code.WRONG_SETTING.tag(), "etcd-0:2380");
     }

@@ -24,7 +24,7 @@ class UnlistedMembersTest {
     Finding flaw =
         UnlistedMembers.flaw(List.of(new Peer("m2", 2, List.of(peer), List.of(advertised))));
 
-    assertThat(flaw.hint()).endsWith("add [" + toAdd + "]");
+    assertThat(flaw.hint().text()).endsWith("add [" + toAdd + "]");
     assertThat(flaw.message().contains("lead every caller to its own machine"))
         .isEqualTo(namesTheCause);
   }

@@ -1,5 +1,6 @@
 package io.fireweed.restore.cluster;
 
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.peers.InitialCluster;
 import io.fireweed.format.peers.PeerUrl;
@@ -132,7 +133,7 @@ public record MembersFile(Optional<String> token, List<Member> members) {
       return ofCheckedPairs(pairs);
     } catch (RefusedException mistake) {
       throw new RefusedException(
-          String.valueOf(mistake.getMessage()), mistake.hint().orElse(FORMS));
+          String.valueOf(mistake.getMessage()), mistake.hint().orElse(Advice.of(FORMS)));
     }
   }
 

@@ -5,6 +5,7 @@ import io.fireweed.format.bbolt.ReadTx;
 import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.disk.DiskFile;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.schema.MetaRows;
 import io.fireweed.format.schema.SnapshotImage;
@@ -261,7 +262,8 @@ public final class Restore {
           content.told(),
           content.pages().isClean()
               ? hint(plan)
-              : "use another snapshot, or what is left of the members: fireweed salvage DIR... --output FILE");
+              : Advice.of("use another snapshot, or what is left of the members: ")
+                  .run("fireweed salvage DIR... --output FILE"));
     }
     Examination.Contents contents = content.contents().orElseThrow();
     try (ReadTx tx = image.db().read()) {
@@ -273,11 +275,14 @@ public final class Restore {
     }
   }
 
-  private static String hint(RestorePlan plan) {
-    return "use another snapshot, or what is left of the members: fireweed salvage DIR... --output"
-        + " FILE; to restore this one without what it lacks: fireweed restore "
-        + ShellWord.of(plan.source())
-        + " --accept-damage --members MEMBERS --output-dir NEW";
+  private static Advice hint(RestorePlan plan) {
+    return Advice.of("use another snapshot, or what is left of the members: ")
+        .run("fireweed salvage DIR... --output FILE")
+        .and("; to restore this one without what it lacks: ")
+        .run(
+            "fireweed restore "
+                + ShellWord.of(plan.source())
+                + " --accept-damage --members MEMBERS --output-dir NEW");
   }
 
   private static RestoreOutcome.DigestMismatch mismatch(

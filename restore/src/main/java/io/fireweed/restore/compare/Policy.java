@@ -1,5 +1,6 @@
 package io.fireweed.restore.compare;
 
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Finding;
 import java.io.IOException;
@@ -46,7 +47,7 @@ public enum Policy {
   /// Writes the hint of a refusal.
   @FunctionalInterface
   public interface Hint {
-    String of(Lack lack) throws IOException;
+    Advice of(Lack lack) throws IOException;
   }
 
   public Reaction reactionTo(Source source) {

@@ -7,6 +7,7 @@ import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.datadir.MemberFile;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.disk.FileKind;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.NewerEtcdException;
 import io.fireweed.format.fault.NotFoundException;
@@ -75,7 +76,7 @@ public record DirectoryState(MemberDir place, Path db, Beyond beyond) {
     if (dbs.isEmpty()) {
       throw new NotFoundException(
           place.db() + ": the member's db is missing",
-          "fireweed doctor " + ShellWord.of(place.dataDir()));
+          Advice.toRun("fireweed doctor " + ShellWord.of(place.dataDir())));
     }
     Path newest = dbs.contains(place.db()) ? place.db() : dbs.getLast();
     for (Path db : dbs) {
@@ -113,28 +114,34 @@ public record DirectoryState(MemberDir place, Path db, Beyond beyond) {
   }
 
   /// {@return what a person should know who named a file in the directory, and not the directory}
-  public Optional<String> caveatBeside(Path file) {
+  public Optional<Advice> caveatBeside(Path file) {
     return isSame(file, db)
         ? caveat()
         : Optional.of(
-            file + ": a newer db lies beside it: " + db + "; to see it, name " + place.dataDir());
+            Advice.of(
+                file
+                    + ": a newer db lies beside it: "
+                    + db
+                    + "; to see it, name "
+                    + place.dataDir()));
   }
 
   /// {@return what a person should know who only looks at the db, if anything}
-  public Optional<String> caveat() {
+  public Optional<Advice> caveat() {
     return switch (beyond) {
       case Beyond.Nothing _ -> Optional.empty();
-      case Beyond.UnreadableDb _ -> Optional.of(place.dataDir() + ": " + beyond.told());
+      case Beyond.UnreadableDb _ -> Optional.of(Advice.of(place.dataDir() + ": " + beyond.told()));
       case Beyond.NoLog _ ->
           Optional.of(
-              place.dataDir()
-                  + ": "
-                  + beyond.told()
-                  + "; if etcd ran with --wal-dir: fireweed salvage "
-                  + ShellWord.of(place.dataDir())
-                  + " --wal-dir WAL --output FILE");
+              Advice.of(place.dataDir() + ": " + beyond.told() + "; if etcd ran with --wal-dir: ")
+                  .run(
+                      "fireweed salvage "
+                          + ShellWord.of(place.dataDir())
+                          + " --wal-dir WAL --output FILE"));
       case Beyond.Writes _, Beyond.Gap _, Beyond.OtherDb _, Beyond.DamagedDb _, Beyond.Damaged _ ->
-          Optional.of(place.dataDir() + ": " + beyond.told() + "; to see all of it: " + salvage());
+          Optional.of(
+              Advice.of(place.dataDir() + ": " + beyond.told() + "; to see all of it: ")
+                  .and(salvage()));
     };
   }
 
@@ -152,12 +159,14 @@ public record DirectoryState(MemberDir place, Path db, Beyond beyond) {
   public void requireNothingBeyond() {
     String found = place.dataDir() + ": the db alone may not hold every write of this member: ";
     String flag = beyond instanceof Beyond.DamagedDb ? "--accept-damage" : "--skip-hash-check";
-    String alone =
-        "; the db by itself: fireweed restore "
-            + ShellWord.of(db)
-            + " "
-            + flag
-            + " --members MEMBERS --output-dir NEW";
+    Advice alone =
+        Advice.of("; the db by itself: ")
+            .run(
+                "fireweed restore "
+                    + ShellWord.of(db)
+                    + " "
+                    + flag
+                    + " --members MEMBERS --output-dir NEW");
     switch (beyond) {
       case Beyond.Nothing _ -> {}
       case Beyond.UnreadableDb(var cause) ->
@@ -165,25 +174,27 @@ public record DirectoryState(MemberDir place, Path db, Beyond beyond) {
       case Beyond.NoLog _ ->
           throw new RefusedException(
               found + beyond.told(),
-              "if etcd ran with --wal-dir, say where: --wal-dir WAL; if the log is lost, ask the"
-                  + " other members: fireweed salvage DIR... --output FILE"
-                  + alone);
+              Advice.of(
+                      "if etcd ran with --wal-dir, say where: --wal-dir WAL; if the log is lost, ask the other members: ")
+                  .run("fireweed salvage DIR... --output FILE")
+                  .and(alone));
       case Beyond.Writes _, Beyond.Gap _, Beyond.OtherDb _, Beyond.DamagedDb _, Beyond.Damaged _ ->
           throw new RefusedException(
               found + beyond.told(),
-              "the log may hold acknowledged writes: "
-                  + salvage()
-                  + "; then restore that file"
-                  + alone);
+              Advice.of("the log may hold acknowledged writes: ")
+                  .and(salvage())
+                  .and("; then restore that file")
+                  .and(alone));
     }
   }
 
-  private String salvage() {
+  private Advice salvage() {
     String wal =
         place.equals(MemberDir.of(place.dataDir()))
             ? ""
             : " --wal-dir " + ShellWord.of(place.walDir());
-    return "fireweed salvage " + ShellWord.of(place.dataDir()) + wal + " --output FILE";
+    return Advice.toRun(
+        "fireweed salvage " + ShellWord.of(place.dataDir()) + wal + " --output FILE");
   }
 
   private static Optional<Beyond> trouble(DbEvidence db) {

@@ -1,6 +1,7 @@
 package io.fireweed.restore.doctor;
 
 import io.fireweed.format.datadir.MemberDir;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.schema.EtcdVersion;
 import io.fireweed.format.text.ShellWord;
 import io.fireweed.restore.doctor.Complaint.Severity;
@@ -27,22 +28,21 @@ final class Chart {
   }
 
   /// {@return the command that gets everything out of this directory}
-  String salvage() {
+  Advice salvage() {
     String walDir =
         place.equals(MemberDir.of(place.dataDir()))
             ? ""
             : " --wal-dir " + ShellWord.of(place.walDir());
-    return "fireweed salvage "
-        + ShellWord.of(place.dataDir())
-        + walDir
-        + " --output salvaged.db   (add the directories of the other members)";
+    return Advice.toRun(
+            "fireweed salvage " + ShellWord.of(place.dataDir()) + walDir + " --output salvaged.db")
+        .and("   (add the directories of the other members)");
   }
 
-  void damage(Cause cause, String message, String next) {
+  void damage(Cause cause, String message, Advice next) {
     add(new Complaint(cause, Severity.DAMAGE, message, Optional.of(next)));
   }
 
-  void warn(Cause cause, String message, String next) {
+  void warn(Cause cause, String message, Advice next) {
     add(new Complaint(cause, Severity.WARNING, message, Optional.of(next)));
   }
 
@@ -50,7 +50,7 @@ final class Chart {
     add(new Complaint(cause, Severity.WARNING, message, Optional.empty()));
   }
 
-  void note(Cause cause, String message, String next) {
+  void note(Cause cause, String message, Advice next) {
     add(new Complaint(cause, Severity.NOTE, message, Optional.of(next)));
   }
 

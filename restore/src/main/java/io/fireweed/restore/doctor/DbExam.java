@@ -8,6 +8,7 @@ import io.fireweed.format.bbolt.MetaSlot;
 import io.fireweed.format.bbolt.ReadTx;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.disk.FileKind;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.FailureText;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.NewerEtcdException;
@@ -81,7 +82,7 @@ final class DbExam {
         chart.damage(
             Cause.DB_MISPLACED,
             other + ": a file named db where etcd does not look; it belongs at " + path,
-            "see what it is: fireweed verify " + ShellWord.of(other));
+            Advice.of("see what it is: ").run("fireweed verify " + ShellWord.of(other)));
       }
     }
   }
@@ -94,7 +95,8 @@ final class DbExam {
           path
               + ": ends in a SHA-256: a snapshot was copied here instead of being restored; its"
               + " members and log positions are those of the old cluster",
-          "fireweed restore " + ShellWord.of(path) + " --members MEMBERS --output-dir NEW");
+          Advice.toRun(
+              "fireweed restore " + ShellWord.of(path) + " --members MEMBERS --output-dir NEW"));
     }
   }
 
@@ -109,7 +111,7 @@ final class DbExam {
                 + "; the db is read at transaction "
                 + file.current().txid()
                 + ", perhaps one commit back; the log gives the rest",
-            "copy the directory before anything else starts on it");
+            Advice.of("copy the directory before anything else starts on it"));
       }
     }
   }
@@ -127,7 +129,7 @@ final class DbExam {
         chart.warn(
             Cause.UNKNOWN_ENCODING,
             schema.unknownEncoding().get().message(path.toString()),
-            NewerEtcdException.UPGRADE);
+            Advice.of(NewerEtcdException.UPGRADE));
         return Optional.empty();
       }
       schema.findings().forEach(this::row);
@@ -142,11 +144,9 @@ final class DbExam {
     if (report.findingCount() > SHOWN_FINDINGS) {
       long more = report.findingCount() - SHOWN_FINDINGS;
       damaged(
-          path
-              + ": "
-              + more
-              + " more findings; all of them: fireweed verify "
-              + ShellWord.of(path));
+          Advice.of(path + ": " + more + " more findings; all of them: ")
+              .run("fireweed verify " + ShellWord.of(path))
+              .text());
     }
     Optional<Meta> older = file.older();
     if (older.isPresent()) {
@@ -167,7 +167,7 @@ final class DbExam {
           chart.damage(
               Cause.DB_ROWS_DAMAGED,
               message,
-              "see all of them: fireweed verify " + ShellWord.of(path));
+              Advice.of("see all of them: ").run("fireweed verify " + ShellWord.of(path)));
       case WARNING -> {
         if (!isToldElsewhere(finding)) {
           chart.warn(Cause.DB_ROWS, message);

@@ -4,6 +4,7 @@ import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.datadir.MemberFile;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.disk.FileKind;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.text.ShellWord;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -80,13 +81,14 @@ final class DirectoryExam {
           Cause.OTHER_OWNER,
           "%s belongs to %s, but these have another owner: %s"
               .formatted(member, owner.getName(), some(foreign)),
-          "chown -R %s %s".formatted(ShellWord.of(owner.getName()), ShellWord.of(member)));
+          Advice.of(
+              "chown -R %s %s".formatted(ShellWord.of(owner.getName()), ShellWord.of(member))));
     }
     if (!closed.isEmpty()) {
       chart.warn(
           Cause.CLOSED_MODE,
           "the owner cannot read and write " + some(closed),
-          "chmod -R u+rwX " + ShellWord.of(member));
+          Advice.of("chmod -R u+rwX " + ShellWord.of(member)));
     }
   }
 
@@ -114,14 +116,14 @@ final class DirectoryExam {
           chart.warn(
               Cause.LEFTOVER,
               path + ": etcd found it damaged and put it aside",
-              "keep it: what was lost may be in it");
+              Advice.of("keep it: what was lost may be in it"));
       case WRITE_PROBE ->
           chart.note(Cause.LEFTOVER, path + ": left by a check whether the directory is writable");
       case WRONG_KIND ->
           chart.damage(
               Cause.WRONG_KIND,
               path + " is a directory or a device, not a file",
-              "move it away, or copy the real file back");
+              Advice.of("move it away, or copy the real file back"));
       case FOREIGN -> foreign(path);
     }
   }
@@ -135,7 +137,9 @@ final class DirectoryExam {
       chart.note(Cause.LEFTOVER, path + ": a file of unfinished work, not in use");
     } else if (name.startsWith("wal.broken") || name.endsWith(".broken")) {
       chart.warn(
-          Cause.LEFTOVER, path + ": put aside as damaged", "keep it: what was lost may be in it");
+          Cause.LEFTOVER,
+          path + ": put aside as damaged",
+          Advice.of("keep it: what was lost may be in it"));
     } else {
       chart.note(Cause.LEFTOVER, path + ": not a file of etcd");
     }
@@ -151,7 +155,10 @@ final class DirectoryExam {
       }
     }
     if (open.length() > 0) {
-      chart.note(Cause.OPEN_MODE, "the mode should be rwx------ for: " + open, command.toString());
+      chart.note(
+          Cause.OPEN_MODE,
+          "the mode should be rwx------ for: " + open,
+          Advice.of(command.toString()));
     }
   }
 

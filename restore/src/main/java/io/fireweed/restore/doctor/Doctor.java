@@ -3,6 +3,7 @@ package io.fireweed.restore.doctor;
 import io.fireweed.format.datadir.InUse;
 import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.disk.Disk;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.NotFoundException;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -23,7 +24,9 @@ public final class Doctor {
       chart.warn(
           Cause.IN_USE,
           file + ": a running program holds it; what is being written is not looked into",
-          "ask the member itself: etcdctl endpoint status; or stop it first");
+          Advice.of("ask the member itself: ")
+              .run("etcdctl endpoint status")
+              .and("; or stop it first"));
       return chart.diagnosis();
     }
     new DirectoryExam(disk, chart).run();

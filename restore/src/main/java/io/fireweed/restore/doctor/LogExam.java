@@ -2,6 +2,7 @@ package io.fireweed.restore.doctor;
 
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.disk.FileKind;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.FailureText;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.NewerEtcdException;
@@ -63,14 +64,14 @@ final class LogExam {
                     chart.damage(
                         Cause.WAL_BEHIND_MARK,
                         objection,
-                        "do not start etcd on it: " + chart.salvage()));
+                        Advice.of("do not start etcd on it: ").and(chart.salvage())));
         start(survey, survivor.raftSnapshots());
         if (survivor.dbs().getFirst()
             instanceof DbEvidence.Foreign(Path path, _, _, _, String reason)) {
           chart.damage(
               Cause.DB_OF_ANOTHER_LOG,
               path + ": the db does not belong to the log beside it: " + reason,
-              "do not start etcd on it: " + chart.salvage());
+              Advice.of("do not start etcd on it: ").and(chart.salvage()));
         } else if (db.isPresent()) {
           compare(survivor, survey, db.get());
           unknownEntries(survey.log(), db.get());
@@ -87,7 +88,7 @@ final class LogExam {
         Cause.WAL_MISSING,
         directory + ": there is no usable log: " + reason,
         elsewhere
-            ? "if etcd ran with --wal-dir, give it here too; else " + chart.salvage()
+            ? Advice.of("if etcd ran with --wal-dir, give it here too; else ").and(chart.salvage())
             : chart.salvage());
   }
 
@@ -103,7 +104,8 @@ final class LogExam {
             chart.warn(
                 Cause.WAL_TORN,
                 finding.message() + "; etcd cuts it off at its next start",
-                "copy the directory first; then start the member, or: " + chart.salvage());
+                Advice.of("copy the directory first; then start the member, or: ")
+                    .and(chart.salvage()));
         case UNDONE, DAMAGE -> {
           if (finding instanceof WalFinding.PaddingNotZero) {
             chart.warn(Cause.WAL_DAMAGED, finding.message() + "; etcd does not look at it");
@@ -111,7 +113,7 @@ final class LogExam {
             chart.damage(
                 Cause.WAL_DAMAGED,
                 finding.message() + "; etcd refuses it or drops everything behind it",
-                "do not start etcd on it: " + chart.salvage());
+                Advice.of("do not start etcd on it: ").and(chart.salvage()));
           }
         }
       }
@@ -125,7 +127,8 @@ final class LogExam {
           Cause.WAL_CUT,
           "%s ends right after its last record: it was cut there, or the next segment in %s is missing"
               .formatted(survey.segments().getLast().file(), survey.directory()),
-          "look for the missing segment; a member that starts on this may have lost writes");
+          Advice.of(
+              "look for the missing segment; a member that starts on this may have lost writes"));
     }
   }
 
@@ -219,7 +222,7 @@ final class LogExam {
             chart.damage(
                 Cause.SNAP_DAMAGED,
                 path + ": cannot be read: " + reason,
-                "repair the disk or the mode of the file");
+                Advice.of("repair the disk or the mode of the file"));
       }
     }
   }
@@ -260,8 +263,10 @@ final class LogExam {
               + log.lastIndex()
               + "; a member that starts on this swallows the next "
               + writes(facts.index() - log.lastIndex()),
-          chart.salvage()
-              + "; then: fireweed restore salvaged.db --members MEMBERS --output-dir NEW");
+          chart
+              .salvage()
+              .and("; then: ")
+              .run("fireweed restore salvaged.db --members MEMBERS --output-dir NEW"));
     } else if (DirectoryState.of(disk, survivor).beyond() instanceof Beyond.Writes) {
       chart.note(
           Cause.WAL_AHEAD_OF_DB,
@@ -272,7 +277,7 @@ final class LogExam {
               + "), the log with entry "
               + log.lastIndex()
               + "; a member applies the rest when it starts, a restore of the db alone loses it",
-          "start the member; or, without its cluster: " + chart.salvage());
+          Advice.of("start the member; or, without its cluster: ").and(chart.salvage()));
     }
   }
 
@@ -287,7 +292,8 @@ final class LogExam {
         NewerEntries.requireKnown(entries.entry(), facts.newer().get());
       }
     } catch (NewerEtcdException unknown) {
-      chart.warn(Cause.UNKNOWN_ENCODING, FailureText.of(unknown), NewerEtcdException.UPGRADE);
+      chart.warn(
+          Cause.UNKNOWN_ENCODING, FailureText.of(unknown), Advice.of(NewerEtcdException.UPGRADE));
     }
   }
 
@@ -301,7 +307,7 @@ final class LogExam {
       chart.warn(
           Cause.WAL_OF_ANOTHER_MEMBER,
           "the log is that of member " + owner + ", whom the db does not know",
-          "if the db was copied from elsewhere, restore it instead");
+          Advice.of("if the db was copied from elsewhere, restore it instead"));
     }
   }
 
@@ -321,7 +327,7 @@ final class LogExam {
           chart.damage(
               Cause.FORCED_CLUSTER,
               what + " and is not committed: that start was interrupted",
-              "start the member with --force-new-cluster once more");
+              Advice.of("start the member with --force-new-cluster once more"));
         } else {
           chart.note(
               Cause.FORCED_CLUSTER,
@@ -352,9 +358,10 @@ final class LogExam {
           who
               + ", as a restore by 3.4 leaves it; 3.4 and 3.5 start, 3.6 panics,"
               + " 3.7 gets no leader",
-          "before an upgrade: "
-              + chart.salvage()
-              + "; then: fireweed restore salvaged.db --members MEMBERS --output-dir NEW");
+          Advice.of("before an upgrade: ")
+              .and(chart.salvage())
+              .and("; then: ")
+              .run("fireweed restore salvaged.db --members MEMBERS --output-dir NEW"));
     } else if (!chart.has(Cause.ZOMBIE_MEMBER)) {
       chart.warn(Cause.ZOMBIE_MEMBER, who + "; harmless up to 3.5, real members from 3.6 on");
     }

@@ -3,6 +3,7 @@ package io.fireweed.restore.doctor;
 import io.fireweed.format.bbolt.Bucket;
 import io.fireweed.format.bbolt.Cursor;
 import io.fireweed.format.bbolt.ReadTx;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.schema.AlarmRow;
 import io.fireweed.format.schema.ClusterKey;
 import io.fireweed.format.schema.EtcdBucket;
@@ -59,7 +60,9 @@ final class RowExam {
       chart.warn(
           Cause.FOREIGN_ALARM,
           what + ", who is not in this cluster; it stops writes all the same",
-          "when the cluster runs: etcdctl alarm disarm; or restore with --format, which drops it");
+          Advice.of("when the cluster runs: ")
+              .run("etcdctl alarm disarm")
+              .and("; or restore with --format, which drops it"));
       return;
     }
     switch (alarm.type().get()) {
@@ -67,14 +70,15 @@ final class RowExam {
           chart.warn(
               Cause.ALARM,
               what + "; writes are refused until it is disarmed",
-              "when the cluster runs: etcdctl compact REVISION; etcdctl defrag; etcdctl alarm"
-                  + " disarm");
+              Advice.of("when the cluster runs: ")
+                  .run("etcdctl compact REVISION")
+                  .and("; etcdctl defrag; etcdctl alarm disarm"));
       case CORRUPT ->
           chart.warn(
               Cause.ALARM,
               what + "; members disagreed about their data",
-              "replace the member whose HashKV differs; to see that of this one: fireweed verify "
-                  + ShellWord.of(chart.place().dataDir()));
+              Advice.of("replace the member whose HashKV differs; to see that of this one: ")
+                  .run("fireweed verify " + ShellWord.of(chart.place().dataDir())));
     }
   }
 
@@ -87,7 +91,9 @@ final class RowExam {
                 + ": member "
                 + member.id()
                 + " is present and removed; harmless up to 3.5, a real member from 3.6 on",
-            "before an upgrade to 3.6: etcdctl member list, and remove it there");
+            Advice.of("before an upgrade to 3.6: ")
+                .run("etcdctl member list")
+                .and(", and remove it there"));
       }
     }
   }

@@ -7,6 +7,7 @@ import io.fireweed.archive.files.FileSet;
 import io.fireweed.archive.files.SavedFile;
 import io.fireweed.archive.files.StoredSet;
 import io.fireweed.archive.point.choose.ResolvedPoint;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.wire.Bytes;
@@ -119,7 +120,7 @@ public record PointFiles(String machine, StoredSet stored, FileSet set, List<Str
       if (set.files().stream().noneMatch(file -> file.path().startsWith(path))) {
         throw new NotFoundException(
             path + " is not among the files of " + told(),
-            "see them with: fireweed files ls REPO@latest");
+            Advice.of("see them with: ").run("fireweed files ls REPO@latest"));
       }
     }
     return set.files().stream()

@@ -4,6 +4,7 @@ import io.fireweed.archive.object.AgeFile;
 import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.point.replay.Scratch;
 import io.fireweed.format.disk.LocalDisk;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.FailureText;
@@ -110,7 +111,8 @@ public record FolderReader(
         Code.BACKUP_DAMAGED,
         "%s: no snapshot can be used among the %d tried"
             .formatted(folder.location(), damage.size()),
-        "check all snapshots with: fireweed verify " + ShellWord.of(folder.location()));
+        Advice.of("check all snapshots with: ")
+            .run("fireweed verify " + ShellWord.of(folder.location())));
   }
 
   /// {@return one file, which has not been examined yet}
@@ -232,8 +234,11 @@ public record FolderReader(
               .replace(unpacked.toString(), source.toString())
               .replace(source.toString(), where);
       // A hint that names a temporary file is of no use afterwards.
-      String hint =
-          damage.hint().filter(_ -> !source.equals(fetched)).orElse("use another snapshot");
+      Advice hint =
+          damage
+              .hint()
+              .filter(_ -> !source.equals(fetched))
+              .orElse(Advice.of("use another snapshot"));
       throw damage instanceof CorruptException
           ? new CorruptException(text, hint)
           : new UnsupportedException(text, hint);

@@ -1,5 +1,6 @@
 package io.fireweed.restore.folder;
 
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.fault.RefusedException;
@@ -161,7 +162,7 @@ public record SnapshotFolder(
             Code.POINT_UNAVAILABLE,
             "%s has no snapshot%s: the oldest is of %s"
                 .formatted(location, limit, files().getFirst().describeTime()),
-            "list them with: fireweed points " + ShellWord.of(location));
+            Advice.of("list them with: ").run("fireweed points " + ShellWord.of(location)));
   }
 
   private static String names(List<Series> all) {

@@ -4,6 +4,7 @@ import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.disk.DiskFile;
 import io.fireweed.format.disk.FileKind;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.fault.UnsupportedException;
 import io.fireweed.format.snap.SnapName;
@@ -70,10 +71,9 @@ public final class Recognition {
     if (disk.kind(place.memberDir()) == FileKind.DIRECTORY) {
       throw new UnsupportedException(
           path + " is a data directory, but inspect reads one file or a WAL directory",
-          "fireweed doctor "
-              + ShellWord.of(path)
-              + "; or: fireweed inspect "
-              + ShellWord.of(place.db()));
+          Advice.toRun("fireweed doctor " + ShellWord.of(path))
+              .and("; or: ")
+              .run("fireweed inspect " + ShellWord.of(place.db())));
     }
     throw unknown(path, "a directory without a WAL segment");
   }

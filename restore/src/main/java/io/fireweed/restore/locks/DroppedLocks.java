@@ -3,6 +3,7 @@ package io.fireweed.restore.locks;
 import io.fireweed.archive.object.RestoreRecord;
 import io.fireweed.archive.point.write.BuiltPoint;
 import io.fireweed.format.disk.Disk;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.RefusedException;
@@ -83,7 +84,7 @@ public record DroppedLocks(Bytes bits) {
           Code.PLAN_OUTDATED,
           "the plan does not fit its point: expected at least %d keys with a lease, found %d"
               .formatted(positions.length(), leasedCount),
-          "for a new plan, first: fireweed recover cancel REPO");
+          Advice.of("for a new plan, first: ").run("fireweed recover cancel REPO"));
     }
     return rows;
   }

@@ -12,6 +12,7 @@ import io.fireweed.archive.point.replay.Scratch;
 import io.fireweed.archive.point.write.BuiltPoint;
 import io.fireweed.archive.timeline.Period;
 import io.fireweed.archive.timeline.Timeline;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.ConflictException;
 import io.fireweed.format.fault.CorruptException;
@@ -193,9 +194,10 @@ public record LockSearch(LockPolicy policy, Predicate<Bytes> selection) {
     String message =
         "cannot leave out stale locks, because the newest backup cannot be built for comparison: "
             + FailureText.of(cause);
-    String hint =
-        "run the command again without --drop-stale-locks, and keep clients out until the restored leases have expired"
-            + cause.hint().map(own -> ". Or: " + own).orElse("");
+    Advice hint =
+        Advice.of(
+                "run the command again without --drop-stale-locks, and keep clients out until the restored leases have expired")
+            .and(cause.hint().map(own -> Advice.of(". Or: ").and(own)).orElse(Advice.NONE));
     return switch (cause) {
       case CorruptException _, NotFoundException _ ->
           new CorruptException(cause.code().orElse(Code.BACKUP_DAMAGED), message, hint);

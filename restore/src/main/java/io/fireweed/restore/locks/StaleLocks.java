@@ -1,5 +1,6 @@
 package io.fireweed.restore.locks;
 
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Finding;
 import io.fireweed.format.schema.Revision;
@@ -64,7 +65,7 @@ public record StaleLocks(List<Lock> locks, Optional<String> failure) {
   /// {@return what to tell an operator whose restore keeps them}
   ///
   /// @param remedy how to leave them out
-  public Optional<Finding> findWarning(String remedy) {
+  public Optional<Finding> findWarning(Advice remedy) {
     if (locks.isEmpty() && failure.isPresent()) {
       return Optional.of(
           new Finding(

@@ -7,6 +7,7 @@ import io.fireweed.format.bbolt.WriteBucket;
 import io.fireweed.format.bbolt.WriteTx;
 import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.disk.Disk;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.NewerEtcdException;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.schema.EtcdBucket;
@@ -100,9 +101,11 @@ public final class StorageMigration {
   private static RefusedException panics(EtcdRelease target, String reason) {
     return new RefusedException(
         "etcd %s panics on this directory: %s".formatted(target.label(), reason),
-        ("start the newer etcd on it and let the cluster follow: etcdctl downgrade enable %s;"
-                + " or restore a snapshot: etcdutl snapshot restore FILE --format %s")
-            .formatted(target.label(), target.label()));
+        Advice.of("start the newer etcd on it and let the cluster follow: ")
+            .run("etcdctl downgrade enable " + target.label())
+            .and(
+                "; or restore a snapshot: etcdutl snapshot restore FILE --format "
+                    + target.label()));
   }
 
   private static Optional<String> objection(

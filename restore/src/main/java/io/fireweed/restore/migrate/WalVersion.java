@@ -2,6 +2,7 @@ package io.fireweed.restore.migrate;
 
 import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.disk.Disk;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.raftlog.Entry;
 import io.fireweed.format.raftlog.EntryType;
@@ -46,7 +47,8 @@ record WalVersion(EtcdVersion needed, EtcdVersion cluster) {
     if (!survey.isWhole()) {
       throw new CorruptException(
           member.walDir() + ": the log is damaged: " + survey.findings().getFirst().message(),
-          "see what is wrong with: fireweed doctor " + ShellWord.of(member.dataDir()));
+          Advice.of("see what is wrong with: ")
+              .run("fireweed doctor " + ShellWord.of(member.dataDir())));
     }
     LogPiece log = survey.log();
     long from =

@@ -3,6 +3,7 @@ package io.fireweed.restore.packed;
 import io.fireweed.format.bbolt.Meta;
 import io.fireweed.format.checksum.Sha256Trailer;
 import io.fireweed.format.disk.DiskFile;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.FailureText;
 import io.fireweed.format.fault.Fault;
@@ -79,9 +80,11 @@ public record Unpacking(Path path, Packing packing) {
             () ->
                 new UnsupportedException(
                     path + " is packed with " + packing.word() + ", but does not hold a snapshot",
-                    "unpack it: "
-                        + packing.unpacking(path)
-                        + "\nhint: then look at it with: fireweed inspect FILE"));
+                    Advice.of(
+                            "unpack it: "
+                                + packing.unpacking(path)
+                                + "\nhint: then look at it with: ")
+                        .run("fireweed inspect FILE")));
   }
 
   private void copy(InputStream in, byte[] head, long expected, Target target, Progress progress)
@@ -99,9 +102,11 @@ public record Unpacking(Path path, Packing packing) {
             "no etcd wrote that; use another snapshot");
       }
       if (done % SPARE_BYTES < count && Room.freeBytes(target.folder()) < SPARE_BYTES) {
-        throw new IOException(
-            "%s: %s is full after %s of it were unpacked there\nhint: name another: TMPDIR=DIR fireweed ..."
-                .formatted(path, target.folder(), Humanize.bytes(done)));
+        throw new NoRoomToUnpackException(
+            Advice.of(
+                    "%s: %s is full after %s of it were unpacked there\nhint: name another: "
+                        .formatted(path, target.folder(), Humanize.bytes(done)))
+                .runAgainWith("TMPDIR=DIR"));
       }
       target.file().write(ByteBuffer.wrap(piece, 0, count), done);
       done += count;

@@ -3,6 +3,7 @@ package io.fireweed.restore.plan;
 import io.fireweed.archive.object.Label;
 import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.point.write.BuiltPoint;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.restore.salvage.LogPosition;
 import java.time.Instant;
 import java.util.List;
@@ -36,7 +37,7 @@ public record Offer(
         point.chain().needed().getLast(),
         ticked,
         LogPosition.START,
-        point.losses());
+        point.losses().stream().map(Advice::text).toList());
   }
 
   /// {@return until when the backups in this offer have every write} Ticks go on after a run.

@@ -1,5 +1,6 @@
 package io.fireweed.restore.plan;
 
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Finding;
 import java.io.IOException;
@@ -35,6 +36,6 @@ public record PendingRewind(String planId, long revision, Instant time) {
         Code.PLAN_GOES_BACK,
         "the open plan %s of %s goes back to revision %d: a recovery follows it, and leaves all later writes behind"
             .formatted(planId, time.truncatedTo(ChronoUnit.SECONDS), revision),
-        "if that is not wanted: fireweed recover cancel REPO --id " + planId);
+        Advice.of("if that is not wanted: ").run("fireweed recover cancel REPO --id " + planId));
   }
 }

@@ -9,6 +9,7 @@ import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.object.Label;
 import io.fireweed.archive.object.ObjectName;
 import io.fireweed.format.checksum.Sha256Trailer;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.RefusedException;
@@ -226,11 +227,9 @@ public final class Plan {
     }
   }
 
-  public String howToAbandon() {
-    return "to give that plan's cluster up with all its writes, stop its members, then: fireweed recover cancel REPO --id "
-        + id()
-        + " --lost "
-        + String.join(",", made());
+  public Advice howToAbandon() {
+    return Advice.of("to give that plan's cluster up with all its writes, stop its members, then: ")
+        .run("fireweed recover cancel REPO --id " + id() + " --lost " + String.join(",", made()));
   }
 
   /// {@return the names of the members that it has built, or that have joined}
@@ -414,7 +413,9 @@ public final class Plan {
       throw new RefusedException(
           Code.PLAN_OUTDATED,
           "plan " + id() + " cannot continue: two machines chose different restore points at once",
-          "begin anew: fireweed recover cancel REPO; then this command on each machine");
+          Advice.of("begin anew: ")
+              .run("fireweed recover cancel REPO")
+              .and("; then this command on each machine"));
     }
     return verdict;
   }

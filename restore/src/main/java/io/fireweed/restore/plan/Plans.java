@@ -6,6 +6,7 @@ import io.fireweed.archive.catalog.ClusterGenerations;
 import io.fireweed.archive.catalog.Predecessor;
 import io.fireweed.archive.object.Label;
 import io.fireweed.archive.object.Repository;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.FailureText;
@@ -231,7 +232,10 @@ public final class Plans {
             + (plan.state(now) == Plan.State.OPEN
                 ? "superseded by a later one"
                 : plan.state(now).word()),
-        "if the cluster runs: fireweed node join; if not, go by a new plan, without --plan: fireweed node recover");
+        Advice.of("if the cluster runs: ")
+            .run("fireweed node join")
+            .and("; if not, go by a new plan, without --plan: ")
+            .run("fireweed node recover"));
   }
 
   public Plan require(String id) {
@@ -243,7 +247,7 @@ public final class Plans {
                 new RefusedException(
                     Code.PLAN_NOT_OPEN,
                     "the cluster " + cluster + " has no plan " + Bytes.ofUtf8(id),
-                    "see its plans with: fireweed recover status REPO"));
+                    Advice.of("see its plans with: ").run("fireweed recover status REPO")));
   }
 
   /// {@return the open plan with that id} The other open ones are cancelled.
@@ -290,7 +294,7 @@ public final class Plans {
               + Bytes.ofUtf8(plan.opening().cluster())
               + ", not for "
               + cluster,
-          "see its plans with: fireweed recover status REPO");
+          Advice.of("see its plans with: ").run("fireweed recover status REPO"));
     }
     remember(plan.path(Step.OPEN, ""), label);
     label.find("revision").ifPresent(_ -> remember(plan.path(Step.POINT, ""), label));
@@ -311,8 +315,8 @@ public final class Plans {
           Code.CLOCKS_DIFFER,
           "cannot open a new plan: plan %s was opened at %s, which is after this machine's time, %s"
               .formatted(plans.getLast().id(), plans.getLast().opening().time(), wanted.time()),
-          "set this machine's clock; if the other was wrong: fireweed recover cancel REPO --id "
-              + plans.getLast().id());
+          Advice.of("set this machine's clock; if the other was wrong: ")
+              .run("fireweed recover cancel REPO --id " + plans.getLast().id()));
     }
     new Plan(this, wanted).shutOutEarlierReleases();
     // The slot of a plan that was deleted is in the way for a day only.

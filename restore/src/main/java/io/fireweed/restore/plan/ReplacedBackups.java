@@ -9,6 +9,7 @@ import io.fireweed.archive.health.Alarms;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.Label;
 import io.fireweed.backup.job.BackupHints;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.NotFoundException;
@@ -30,7 +31,7 @@ import java.util.function.Predicate;
 /// The alarm about a replaced cluster ends when the plan is abandoned, or when those backups have
 /// stopped for 20 runs and at least 10 minutes. The backups of an abandoned cluster raise it until
 /// they are deleted or replaced.
-public record ReplacedBackups(Code code, String text, String hint) {
+public record ReplacedBackups(Code code, String text, Advice hint) {
 
   /// {@return the first in a catalog} Plans that cannot be read are left to `doctor`.
   public static Optional<ReplacedBackups> find(Catalog catalog, String cluster, Instant now)
@@ -70,7 +71,7 @@ public record ReplacedBackups(Code code, String text, String hint) {
                   Code.CLUSTER_TOKEN_REUSED,
                   "%s backs up a cluster with an id that plan %s has replaced, so the guard refuses its members"
                       .formatted(folder.told(), plan.get().id()),
-                  BackupHints.NEW_TOKEN));
+                  Advice.of(BackupHints.NEW_TOKEN)));
         }
       } else if (plan.isPresent() && hasReadSince(plan.get(), head.orElseThrow())) {
         return Optional.of(
@@ -78,8 +79,10 @@ public record ReplacedBackups(Code code, String text, String hint) {
                 Code.REPLACED_CLUSTER_RUNNING,
                 "the cluster that plan %s has replaced is running, and %s still backs it up: two clusters may take writes, and the guard refuses the old one's members"
                     .formatted(plan.get().id(), folder.told()),
-                "stop the old members, and bring their machines in: fireweed node join. Or, if that plan was a rehearsal: "
-                    + plan.get().howToAbandon()));
+                Advice.of("stop the old members, and bring their machines in: ")
+                    .run("fireweed node join")
+                    .and(". Or, if that plan was a rehearsal: ")
+                    .and(plan.get().howToAbandon())));
       }
     }
     return Optional.empty();
@@ -99,7 +102,8 @@ public record ReplacedBackups(Code code, String text, String hint) {
                 Code.SEVERAL_HISTORIES,
                 "the newest backups, in history %s, belong to the cluster that was given up with plan %s"
                     .formatted(Bytes.ofUtf8(generation.id()), maker.get().id()),
-                "keep its members stopped. Once the right cluster runs, accept it: fireweed accept -c FILE"));
+                Advice.of("keep its members stopped. Once the right cluster runs, accept it: ")
+                    .run("fireweed accept -c FILE")));
       }
     }
     return Optional.empty();

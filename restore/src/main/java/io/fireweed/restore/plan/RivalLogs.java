@@ -1,5 +1,6 @@
 package io.fireweed.restore.plan;
 
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.RefusedException;
 import java.util.List;
@@ -40,8 +41,10 @@ public final class RivalLogs {
             Code.PLAN_OUTDATED,
             "plan %s cannot choose between the disks: those of %s were restored with a bump to revision %d under the old cluster id, and those of %s were not; each side may have writes that the other lacks"
                 .formatted(plan, bumped, bump, others),
-            "fireweed recover cancel REPO; then this command on each machine. To keep the writes of %s, add --directory ignore on %s; to keep the restored cluster, add it on %1$s instead. The side that gets it loses its own writes"
-                .formatted(others, bumped));
+            Advice.toRun("fireweed recover cancel REPO")
+                .and(
+                    "; then this command on each machine. To keep the writes of %s, add --directory ignore on %s; to keep the restored cluster, add it on %s instead. The side that gets it loses its own writes"
+                        .formatted(others, bumped, others)));
       }
     }
   }

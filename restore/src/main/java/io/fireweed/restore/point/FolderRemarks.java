@@ -1,5 +1,6 @@
 package io.fireweed.restore.point;
 
+import io.fireweed.format.fault.Advice;
 import io.fireweed.host.Progress;
 import io.fireweed.restore.folder.FolderReader;
 
@@ -12,7 +13,7 @@ record FolderRemarks(PointListener listener) implements FolderReader.Listener {
 
   @Override
   public void damaged(String text) {
-    listener.hear(new PointRemark.Missing(text));
+    listener.hear(new PointRemark.Missing(Advice.of(text)));
   }
 
   @Override

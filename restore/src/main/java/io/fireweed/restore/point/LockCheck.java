@@ -1,6 +1,7 @@
 package io.fireweed.restore.point;
 
 import io.fireweed.archive.catalog.Moment;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.schema.Revision;
 import io.fireweed.restore.locks.DroppedLocks;
 import io.fireweed.restore.locks.LockPolicy;
@@ -50,7 +51,8 @@ record LockCheck(LockSearch search, boolean isBumped, PointListener listener) {
     listener.hear(new PointRemark.Repeated(earlier.toldAsRepeated()));
     stale
         .beyond(earlier.leftOut().locks().orElseThrow())
-        .findWarning("to leave those keys out too, restore every member with another --token")
+        .findWarning(
+            Advice.of("to leave those keys out too, restore every member with another --token"))
         .ifPresent(warning -> listener.hear(new PointRemark.LocksKept(warning)));
     return earlier.leftOut();
   }
@@ -60,9 +62,10 @@ record LockCheck(LockSearch search, boolean isBumped, PointListener listener) {
       case KEEP ->
           stale
               .findWarning(
-                  "to leave those keys out, restore or extract the point with "
-                      + (isBumped ? "" : "a bump and ")
-                      + "--drop-stale-locks")
+                  Advice.of(
+                      "to leave those keys out, restore or extract the point with "
+                          + (isBumped ? "" : "a bump and ")
+                          + "--drop-stale-locks"))
               .ifPresent(warning -> listener.hear(new PointRemark.LocksKept(warning)));
       case DROP -> listener.hear(new PointRemark.LocksDropped(stale));
     }

@@ -19,6 +19,7 @@ import io.fireweed.archive.point.choose.PointRequest;
 import io.fireweed.archive.point.choose.ReplayPlan;
 import io.fireweed.archive.point.replay.Scratch;
 import io.fireweed.archive.point.write.BuiltPoint;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.text.ShellWord;
@@ -150,12 +151,14 @@ public record Pinning(
       throw new RefusedException(
           "nothing was pinned, because revision %s may not be the point that you named: %s"
               .formatted(way.revision(), doubts.getFirst()),
-          "to keep that revision all the same: fireweed pin REPO@rev:"
-              + way.revision()
-              + " --history "
-              + ShellWord.of(folder.id())
-              + " --name "
-              + wish.name());
+          Advice.of("to keep that revision all the same: ")
+              .run(
+                  "fireweed pin REPO@rev:"
+                      + way.revision()
+                      + " --history "
+                      + ShellWord.of(folder.id())
+                      + " --name "
+                      + wish.name()));
     }
   }
 
@@ -165,7 +168,8 @@ public record Pinning(
     Optional<String> younger =
         new GenerationDoubts(generations).findYounger(generations.choose(moment, Optional.empty()));
     if (younger.isPresent()) {
-      throw new RefusedException(younger.get(), "see the histories with: fireweed points REPO");
+      throw new RefusedException(
+          younger.get(), Advice.of("see the histories with: ").run("fireweed points REPO"));
     }
   }
 
@@ -183,7 +187,8 @@ public record Pinning(
   private static RefusedException taken(Wish wish) {
     return new RefusedException(
         "the pin " + wish.name() + " already exists",
-        "choose another, or remove it: fireweed pin REPO --remove " + wish.name());
+        Advice.of("choose another, or remove it: ")
+            .run("fireweed pin REPO --remove " + wish.name()));
   }
 
   private static PointRequest request(Moment moment, Optional<String> history) {
@@ -303,10 +308,8 @@ public record Pinning(
                       : "and "
                           + unread.orElse(
                               "no agent is running; making an incremental backup of them needs the identity and the recipients")),
-          "they stay for as long as the incremental backup before them, so pin that: fireweed pin REPO@rev:"
-              + way.chain().revision()
-              + " --name "
-              + name);
+          Advice.of("they stay for as long as the incremental backup before them, so pin that: ")
+              .run("fireweed pin REPO@rev:" + way.chain().revision() + " --name " + name));
     }
   }
 }

@@ -8,6 +8,7 @@ import io.fireweed.archive.catalog.Moment;
 import io.fireweed.archive.catalog.Replacements;
 import io.fireweed.archive.object.HistoryRecord;
 import io.fireweed.archive.object.ObjectKind;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.FailureText;
@@ -48,14 +49,14 @@ public final class PlanObjections {
   }
 
   /// {@return why a restore of the newest point of a generation would exit with 3}
-  public static Optional<String> findForMonitoring(
+  public static Optional<Advice> findForMonitoring(
       Catalog catalog, ClusterGeneration generation, Instant now) throws IOException {
     PlanObjections objections =
         new PlanObjections(
             catalog, generation, generation.folders().getFirst(), generation.lastRevision());
     Optional<String> heir = objections.findUnsavedSuccessor(new Moment.AtTime(Instant.MAX));
     return heir.isPresent()
-        ? heir
+        ? heir.map(Advice::of)
         : objections.ofNewest(Optional.empty(), Optional.empty(), now).losses().stream()
             .findFirst();
   }
@@ -104,12 +105,12 @@ public final class PlanObjections {
   ///
   /// @param losses what the point lacks
   /// @param doubts warnings about plans that cannot be read
-  record Findings(List<String> losses, List<String> doubts) {}
+  record Findings(List<Advice> losses, List<String> doubts) {}
 
   /// @param history the history that the operator has named
   Findings ofNewest(Optional<String> history, Optional<OtherBackups> other, Instant now)
       throws IOException {
-    List<String> losses = new ArrayList<>();
+    List<Advice> losses = new ArrayList<>();
     List<String> doubts = new ArrayList<>();
     Optional<Folder> heir =
         history.isPresent()
@@ -122,15 +123,17 @@ public final class PlanObjections {
       heir = heir.filter(one -> one.findClusterId().filter(abandoned::containsKey).isEmpty());
       Optional<String> plan = folder.findClusterId().map(abandoned::get);
       if (history.isEmpty() && plan.isPresent()) {
-        losses.add(describeAbandoned(plan.get()));
+        losses.add(Advice.of(describeAbandoned(plan.get())));
       }
       findReported().ifPresent(losses::add);
       if (history.isEmpty()) {
-        findOverwrittenReport().ifPresent(losses::add);
-        findOutdatedRestore().ifPresent(losses::add);
+        findOverwrittenReport().map(Advice::of).ifPresent(losses::add);
+        findOutdatedRestore().map(Advice::of).ifPresent(losses::add);
       }
       RenamedPlan.find(plans(), catalog, Optional.empty(), now)
-          .map(one -> one.told() + "; for that, add --cluster " + ShellWord.of(one.name()))
+          .map(
+              one ->
+                  Advice.of(one.told() + "; for that, add --cluster " + ShellWord.of(one.name())))
           .ifPresent(losses::add);
     } catch (CorruptException
         | NotFoundException
@@ -144,8 +147,9 @@ public final class PlanObjections {
     }
     heir.map(
             one ->
-                "%s; for those writes, leave --history out; to go back on purpose, name @rev:%d"
-                    .formatted(Replacements.describeSuccessor(generation, one), revision))
+                Advice.of(
+                    "%s; for those writes, leave --history out; to go back on purpose, name @rev:%d"
+                        .formatted(Replacements.describeSuccessor(generation, one), revision)))
         .ifPresent(losses::add);
     return new Findings(losses, doubts);
   }
@@ -161,14 +165,16 @@ public final class PlanObjections {
         .formatted(plan, before.orElse("ID"), folder.id());
   }
 
-  private Optional<String> findReported() throws IOException {
+  private Optional<Advice> findReported() throws IOException {
     return UnusedReport.all(plans().all()).stream()
         .filter(one -> one.isFor(generation) && one.revision() > generation.lastRevision())
         .findFirst()
         .map(
             one ->
-                "%s, and this point is %d; for those writes, run on each machine: fireweed node recover"
-                    .formatted(one.told(), revision));
+                Advice.of(
+                        "%s, and this point is %d; for those writes, run on each machine: "
+                            .formatted(one.told(), revision))
+                    .runAnywhere("fireweed node recover"));
   }
 
   private Optional<String> findOverwrittenReport() throws IOException {

@@ -7,6 +7,7 @@ import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.object.RestoreRecord;
 import io.fireweed.archive.standby.StandbyPoint;
 import io.fireweed.backup.workdir.KeptHead;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.schema.ClusterId;
 import io.fireweed.format.text.ShellWord;
 import io.fireweed.restore.compare.Comparison;
@@ -63,7 +64,7 @@ public final class PointCheck {
             new Lack(
                 standby.revision(),
                 "the standby of this machine has writes up to revision " + standby.revision(),
-                "to get them, stop its agent, and run: " + standby.howToRestore()))
+                Advice.of("to get them, stop its agent, and run: ").and(standby.howToRestore())))
         : Optional.empty();
   }
 
@@ -74,7 +75,7 @@ public final class PointCheck {
                 new Lack(
                     renamed.revision(),
                     renamed.message(),
-                    "for those writes, add --cluster " + ShellWord.of(renamed.name())));
+                    Advice.of("for those writes, add --cluster " + ShellWord.of(renamed.name()))));
   }
 
   private Optional<Lack> findInOther(OtherBackups other) throws IOException {
@@ -86,7 +87,7 @@ public final class PointCheck {
               0,
               "the other repository has %d histories that contradict each other, and this one has only one of them"
                   .formatted(other.lineCount()),
-              "see them with: fireweed points " + location));
+              Advice.of("see them with: ").run("fireweed points " + location)));
     }
     String advice =
         "for those writes, restore " + ShellWord.of(other.location() + "@" + other.moment());
@@ -95,7 +96,7 @@ public final class PointCheck {
           && plan.clusterId().filter(point.catalog()::hasBackupsOf).isEmpty()) {
         String message =
             "plan " + plan.opening().id() + " of the other repository has replaced this cluster";
-        return Optional.of(new Lack(0, message, advice));
+        return Optional.of(new Lack(0, message, Advice.of(advice)));
       }
     }
     for (Folder folder : furthestFirst(other.folders(), Folder::lastRevision)) {
@@ -104,7 +105,10 @@ public final class PointCheck {
           state.isEmpty() ? Optional.empty() : findMore(state.get(), () -> rows.compare(folder));
       if (more.isPresent()) {
         return Optional.of(
-            new Lack(folder.lastRevision(), "the other repository has " + more.get(), advice));
+            new Lack(
+                folder.lastRevision(),
+                "the other repository has " + more.get(),
+                Advice.of(advice)));
       }
     }
     for (RestoreRecord restore : other.restores()) {
@@ -114,7 +118,7 @@ public final class PointCheck {
                 .formatted(
                     new ClusterId(restore.clusterId()),
                     restore.time().truncatedTo(ChronoUnit.SECONDS));
-        return Optional.of(new Lack(0, message, advice));
+        return Optional.of(new Lack(0, message, Advice.of(advice)));
       }
     }
     return other.reported().stream()
@@ -126,7 +130,7 @@ public final class PointCheck {
                     one.revision(),
                     "in %s %s, and this point is %d"
                         .formatted(location, one.told(), point.revision()),
-                    "for those writes, recover from that repository"));
+                    Advice.of("for those writes, recover from that repository")));
   }
 
   private Optional<Lack> findInWorkDirectory(LaterWrites later) throws IOException {
@@ -145,7 +149,8 @@ public final class PointCheck {
                 kept.revision(),
                 "this machine has saved %s, according to the folder %s of its work directory"
                     .formatted(more.get(), kept.job()),
-                "if a spool is there, copy its content over a copy of the repository, and restore that; otherwise this repository is an old copy, or has lost files"));
+                Advice.of(
+                    "if a spool is there, copy its content over a copy of the repository, and restore that; otherwise this repository is an old copy, or has lost files")));
       }
     }
     return Optional.empty();

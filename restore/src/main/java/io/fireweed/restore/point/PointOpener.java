@@ -18,6 +18,7 @@ import io.fireweed.format.bbolt.DbFile;
 import io.fireweed.format.bbolt.ReadTx;
 import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.disk.Disk;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.schema.hash.HashKv;
 import io.fireweed.host.verify.Examination;
@@ -261,7 +262,9 @@ public record PointOpener(
               isSearched && moment instanceof Moment.Latest
                   ? new Moment.AtTime(Instant.MAX)
                   : moment;
-          built = built.lacking(objections.findUnsavedSuccessor(meant).stream().toList());
+          built =
+              built.lacking(
+                  objections.findUnsavedSuccessor(meant).stream().map(Advice::of).toList());
         }
         List<String> doubts = new ArrayList<>(built.warnings());
         if (isSearched) {
@@ -457,11 +460,12 @@ public record PointOpener(
       if (name.isDirectory() && state.isReceived()) {
         listener.hear(new PointRemark.DbReceived(state.receivedTold()));
       }
-      Optional<String> caveat =
+      Optional<Advice> caveat =
           name.isDirectory() ? state.caveat() : state.caveatBeside(name.file());
       caveat.ifPresent(text -> listener.hear(new PointRemark.LogNotShown(text)));
     } catch (Fault unreadable) {
-      listener.hear(new PointRemark.LogNotShown(String.valueOf(unreadable.getMessage())));
+      listener.hear(
+          new PointRemark.LogNotShown(Advice.of(String.valueOf(unreadable.getMessage()))));
     }
   }
 }

@@ -3,6 +3,7 @@ package io.fireweed.restore.point;
 import io.fireweed.archive.catalog.Moment;
 import io.fireweed.archive.point.AutoBump;
 import io.fireweed.archive.point.write.BuiltPoint;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Finding;
 import io.fireweed.restore.directory.RevisionCeiling;
 import io.fireweed.restore.folder.TakenFile;
@@ -23,7 +24,7 @@ public sealed interface PointRemark {
   record DbReceived(String text) implements PointRemark {}
 
   /// The log beside the db has, or may have, writes that are not shown.
-  record LogNotShown(String text) implements PointRemark {}
+  record LogNotShown(Advice text) implements PointRemark {}
 
   /// A moment of a repository has become a db.
   record Built(Moment asked, BuiltPoint point) implements PointRemark {}
@@ -47,7 +48,7 @@ public sealed interface PointRemark {
   record BackupInDoubt(String text) implements PointRemark {}
 
   /// The point is known to lack something that was asked for.
-  record Missing(String text) implements PointRemark {}
+  record Missing(Advice text) implements PointRemark {}
 
   /// The point would give locks back to their former holders, or could not be checked for that.
   record LocksKept(Finding warning) implements PointRemark {}
@@ -62,7 +63,7 @@ public sealed interface PointRemark {
   record OneOfSeveral(Path directory) implements PointRemark {}
 
   /// The log beside the db has, or may have, writes that are not restored.
-  record LogNotRestored(String text) implements PointRemark {}
+  record LogNotRestored(Advice text) implements PointRemark {}
 
   /// A directory among the evidence is empty, and is passed over.
   record EmptyEvidence(Path directory) implements PointRemark {}
@@ -71,7 +72,7 @@ public sealed interface PointRemark {
   record UncomparedEvidence(Path directory, String cause) implements PointRemark {}
 
   /// The stopped member of this machine has later writes than the point.
-  record LaterOnDisk(String text) implements PointRemark {}
+  record LaterOnDisk(Advice text) implements PointRemark {}
 
   /// The bump goes beyond what the remains of the lost cluster prove.
   record BumpBeyondEvidence(RevisionCeiling ceiling) implements PointRemark {}

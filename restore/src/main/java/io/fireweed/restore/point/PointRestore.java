@@ -13,6 +13,7 @@ import io.fireweed.format.bbolt.DbFile;
 import io.fireweed.format.bbolt.ReadTx;
 import io.fireweed.format.datadir.InUse;
 import io.fireweed.format.datadir.MemberDir;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.peers.NewCluster;
@@ -129,7 +130,7 @@ public final class PointRestore implements AutoCloseable {
           given.isPresent()
               ? given.get()
               : beyondBackups(restore.bump(members, surviving, now), members, opener.listener());
-      List<String> later =
+      List<Advice> later =
           search.filter(one -> one.concerns(point.built().generation())).isPresent()
               ? source.beyond(point, opener.listener())
               : List.of();
@@ -142,7 +143,10 @@ public final class PointRestore implements AutoCloseable {
           search.isPresent() ? restore.findTwin(plan, now).stream().toList() : List.of();
       twin.forEach(text -> opener.listener().hear(new PointRemark.BackupInDoubt(text)));
       return new PointRestore(
-          opener, plan, Optional.of(point.lacking(later).lacking(twin)), leftOut);
+          opener,
+          plan,
+          Optional.of(point.lacking(later).lacking(twin.stream().map(Advice::of).toList())),
+          leftOut);
     } catch (IOException | RuntimeException failure) {
       point.close();
       throw failure;
@@ -210,8 +214,10 @@ public final class PointRestore implements AutoCloseable {
             .listener()
             .hear(
                 new PointRemark.LaterOnDisk(
-                    "the member on %s runs at revision %d, and this point is %d. If its quorum is lost, this keeps those writes, on each machine: fireweed node recover"
-                        .formatted(place.dataDir(), revision, restored)));
+                    Advice.of(
+                            "the member on %s runs at revision %d, and this point is %d. If its quorum is lost, this keeps those writes, on each machine: "
+                                .formatted(place.dataDir(), revision, restored))
+                        .runAnywhere("fireweed node recover")));
       }
     }
   }

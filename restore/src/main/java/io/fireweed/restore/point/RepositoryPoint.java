@@ -5,6 +5,7 @@ import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.object.HistoryRecord;
 import io.fireweed.archive.point.replay.Scratch;
 import io.fireweed.archive.point.write.BuiltPoint;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.restore.repository.OpenRepository;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -19,7 +20,7 @@ import java.util.stream.Collectors;
 public record RepositoryPoint(
     OpenRepository repository, Catalog catalog, Scratch scratch, BuiltPoint built)
     implements AutoCloseable {
-  RepositoryPoint lacking(List<String> more) {
+  RepositoryPoint lacking(List<Advice> more) {
     return new RepositoryPoint(repository, catalog, scratch, built.lacking(more));
   }
 

@@ -8,6 +8,7 @@ import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.datadir.MemberFile;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.disk.FileKind;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.FailureText;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.schema.hash.HashKv;
@@ -113,8 +114,8 @@ public final class RestoreSource {
   /// {@return what the evidence has that the point lacks, and how to get it}
   ///
   /// @param saved the point, whose file this reads
-  List<String> beyond(RepositoryPoint saved, PointListener listener) throws IOException {
-    List<String> missing = new ArrayList<>();
+  List<Advice> beyond(RepositoryPoint saved, PointListener listener) throws IOException {
+    List<Advice> missing = new ArrayList<>();
     if (files.isEmpty() && members.isEmpty()) {
       return missing;
     }
@@ -149,34 +150,38 @@ public final class RestoreSource {
     record Other(String text) implements Lack {}
   }
 
-  private static String told(Path db, Lack lack) {
+  private static Advice told(Path db, Lack lack) {
     return switch (lack) {
-      case Lack.Later(String text) -> db + text + "; for the later writes, restore that file";
+      case Lack.Later(String text) ->
+          Advice.of(db + text + "; for the later writes, restore that file");
       case Lack.Other(String text) ->
-          db + text + "; see its keys with: fireweed ls " + ShellWord.of(db);
+          Advice.of(db + text + "; see its keys with: ").run("fireweed ls " + ShellWord.of(db));
     };
   }
 
-  private String told(MemberDir place, Lack lack) {
+  private Advice told(MemberDir place, Lack lack) {
     return switch (lack) {
       case Lack.Later(String text) ->
-          "%s%s; for the later writes, restore what this makes: fireweed salvage %s --output FILE"
-              .formatted(
-                  place.dataDir(),
-                  text,
-                  Stream.concat(
-                          members.stream().map(member -> ShellWord.of(member.dataDir())),
-                          evidence.walDirs().stream().map(log -> "--wal-dir " + ShellWord.of(log)))
-                      .collect(Collectors.joining(" ")));
+          Advice.of(
+                  "%s%s; for the later writes, restore what this makes: "
+                      .formatted(place.dataDir(), text))
+              .run(
+                  "fireweed salvage %s --output FILE"
+                      .formatted(
+                          Stream.concat(
+                                  members.stream().map(member -> ShellWord.of(member.dataDir())),
+                                  evidence.walDirs().stream()
+                                      .map(log -> "--wal-dir " + ShellWord.of(log)))
+                              .collect(Collectors.joining(" "))));
       case Lack.Other(String text) ->
-          "%s%s; get its writes with: fireweed salvage %s%s --uncommitted keep --output FILE"
-              .formatted(
-                  place.dataDir(),
-                  text,
-                  ShellWord.of(place.dataDir()),
-                  place.equals(MemberDir.of(place.dataDir()))
-                      ? ""
-                      : " --wal-dir " + ShellWord.of(place.walDir()));
+          Advice.of("%s%s; get its writes with: ".formatted(place.dataDir(), text))
+              .run(
+                  "fireweed salvage %s%s --uncommitted keep --output FILE"
+                      .formatted(
+                          ShellWord.of(place.dataDir()),
+                          place.equals(MemberDir.of(place.dataDir()))
+                              ? ""
+                              : " --wal-dir " + ShellWord.of(place.walDir())));
     };
   }
 

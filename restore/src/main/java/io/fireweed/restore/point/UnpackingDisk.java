@@ -6,8 +6,10 @@ import io.fireweed.format.disk.LayeredDisk;
 import io.fireweed.format.disk.LayeredFile;
 import io.fireweed.format.disk.LockMode;
 import io.fireweed.format.disk.SequentialFile;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.text.Humanize;
 import io.fireweed.host.Room;
+import io.fireweed.restore.packed.NoRoomToUnpackException;
 import io.fireweed.restore.packed.Packing;
 import io.fireweed.restore.packed.Unpacking;
 import java.io.IOException;
@@ -96,15 +98,17 @@ public final class UnpackingDisk extends LayeredDisk implements AutoCloseable {
       }
       looked.add(folder + " has " + Humanize.bytes(free));
     }
-    throw new IOException(
-        "%s: unpacked it takes %s, and %s\nhint: name a folder with room: TMPDIR=DIR fireweed ...; or unpack it there: %s"
-            .formatted(
-                path,
-                Humanize.bytes(expected),
-                looked.isEmpty()
-                    ? "no temporary folder is on a disk"
-                    : String.join(", ", looked) + " free",
-                packing.unpacking(path)));
+    throw new NoRoomToUnpackException(
+        Advice.of(
+                "%s: unpacked it takes %s, and %s\nhint: name a folder with room: "
+                    .formatted(
+                        path,
+                        Humanize.bytes(expected),
+                        looked.isEmpty()
+                            ? "no temporary folder is on a disk"
+                            : String.join(", ", looked) + " free"))
+            .runAgainWith("TMPDIR=DIR")
+            .and("; or unpack it there: " + packing.unpacking(path)));
   }
 
   @Override

@@ -10,6 +10,7 @@ import io.fireweed.format.bbolt.Meta;
 import io.fireweed.format.bbolt.ReadTx;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.disk.FileKind;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.FailureText;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.raftlog.ConfState;
@@ -186,8 +187,11 @@ final class DbTriage {
     }
     if (count > SHOWN_FINDINGS) {
       damage.add(
-          "%s: %d more errors in its %s; all of them: fireweed verify %s"
-              .formatted(path, count - SHOWN_FINDINGS, what, ShellWord.of(path)));
+          Advice.of(
+                  "%s: %d more errors in its %s; all of them: "
+                      .formatted(path, count - SHOWN_FINDINGS, what))
+              .run("fireweed verify " + ShellWord.of(path))
+              .text());
     }
   }
 

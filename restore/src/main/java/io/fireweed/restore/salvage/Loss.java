@@ -1,5 +1,6 @@
 package io.fireweed.restore.salvage;
 
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.raftlog.EntryRange;
 import io.fireweed.format.schema.check.UnknownEncoding;
 import io.fireweed.format.text.ShellWord;
@@ -156,10 +157,11 @@ public sealed interface Loss {
   record DbApart(Path db, long revision) implements Loss {
     @Override
     public String message() {
-      return ("%s was left aside, but is this member's, at revision %d: it may have writes that the"
-              + " log has lost, as after a start on a damaged log. Move it away if it is of an"
-              + " earlier life of the cluster; see its keys with: fireweed ls %s")
-          .formatted(db, revision, ShellWord.of(db));
+      return Advice.of(
+              "%s was left aside, but is this member's, at revision %d: it may have writes that the log has lost, as after a start on a damaged log. Move it away if it is of an earlier life of the cluster; see its keys with: "
+                  .formatted(db, revision))
+          .run("fireweed ls " + ShellWord.of(db))
+          .text();
     }
   }
 
@@ -167,10 +169,13 @@ public sealed interface Loss {
   record Unlogged(Path db, long revision, long reached) implements Loss {
     @Override
     public String message() {
-      return ("%s looks damaged, but is at revision %d, and the logs lead only to %d: it has writes"
-              + " that are in no log, as after Go's etcdctl migrate; to use it all the same: fireweed"
-              + " restore %s --accept-damage --members MEMBERS --output-dir NEW")
-          .formatted(db, revision, reached, ShellWord.of(db));
+      return Advice.of(
+              "%s looks damaged, but is at revision %d, and the logs lead only to %d: it has writes that are in no log, as after Go's etcdctl migrate; to use it all the same: "
+                  .formatted(db, revision, reached))
+          .run(
+              "fireweed restore %s --accept-damage --members MEMBERS --output-dir NEW"
+                  .formatted(ShellWord.of(db)))
+          .text();
     }
   }
 

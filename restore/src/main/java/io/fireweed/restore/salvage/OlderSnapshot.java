@@ -1,6 +1,7 @@
 package io.fireweed.restore.salvage;
 
 import io.fireweed.format.disk.Disk;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.NewerEtcdException;
 import io.fireweed.format.fault.NotFoundException;
@@ -48,6 +49,7 @@ final class OlderSnapshot {
   private static CorruptException damaged(Path path, List<String> damage) {
     return new CorruptException(
         path + " is damaged: " + String.join("; ", damage),
-        "use another snapshot, or see all of it with: fireweed verify " + ShellWord.of(path));
+        Advice.of("use another snapshot, or see all of it with: ")
+            .run("fireweed verify " + ShellWord.of(path)));
   }
 }

@@ -1,5 +1,6 @@
 package io.fireweed.restore.salvage;
 
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.raftlog.EntryRange;
@@ -221,7 +222,8 @@ public record SalvagePlan(
     if (evidence.fragments().isEmpty()) {
       return new CorruptException(
           "cannot salvage: there is no intact db or log to start from",
-          "give the directories of other members, or restore a snapshot: fireweed restore FILE --members MEMBERS --output-dir NEW");
+          Advice.of("give the directories of other members, or restore a snapshot: ")
+              .run("fireweed restore FILE --members MEMBERS --output-dir NEW"));
     }
     long first = evidence.fragments().stream().mapToLong(LogFragment::first).min().orElseThrow();
     return first == 1

@@ -11,6 +11,7 @@ import io.fireweed.format.bbolt.WriteTx;
 import io.fireweed.format.checksum.Sha256Trailer;
 import io.fireweed.format.disk.AtomicFile;
 import io.fireweed.format.disk.Disk;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.schema.EtcdBucket;
@@ -162,11 +163,14 @@ public final class KeyMigration {
     TreeAccounts accounts = TreeAccounts.of(tree.store());
     if (!accounts.users().isEmpty() || !accounts.roles().isEmpty()) {
       notes.add(
-          "v2 users (%d) and roles (%d) are not migrated%s; see them: fireweed v2 export DIR... --system"
-              .formatted(
-                  accounts.users().size(),
-                  accounts.roles().size(),
-                  accounts.isEnabled() ? ", and NO LONGER PROTECT these keys" : ""));
+          Advice.of(
+                  "v2 users (%d) and roles (%d) are not migrated%s; see them: "
+                      .formatted(
+                          accounts.users().size(),
+                          accounts.roles().size(),
+                          accounts.isEnabled() ? ", and NO LONGER PROTECT these keys" : ""))
+              .run("fireweed v2 export DIR... --system")
+              .text());
     }
     return notes;
   }

@@ -5,6 +5,7 @@ import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.disk.AtomicFile;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.disk.FileKind;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.fault.RefusedException;
@@ -142,12 +143,12 @@ public record LegacyBackup(Disk disk, V3State v3) {
     tree.logs().orElseThrow().mixture().ifPresent(damage::add);
     requireNone(
         damage,
-        "take another member, or get out what survives: fireweed v2 export "
-            + ShellWord.of(source.dataDir()));
+        Advice.of("take another member, or get out what survives: ")
+            .run("fireweed v2 export " + ShellWord.of(source.dataDir())));
     return tree;
   }
 
-  private static void requireNone(List<String> damage, String hint) {
+  private static void requireNone(List<String> damage, Advice hint) {
     if (!damage.isEmpty()) {
       throw new CorruptException(damage.getFirst(), hint);
     }
@@ -160,7 +161,7 @@ public record LegacyBackup(Disk disk, V3State v3) {
     disk.createDirectories(snap);
     requireNone(
         v3.write(disk, tree, List.of(only), snap.resolve("db")),
-        "take another member, or get out its v2 keys: fireweed v2 export DIR");
+        Advice.of("take another member, or get out its v2 keys: ").run("fireweed v2 export DIR"));
     StoreMembers members = new StoreMembers(tree.store());
     // The version keeps an older release away from a newer db; a v2 store fits them all.
     Optional<EtcdVersion> version = members.version().filter(_ -> v3 == V3State.KEEP);

@@ -3,6 +3,7 @@ package io.fireweed.restore.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.RefusedException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -116,6 +117,7 @@ class MembersFileTest {
         .isInstanceOfSatisfying(
             RefusedException.class,
             refusal ->
-                assertThat(refusal.hint().orElse("")).containsPattern("https://[\\d.]+:2380"));
+                assertThat(refusal.hint().orElse(Advice.NONE).text())
+                    .containsPattern("https://[\\d.]+:2380"));
   }
 }

@@ -3,6 +3,7 @@ package io.fireweed.restore.compare;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.RefusedException;
 import java.io.IOException;
@@ -19,7 +20,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 class PolicyTest {
   private static final Path ROOT = Path.of(System.getProperty("fireweed.root", ""));
-  private static final Lack LACK = new Lack(7, "it has revision 7", "fetch it");
+  private static final Lack LACK = new Lack(7, "it has revision 7", Advice.of("fetch it"));
 
   /// {@return what a policy does if only one source has more, in the words of the manual}
   private static String outcome(Policy policy, Source ahead) throws IOException {
@@ -39,7 +40,7 @@ class PolicyTest {
       return lacks.isEmpty() ? "skipped" : "reports";
     } catch (RefusedException refusal) {
       assertThat(refusal.code()).contains(Code.NEWER_WRITES_ELSEWHERE);
-      assertThat(refusal.hint()).contains(LACK.advice());
+      assertThat(refusal.hint().map(Advice::text)).contains(LACK.advice().text());
       return "refuses";
     }
   }

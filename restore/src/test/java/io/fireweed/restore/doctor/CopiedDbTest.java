@@ -22,7 +22,7 @@ class CopiedDbTest {
         .anySatisfy(
             complaint -> {
               assertThat(complaint.cause()).isEqualTo(Cause.DB_OF_ANOTHER_LOG);
-              assertThat(complaint.next().orElseThrow()).contains("fireweed salvage");
+              assertThat(complaint.next().orElseThrow().text()).contains("fireweed salvage");
             });
   }
 }

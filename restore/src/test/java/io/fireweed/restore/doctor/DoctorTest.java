@@ -11,6 +11,7 @@ import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.disk.DiskFile;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.disk.LockMode;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.schema.AlarmRow;
 import io.fireweed.format.schema.ClusterKey;
@@ -105,7 +106,7 @@ class DoctorTest {
         .isInstanceOfSatisfying(
             NotFoundException.class,
             fault ->
-                assertThat(fault.hint())
+                assertThat(fault.hint().map(Advice::text))
                     .hasValueSatisfying(hint -> assertThat(hint).contains("v34-single")));
   }
 
@@ -117,7 +118,7 @@ class DoctorTest {
             complaint -> {
               assertThat(complaint.cause()).isEqualTo(cause);
               assertThat(complaint.severity()).isEqualTo(Complaint.Severity.DAMAGE);
-              assertThat(complaint.next()).isPresent();
+              assertThat(complaint.next().map(Advice::text)).isPresent();
             });
   }
 
@@ -182,7 +183,7 @@ class DoctorTest {
               assertThat(complaint.cause()).isEqualTo(Cause.WAL_AHEAD_OF_DB);
               assertThat(complaint.severity()).isEqualTo(Complaint.Severity.NOTE);
               assertThat(complaint.message()).contains("entry 10");
-              assertThat(complaint.next().orElseThrow()).contains("fireweed salvage");
+              assertThat(complaint.next().orElseThrow().text()).contains("fireweed salvage");
             });
   }
 

@@ -4,6 +4,7 @@ import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.disk.DiskFile;
 import io.fireweed.format.disk.LayeredDisk;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.wal.SegmentName;
 import java.io.IOException;
@@ -31,8 +32,12 @@ import java.util.function.Consumer;
 final class DataFileWatch extends LayeredDisk {
   private static final Duration PERIOD = Duration.ofMillis(250);
 
-  private static final String HINT =
-      "if the files were only moved, move them back and start the member. Otherwise replace the member: fireweed node join; or, if the cluster has lost its quorum: fireweed node recover";
+  private static final Advice HINT =
+      Advice.of(
+              "if the files were only moved, move them back and start the member. Otherwise replace the member: ")
+          .run("fireweed node join")
+          .and("; or, if the cluster has lost its quorum: ")
+          .run("fireweed node recover");
 
   /// @param fileKey device and inode, which no other file can get while the member has it open
   /// @param serial tells two openings apart, since a later db may get the inode of an earlier one

@@ -1,6 +1,7 @@
 package io.fireweed.server.boot;
 
 import io.fireweed.format.datadir.MemberDir;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.raftlog.ConfChange;
 import io.fireweed.format.raftlog.ConfChangeType;
@@ -67,7 +68,8 @@ public final class ForcedCluster {
           throw new RefusedException(
               "%s: --force-new-cluster keeps the whole log, but entry %d removes this member, %s, and requests follow it"
                   .formatted(places.dataDir(), plan.kept + 1, new MemberId(self)),
-              "force another member, or get its data: " + OldMembers.salvage(places, List.of()));
+              Advice.of("force another member, or get its data: ")
+                  .run(OldMembers.salvage(places, List.of())));
         }
         if (plan.kept < entry.index() && entry.index() <= log.hardState().commit()) {
           throw removed(places, new MemberId(self));
@@ -83,7 +85,7 @@ public final class ForcedCluster {
     return new RefusedException(
         "%s: --force-new-cluster wants a member, found that %s was removed from its cluster"
             .formatted(places.dataDir(), self),
-        "its data can still be had: " + OldMembers.salvage(places, List.of()));
+        Advice.of("its data can still be had: ").run(OldMembers.salvage(places, List.of())));
   }
 
   /// Refuses an ordinary start after a forced one that ended between its entries and their commit.
@@ -102,8 +104,10 @@ public final class ForcedCluster {
           throw new RefusedException(
               "%s: a start with --force-new-cluster was interrupted: its entry %d is not committed"
                   .formatted(places.dataDir(), entry.index()),
-              "start it with --force-new-cluster once more; or, if its cluster lives on: etcdctl member remove %s, then add it again with an empty directory"
-                  .formatted(new MemberId(self)));
+              Advice.of(
+                      "start it with --force-new-cluster once more; or, if its cluster lives on: ")
+                  .run("etcdctl member remove %s".formatted(new MemberId(self)))
+                  .and(", then add it again with an empty directory"));
         }
       }
     }

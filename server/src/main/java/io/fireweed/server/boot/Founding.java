@@ -3,6 +3,7 @@ package io.fireweed.server.boot;
 import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.disk.FileKind;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.peers.HostNames;
 import io.fireweed.format.peers.InitialCluster;
@@ -85,10 +86,8 @@ final class Founding {
       throw new RefusedException(
           "%s stands without its log: segments expected in %s, found none"
               .formatted(left.getFirst(), places.walDir()),
-          "its last acknowledged writes were in the log; to bring back what is left:"
-              + " fireweed salvage "
-              + ShellWord.of(places.dataDir())
-              + " --output FILE");
+          Advice.of("its last acknowledged writes were in the log; to bring back what is left: ")
+              .run("fireweed salvage " + ShellWord.of(places.dataDir()) + " --output FILE"));
     }
   }
 

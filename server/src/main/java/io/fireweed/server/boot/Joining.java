@@ -1,5 +1,6 @@
 package io.fireweed.server.boot;
 
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.peers.HostNames;
 import io.fireweed.format.peers.InitialCluster;
@@ -120,8 +121,10 @@ final class Joining {
     return new RefusedException(
         "error validating peerURLs {ClusterID:%s Members:[%s] RemovedMemberIDs:[]}: %s"
             .formatted(cluster.id(), members, why),
-        "--initial-cluster must list the members that the cluster has now, this one included:"
-            + " etcdctl member add prints it");
+        Advice.of(
+                "--initial-cluster must list the members that the cluster has now, this one included: ")
+            .run("etcdctl member add")
+            .and(" prints it"));
   }
 
   private static String bracketed(List<String> texts) {

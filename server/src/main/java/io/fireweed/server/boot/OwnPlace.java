@@ -2,6 +2,7 @@ package io.fireweed.server.boot;
 
 import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.datadir.RecoveryMark;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.peers.PeerUrl;
 import io.fireweed.format.schema.MemberId;
@@ -54,8 +55,9 @@ final class OwnPlace {
       throw new RefusedException(
           "%s: data of member %s expected, found a copy of what plan %s built for %s"
               .formatted(places.dataDir(), name, mark.plan(), mark.member()),
-          "bring this machine in with: fireweed node join; if this is that member, start it with --name="
-              + mark.member());
+          Advice.of("bring this machine in with: ")
+              .run("fireweed node join")
+              .and("; if this is that member, start it with --name=" + mark.member()));
     }
   }
 

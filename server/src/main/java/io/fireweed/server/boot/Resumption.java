@@ -1,6 +1,7 @@
 package io.fireweed.server.boot;
 
 import io.fireweed.format.datadir.MemberDir;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.raftlog.ConfState;
 import io.fireweed.format.raftlog.Entry;
@@ -99,9 +100,9 @@ record Resumption(
   private static RefusedException replace(MemberDir places, String what, long self) {
     return new RefusedException(
         places.db() + ": " + what,
-        ("the other members have everything: etcdctl member remove %s, then add it again and start"
-                + " it with an empty directory")
-            .formatted(new MemberId(self)));
+        Advice.of("the other members have everything: ")
+            .run("etcdctl member remove %s".formatted(new MemberId(self)))
+            .and(", then add it again and start it with an empty directory"));
   }
 
   private static void requireEnd(MemberDir places, Storage log, LogPosition applied) {
@@ -124,9 +125,8 @@ record Resumption(
   private static RefusedException salvage(MemberDir places, String what) {
     return new RefusedException(
         places.db() + ": " + what,
-        "to bring back what can be proven: fireweed salvage "
-            + ShellWord.of(places.dataDir())
-            + " --output FILE");
+        Advice.of("to bring back what can be proven: ")
+            .run("fireweed salvage " + ShellWord.of(places.dataDir()) + " --output FILE"));
   }
 
   /// A db of 3.4 does not say who votes, and one restored by it knows no member at all until they

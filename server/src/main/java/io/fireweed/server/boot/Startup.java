@@ -3,6 +3,7 @@ package io.fireweed.server.boot;
 import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.datadir.RecoveryMark;
 import io.fireweed.format.disk.Disk;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.peers.PeerUrl;
 import io.fireweed.format.raftlog.Entry;
@@ -204,9 +205,10 @@ final class Startup {
                 new RefusedException(
                     String.valueOf(known.getMessage()),
                     isRestored
-                        ? afterRestore(state, sender)
-                        : "delete %s, which it has just made; %s"
-                            .formatted(places.dataDir(), known.hint().orElse("")))));
+                        ? Advice.of(afterRestore(state, sender))
+                        : Advice.of(
+                                "delete %s, which it has just made; ".formatted(places.dataDir()))
+                            .and(known.hint().orElse(Advice.NONE)))));
   }
 
   /// A restore with the old token gives the old ids, so a member of the old cluster is let in.

@@ -1,5 +1,6 @@
 package io.fireweed.server.cluster;
 
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.schema.DowngradeRow;
 import io.fireweed.format.schema.EtcdRelease;
@@ -61,7 +62,8 @@ public final class Release {
       throw new RefusedException(
           "%s: invalid downgrade; server version is lower than determined cluster version: expected at most %s, found %s"
               .formatted(db, SERVER, cluster.get()),
-          "start it with the release that wrote it, and lower the version: etcdctl downgrade enable");
+          Advice.of("start it with the release that wrote it, and lower the version: ")
+              .run("etcdctl downgrade enable"));
     }
   }
 

@@ -1,5 +1,6 @@
 package io.fireweed.server.config;
 
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.text.HumanText;
 import io.fireweed.format.text.PastedText;
@@ -67,7 +68,8 @@ final class FileSettings {
     } catch (AccessDeniedException e) {
       throw new BadSettingException("open " + file + ": permission denied");
     } catch (RefusedException e) {
-      throw new BadSettingException(e.getMessage() + e.hint().map("; "::concat).orElse(""));
+      throw new BadSettingException(
+          e.getMessage() + e.hint().map(Advice::text).map("; "::concat).orElse(""));
     } catch (IOException e) {
       throw new BadSettingException("read " + file + ": " + e.getMessage());
     }

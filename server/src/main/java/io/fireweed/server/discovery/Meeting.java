@@ -1,5 +1,6 @@
 package io.fireweed.server.discovery;
 
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.peers.InitialCluster;
 import io.fireweed.format.peers.NewMember;
@@ -106,10 +107,11 @@ public final class Meeting implements AutoCloseable {
   public RefusedException duplicate() {
     return Registry.refusal(
         "discovery: found duplicate id",
-        ("member %s has been registered with discovery service: check --data-dir and"
-                + " --initial-advertise-peer-urls. If its directory is lost: etcdctl member remove"
-                + " %s, then etcdctl member add. If the cluster never began, use a new token")
-            .formatted(id, id));
+        Advice.of(
+                "member %s has been registered with discovery service: check --data-dir and --initial-advertise-peer-urls. If its directory is lost: "
+                    .formatted(id))
+            .run("etcdctl member remove " + id)
+            .and(", then etcdctl member add. If the cluster never began, use a new token"));
   }
 
   @Override

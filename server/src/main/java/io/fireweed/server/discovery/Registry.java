@@ -1,5 +1,6 @@
 package io.fireweed.server.discovery;
 
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.RefusedException;
 import java.io.IOException;
 import java.util.List;
@@ -25,6 +26,10 @@ interface Registry extends AutoCloseable {
 
   /// {@return the end of a discovery, in etcd's words}
   static RefusedException refusal(String why, String hint) {
+    return refusal(why, Advice.of(hint));
+  }
+
+  static RefusedException refusal(String why, Advice hint) {
     return new RefusedException("failed to join discovery cluster (" + why + ")", hint);
   }
 }

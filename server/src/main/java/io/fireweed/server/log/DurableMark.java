@@ -4,6 +4,7 @@ import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.disk.AtomicFile;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.disk.DiskFile;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.text.ShellWord;
 import io.fireweed.format.wal.LogMark;
@@ -87,7 +88,7 @@ final class DurableMark implements AutoCloseable {
       throw new RefusedException(
           "%s stands without its log: segments expected in %s, found none"
               .formatted(member.durableMark(), member.walDir()),
-          salvage(member) + "; to begin anew: remove " + member.durableMark());
+          salvage(member).and("; to begin anew: remove " + member.durableMark()));
     }
   }
 
@@ -170,14 +171,14 @@ final class DurableMark implements AutoCloseable {
     return new RefusedException(
         member.durableMark() + ": at least one whole slot of two expected, found none",
         salvage(member)
-            + "; if the log is known to be whole, by another member or by fireweed verify: remove "
-            + member.durableMark());
+            .and(
+                "; if the log is known to be whole, by another member or by fireweed verify: remove "
+                    + member.durableMark()));
   }
 
-  private static String salvage(MemberDir member) {
-    return "to bring back what can be proven: fireweed salvage "
-        + ShellWord.of(member.dataDir())
-        + " --output FILE";
+  private static Advice salvage(MemberDir member) {
+    return Advice.of("to bring back what can be proven: ")
+        .run("fireweed salvage " + ShellWord.of(member.dataDir()) + " --output FILE");
   }
 
   @Override

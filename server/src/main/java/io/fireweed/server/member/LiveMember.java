@@ -3,6 +3,7 @@ package io.fireweed.server.member;
 import io.fireweed.api.error.EtcdError;
 import io.fireweed.api.rpc.InternalRaftRequest;
 import io.fireweed.api.rpc.RequestHeader;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.raftlog.ConfChange;
@@ -506,9 +507,10 @@ public final class LiveMember implements Member, Inbox, AutoCloseable {
           new RefusedException(
               "this member has just founded cluster %s, but cluster %s has a member at its address"
                   .formatted(new ClusterId(clusterId), cluster),
-              "if its data directory was lost: etcdctl member remove, then member add, at the other"
-                  + " members; delete this directory, and start with --initial-cluster-state=existing"
-                  + " and all members in --initial-cluster"));
+              Advice.of("if its data directory was lost: ")
+                  .run("etcdctl member remove")
+                  .and(
+                      ", then member add, at the other members; delete this directory, and start with --initial-cluster-state=existing and all members in --initial-cluster")));
     }
   }
 

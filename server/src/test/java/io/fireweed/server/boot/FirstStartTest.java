@@ -9,6 +9,7 @@ import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.RealEtcd;
 import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.disk.LocalDisk;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.raftlog.Entry;
 import io.fireweed.format.schema.MemberRow;
@@ -169,7 +170,7 @@ class FirstStartTest {
         .isInstanceOfSatisfying(
             Fault.class,
             fault ->
-                assertThat(fault.hint().orElse(""))
+                assertThat(fault.hint().orElse(Advice.NONE).text())
                     .contains("etcdctl member remove", "etcdctl member add b --peer-urls=" + B));
     assertThat(temporary.resolve("b")).doesNotExist();
   }

@@ -7,6 +7,7 @@ import io.fireweed.format.datadir.InUse;
 import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.disk.LocalDisk;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.raftlog.ConfState;
@@ -176,7 +177,8 @@ class DurableLogTest {
     byte[] before = Files.readAllBytes(segment);
     assertThatThrownBy(() -> DurableLog.open(disk, member, LogOptions.DEFAULT))
         .isInstanceOfSatisfying(
-            Fault.class, fault -> assertThat(fault.hint().orElse("")).contains("salvage"));
+            Fault.class,
+            fault -> assertThat(fault.hint().orElse(Advice.NONE).text()).contains("salvage"));
     assertThat(Files.readAllBytes(segment)).isEqualTo(before);
     assertThat(member.inUse(disk)).isEqualTo(new InUse.Free());
   }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.fixtures.TestTier;
 import io.fireweed.format.disk.DiskFile;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.wal.SegmentName;
@@ -90,7 +91,9 @@ class DurableMarkPropertyTest {
       assertThat(isPromised(log, scenario)).as(context).isTrue();
       return true;
     } catch (RefusedException refused) {
-      assertThat(refused.hint().orElse("")).as(context).contains("fireweed salvage");
+      assertThat(refused.hint().orElse(Advice.NONE).text())
+          .as(context)
+          .contains("fireweed salvage");
       return false;
     } catch (Fault refused) {
       return false;

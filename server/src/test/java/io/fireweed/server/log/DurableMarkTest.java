@@ -8,6 +8,7 @@ import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.datadir.MemberFile;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.disk.LocalDisk;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.raftlog.Entry;
 import io.fireweed.format.raftlog.EntryType;
@@ -68,7 +69,7 @@ class DurableMarkTest {
                   .hasMessageContaining("durable.mark")
                   .hasMessageContaining("entry 20 at offset " + end)
                   .hasMessageContaining("found its end at entry 20 at offset " + (end - 24));
-              assertThat(refused.hint().orElse(""))
+              assertThat(refused.hint().orElse(Advice.NONE).text())
                   .contains("fireweed salvage " + member.dataDir() + " --output");
             });
     assertThat(Files.readAllBytes(segment(member))).isEqualTo(before);
@@ -101,7 +102,8 @@ class DurableMarkTest {
         .isInstanceOfSatisfying(
             RefusedException.class,
             refused ->
-                assertThat(refused.hint().orElse("")).contains("fireweed salvage", "remove"));
+                assertThat(refused.hint().orElse(Advice.NONE).text())
+                    .contains("fireweed salvage", "remove"));
     Files.write(member.durableMark(), new byte[0]);
     assertThatThrownBy(() -> DurableLog.open(disk, member, LogOptions.DEFAULT))
         .isInstanceOf(RefusedException.class);

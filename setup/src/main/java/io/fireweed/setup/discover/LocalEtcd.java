@@ -3,6 +3,7 @@ package io.fireweed.setup.discover;
 import io.fireweed.backup.connect.LiveCluster;
 import io.fireweed.client.Endpoint;
 import io.fireweed.format.datadir.MemberDir;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.Finding;
 import io.fireweed.format.fault.NotFoundException;
@@ -59,7 +60,7 @@ record LocalEtcd(RunningMember process, Layout layout, EtcdFlags flags, Optional
           "the data directory of the running etcd has been deleted: "
               + listed(meant)
               + Finding.UNTOUCHED,
-          "before that process ends, save its data: etcdctl snapshot save FILE");
+          Advice.of("before that process ends, save its data: ").run("etcdctl snapshot save FILE"));
     }
     return of(meant.getFirst(), dataDir, kubeadm);
   }

@@ -1,6 +1,7 @@
 package io.fireweed.setup.init;
 
 import io.fireweed.backup.job.BackupReport;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.text.RawWords;
 import io.fireweed.kubernetes.kubeadm.KubeadmFolder;
 import io.fireweed.recovery.guard.PodGuard;
@@ -93,7 +94,7 @@ public final class FirstBackup {
       guard.requireSpare();
       guard.allow();
       // The next machine's etcd must not restart before this machine's etcd is back.
-      new StaticPods(folder, this::reportProgress).awaitRestartedEtcd();
+      new StaticPods(folder, text -> reportProgress(Advice.of(text))).awaitRestartedEtcd();
     } else if (request.describesStaticPod() && !units.isGuardEnabled()) {
       context.report(new InitRemark.GuardMissing());
     }
@@ -115,7 +116,7 @@ public final class FirstBackup {
     context.report(new InitRemark.GuardEnabled());
   }
 
-  private void reportProgress(String text) {
+  private void reportProgress(Advice text) {
     context.report(new InitRemark.OfStaticPod(text));
   }
 }

@@ -1,5 +1,6 @@
 package io.fireweed.setup.init;
 
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Finding;
 import io.fireweed.restore.repository.StoreProbe;
 import io.fireweed.setup.discover.ServiceUnit;
@@ -33,11 +34,11 @@ public record InitContext(
   }
 
   void warn(String text) {
-    report(new InitRemark.Warning(text));
+    report(new InitRemark.Warning(Advice.of(text)));
   }
 
   void warn(Finding finding) {
-    warn(finding.printed());
+    report(new InitRemark.Warning(finding.printed()));
   }
 
   void noteVariables(Collection<String> names) {

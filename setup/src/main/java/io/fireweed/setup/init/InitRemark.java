@@ -1,15 +1,16 @@
 package io.fireweed.setup.init;
 
+import io.fireweed.format.fault.Advice;
 import io.fireweed.recovery.machine.Machine;
 
 /// What a workflow has just done or noticed. It is reported at once, because a later step may fail.
 public sealed interface InitRemark {
   record Note(String text) implements InitRemark {}
 
-  record Warning(String text) implements InitRemark {}
+  record Warning(Advice text) implements InitRemark {}
 
   /// A line of progress from the guard, or from the wait for etcd's static pod.
-  record OfStaticPod(String text) implements InitRemark {}
+  record OfStaticPod(Advice text) implements InitRemark {}
 
   record ConfigurationWritten() implements InitRemark {}
 

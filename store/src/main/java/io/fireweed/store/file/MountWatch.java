@@ -1,5 +1,6 @@
 package io.fireweed.store.file;
 
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.UnavailableException;
 import java.io.IOException;
@@ -41,7 +42,8 @@ final class MountWatch {
       throw new UnavailableException(
           Code.BACKUPS_NOT_FOUND,
           root + ": the repository's directory has disappeared or become empty while in use",
-          "is its disk mounted? To begin anew there: fireweed init REPO");
+          Advice.of("is its disk mounted? To begin anew there: ")
+              .runAnywhere("fireweed init REPO"));
     }
     known = now;
   }

@@ -1,5 +1,6 @@
 package io.fireweed.store.remote;
 
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.NotFoundException;
@@ -193,13 +194,14 @@ public final class Attempts {
             ? new UnavailableException(
                 fault.code().orElse(Code.STORAGE_UNREACHABLE),
                 message + (tries == 1 ? "" : " (tried " + tries + " times)"),
-                fault.hint().orElse("check the store and the way to it, then try again"))
+                fault.hint().orElse(Advice.of("check the store and the way to it, then try again")))
             : fault instanceof NotFoundException
-                ? new NotFoundException(message, fault.hint().orElse("check the location"))
+                ? new NotFoundException(
+                    message, fault.hint().orElse(Advice.of("check the location")))
                 : new RefusedException(
                     fault.code().orElse(Code.STORAGE_MISCONFIGURED),
                     message,
-                    fault.hint().orElse("check the location"));
+                    fault.hint().orElse(Advice.of("check the location")));
     // Without the library's text, which may quote a signed request.
     located.setStackTrace(cause.getStackTrace());
     StoreErrors.noteAnswer(setback, located);

@@ -1,5 +1,6 @@
 package io.fireweed.store.s3;
 
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.RefusedException;
@@ -248,8 +249,10 @@ record S3Credentials(
                 Fault fault = StoreErrors.unanswered(silent);
                 String hint = "AWS_ENDPOINT_URL_STS names another server than Amazon's";
                 throw fault instanceof UnavailableException
-                    ? new UnavailableException(what + fault.getMessage(), fault.hint().orElse(hint))
-                    : new RefusedException(what + fault.getMessage(), fault.hint().orElse(hint));
+                    ? new UnavailableException(
+                        what + fault.getMessage(), fault.hint().orElse(Advice.of(hint)))
+                    : new RefusedException(
+                        what + fault.getMessage(), fault.hint().orElse(Advice.of(hint)));
               }
             })
         ::get;

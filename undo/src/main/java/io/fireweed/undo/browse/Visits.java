@@ -14,6 +14,7 @@ import io.fireweed.archive.point.choose.ResolvedPoint;
 import io.fireweed.archive.point.replay.Scratch;
 import io.fireweed.archive.point.write.BuiltPoint;
 import io.fireweed.archive.timeline.Outline;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.fault.RefusedException;
@@ -114,7 +115,10 @@ public final class Visits implements Closeable {
     BuiltPoint point = db.point();
     long revision = Math.min(way.revision(), point.revision());
     SequencedSet<String> losses =
-        new LinkedHashSet<>(point.isComplete() ? bearing.losses() : point.losses());
+        new LinkedHashSet<>(
+            point.isComplete()
+                ? bearing.losses()
+                : point.losses().stream().map(Advice::text).toList());
     if (revision < bearing.revision() && point.isComplete()) {
       losses.add(
           "the cluster reached revision "

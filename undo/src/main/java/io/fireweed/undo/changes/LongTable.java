@@ -1,5 +1,6 @@
 package io.fireweed.undo.changes;
 
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.host.Room;
 import java.io.IOException;
@@ -138,7 +139,7 @@ final class LongTable implements AutoCloseable {
         file.resolveSibling(""),
         sizeBytes,
         "what is known of each key",
-        "name a folder with room: TMPDIR=DIR fireweed ...");
+        Advice.of("name a folder with room: ").runAgainWith("TMPDIR=DIR"));
     try (FileChannel channel =
         FileChannel.open(
             file,

@@ -1,5 +1,6 @@
 package io.fireweed.undo.usage;
 
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.host.Progress;
 import io.fireweed.host.Room;
@@ -92,7 +93,7 @@ final class SortedCounts {
         folder,
         mostBytes,
         "the counts of the keys",
-        "name a folder with room: TMPDIR=DIR fireweed ...");
+        Advice.of("name a folder with room: ").runAgainWith("TMPDIR=DIR"));
     return new CountFile.Writer(folder.resolve(Integer.toString(fileCount++)));
   }
 

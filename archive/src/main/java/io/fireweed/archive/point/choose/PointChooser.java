@@ -14,6 +14,7 @@ import io.fireweed.archive.health.LatestPointLosses;
 import io.fireweed.archive.object.ObjectKind;
 import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.object.Witness;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.RefusedException;
@@ -141,7 +142,7 @@ public final class PointChooser {
         Code.POINT_UNAVAILABLE,
         usable.place()
             + ": no point is proven yet, because no second member has confirmed the backups with its hash",
-        "the newest point is REPO@latest");
+        Advice.of("the newest point is ").point("REPO@latest"));
   }
 
   private static Stream<BackupChain> toLastWitness(Folder folder) {

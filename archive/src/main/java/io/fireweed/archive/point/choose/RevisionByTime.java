@@ -9,8 +9,8 @@ import io.fireweed.archive.catalog.Span;
 import io.fireweed.archive.object.ObjectKind;
 import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.object.RevisionTimes;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
-import io.fireweed.format.fault.CommandHint;
 import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.fault.RefusedException;
 import java.io.IOException;
@@ -69,9 +69,8 @@ final class RevisionByTime {
                                     .map(ObjectName::timeOrEpoch)
                                     .min(Comparator.naturalOrder())
                                     .orElse(generation.reached())),
-                        CommandHint.of(
-                            "older revisions may be in the first base, without a time",
-                            "fireweed points REPO")));
+                        Advice.of("older revisions may be in the first base, without a time: ")
+                            .run("fireweed points REPO")));
     requireReached(revision, time);
     long nearest = nearestFrom(revision, time);
     requireSeenBy(nearest, time);
@@ -263,13 +262,12 @@ final class RevisionByTime {
     return Optional.empty();
   }
 
-  private static CommandHint nameRevision(long revision) {
-    return CommandHint.of("name a revision", "fireweed ls REPO@rev:" + revision);
+  private static Advice nameRevision(long revision) {
+    return Advice.of("name a revision: ").run("fireweed ls REPO@rev:" + revision);
   }
 
-  private static CommandHint compareRevisions(long lower, long higher) {
-    return CommandHint.of(
-        "compare them, and name a revision",
-        "fireweed diff REPO@rev:" + lower + " REPO@rev:" + higher);
+  private static Advice compareRevisions(long lower, long higher) {
+    return Advice.of("compare them, and name a revision: ")
+        .run("fireweed diff REPO@rev:" + lower + " REPO@rev:" + higher);
   }
 }

@@ -5,8 +5,8 @@ import io.fireweed.archive.catalog.ClusterGeneration;
 import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.catalog.TickDisputes;
 import io.fireweed.archive.object.ObjectName;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
-import io.fireweed.format.fault.CommandHint;
 import io.fireweed.format.fault.CorruptException;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -19,8 +19,8 @@ import java.util.stream.Collectors;
 /// The objects of one generation from which a point may still be built, and the reasons why the
 /// others were excluded. Stray ticks are excluded from the start.
 final class UsableObjects {
-  static final CommandHint POINTS_HINT =
-      CommandHint.of("see what this and other histories hold with", "fireweed points REPO");
+  static final Advice POINTS_HINT =
+      Advice.of("see what this and other histories hold with: ").run("fireweed points REPO");
 
   private final Catalog catalog;
   private final ClusterGeneration generation;
@@ -79,9 +79,9 @@ final class UsableObjects {
             + findings.stream().map(finding -> "\n  " + finding).collect(Collectors.joining()),
         findings.isEmpty()
             ? POINTS_HINT
-            : CommandHint.of("see what is intact with", "fireweed verify REPO")
-                .followedBy(
-                    "; to restore revisions that failed a hash check, add --accept-damage"));
+            : Advice.of("see what is intact with: ")
+                .run("fireweed verify REPO")
+                .and("; to restore revisions that failed a hash check, add --accept-damage"));
   }
 
   String place() {

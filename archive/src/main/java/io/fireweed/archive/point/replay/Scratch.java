@@ -5,6 +5,7 @@ import io.fireweed.format.disk.Disk;
 import io.fireweed.format.disk.DiskFile;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.disk.LockMode;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.host.EarlySync;
 import io.fireweed.host.Room;
@@ -23,12 +24,13 @@ import java.util.Optional;
 /// A command that makes members has a second such directory on their disk. A db that is built there
 /// becomes a member's db by a rename.
 public final class Scratch implements AutoCloseable {
-  public static final String ROOM_HINT = "name a folder with room: TMPDIR=DIR fireweed ...";
+  public static final Advice ROOM_HINT =
+      Advice.of("name a folder with room: ").runAgainWith("TMPDIR=DIR");
   private static final String PREFIX = ".fireweed-point-";
   private static final String LOCK = "lock";
 
   private final Disk disk = LocalDisk.allowingShares();
-  private final String roomHint;
+  private final Advice roomHint;
   private final Path root;
   private final long device;
   private final DiskFile lock;
@@ -59,7 +61,7 @@ public final class Scratch implements AutoCloseable {
   }
 
   /// @param roomHint the advice for the operator if the disk is too small
-  public Scratch(Path parent, String roomHint) throws IOException {
+  public Scratch(Path parent, Advice roomHint) throws IOException {
     this.roomHint = roomHint;
     removeLeftovers(parent);
     this.device = Room.device(parent);

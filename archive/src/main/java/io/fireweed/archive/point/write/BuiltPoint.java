@@ -7,6 +7,7 @@ import io.fireweed.archive.point.choose.ReplayPlan;
 import io.fireweed.archive.point.replay.Scratch;
 import io.fireweed.archive.point.replay.TickRows;
 import io.fireweed.archive.rows.Surroundings;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.schema.EtcdVersion;
 import io.fireweed.host.verify.CheckedDb;
 import io.fireweed.host.verify.Examination;
@@ -40,7 +41,7 @@ public record BuiltPoint(
     long provenRevision,
     long agreedRevision,
     List<String> splits,
-    List<String> losses,
+    List<Advice> losses,
     List<String> warnings,
     Optional<Checkpoint> checkpoint,
     OptionalInt sourceChecksum) {
@@ -52,7 +53,7 @@ public record BuiltPoint(
   }
 
   /// {@return this point with further losses}
-  public BuiltPoint lacking(List<String> more) {
+  public BuiltPoint lacking(List<Advice> more) {
     return new BuiltPoint(
         file,
         generation,

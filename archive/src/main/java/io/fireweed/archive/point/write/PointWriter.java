@@ -21,6 +21,7 @@ import io.fireweed.archive.point.replay.Scratch;
 import io.fireweed.archive.point.replay.TickRows;
 import io.fireweed.archive.rows.BaseRest;
 import io.fireweed.archive.rows.RowLedger;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.schema.hash.HashKv;
@@ -201,7 +202,7 @@ public record PointWriter(
             confirmation.proven(),
             confirmation.agreed(),
             chooser.losses().splits(plan.revision()),
-            losses,
+            losses.stream().map(Advice::of).toList(),
             warnings,
             canMove ? Optional.of(checkpoint) : Optional.empty(),
             made.source());
@@ -222,7 +223,7 @@ public record PointWriter(
               + catalog.repository().where(made.plan().chain().folder().path())
               + ": "
               + written.told(),
-          "take an earlier point, such as REPO@proven");
+          Advice.of("take an earlier point, such as ").point("REPO@proven"));
     }
     HashKv hash = written.contents().orElseThrow().hashKv();
     // The witnesses were compared with the ledger, so the file must match the ledger. If no key is
@@ -232,10 +233,11 @@ public record PointWriter(
       throw new CorruptException(
           "%s: revision %s reads back differently than it was written (%s); the backups are unchanged"
               .formatted(written.file(), revision, hash),
-          "that disk may be failing; "
-              + (scratch.isAtDestination(written.file())
-                  ? "replace it, and run the command again"
-                  : Scratch.ROOM_HINT));
+          Advice.of("that disk may be failing; ")
+              .and(
+                  scratch.isAtDestination(written.file())
+                      ? Advice.of("replace it, and run the command again")
+                      : Scratch.ROOM_HINT));
     }
     return hash;
   }

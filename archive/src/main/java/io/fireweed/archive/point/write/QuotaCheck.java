@@ -3,6 +3,7 @@ package io.fireweed.archive.point.write;
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.object.DbUsage;
 import io.fireweed.archive.rows.Surroundings;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Finding;
 import io.fireweed.format.schema.AlarmRow;
@@ -15,8 +16,10 @@ import java.util.Optional;
 ///
 /// @param quotaBytes the smallest of the members, since one full member stops the writes of all
 public record QuotaCheck(Optional<Long> quotaBytes) {
-  private static final String HINT =
-      "raise --quota-backend-bytes on every member, or delete keys. Then make room and clear any alarm with Fireweed's etcdctl: etcdctl defrag --cluster --compaction --auto-disalarm --command-timeout 10m";
+  private static final Advice HINT =
+      Advice.of(
+              "raise --quota-backend-bytes on every member, or delete keys. Then make room and clear any alarm with Fireweed's etcdctl: ")
+          .run("etcdctl defrag --cluster --compaction --auto-disalarm --command-timeout 10m");
 
   /// @param catalog of one cluster
   public static QuotaCheck of(Catalog catalog) {

@@ -12,6 +12,7 @@ import io.fireweed.backup.connect.LinearizableRead;
 import io.fireweed.backup.fetch.snapshot.DownloadedSnapshot;
 import io.fireweed.backup.fetch.snapshot.OpenedSnapshot;
 import io.fireweed.client.Endpoint;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.FailureText;
 import io.fireweed.format.fault.NotFoundException;
@@ -101,8 +102,11 @@ public final class SnapshotCheck {
 
   private void noteUnchecked(String cause) {
     unchecked.add(
-        "the cluster has changed users or roles since the last base, and they were not compared with it: %s. If members were put back from copies, look at: etcdctl user list"
-            .formatted(cause));
+        Advice.of(
+                "the cluster has changed users or roles since the last base, and they were not compared with it: %s. If members were put back from copies, look at: "
+                    .formatted(cause))
+            .run("etcdctl user list")
+            .text());
   }
 
   /// {@return how the member's cluster compares with backups whose last revision it has compacted}

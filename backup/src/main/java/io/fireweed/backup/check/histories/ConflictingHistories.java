@@ -6,6 +6,7 @@ import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.object.HistoryRecord;
 import io.fireweed.backup.job.BackupHints;
 import io.fireweed.backup.state.run.RunState;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.Fault;
@@ -83,7 +84,7 @@ public final class ConflictingHistories {
               Code.CLUSTER_CONTRADICTS_BACKUPS,
               "the running cluster does not continue history %s, and is at revision %d; the backups of both are kept"
                   .formatted(String.join(", ", noted), run.writer().head().revision()),
-              "see what there is with: fireweed points REPO"));
+              Advice.of("see what there is with: ").run("fireweed points REPO")));
     }
   }
 
@@ -148,10 +149,13 @@ public final class ConflictingHistories {
         Code.CLUSTER_CONTRADICTS_BACKUPS,
         "the running cluster has the id of a cluster that a restore has replaced with history %s, saved up to revision %d; the backups of both are kept"
             .formatted(successor.history(), successor.lastRevision()),
-        "it runs on old directories, or has started empty. Stop its members, and bring their machines into the restored cluster: fireweed node join\n"
-            + "hint: if the restored one is lost, stop them too, then on each machine: fireweed node recover\n"
-            + "hint: "
-            + BackupHints.ACCEPT);
+        Advice.of(
+                "it runs on old directories, or has started empty. Stop its members, and bring their machines into the restored cluster: ")
+            .run("fireweed node join")
+            .and("\nhint: if the restored one is lost, stop them too, then on each machine: ")
+            .runAnywhere("fireweed node recover")
+            .and("\nhint: ")
+            .and(BackupHints.ACCEPT));
   }
 
   /// {@return the problem that a restored cluster lacks writes which other histories have saved}
@@ -166,11 +170,13 @@ public final class ConflictingHistories {
                 furthest.lastRevision(),
                 own.restore().orElseThrow().from(),
                 own.continues().orElse("")),
-        "see the keys of those backups with: fireweed ls REPO@latest --history %1$s\nhint: read them with any etcd client from: fireweed serve REPO@latest --history %1$s\n"
-                .formatted(furthest.id())
-            + "hint: if this is a rehearsal, stop its backups under this name, and accept the real cluster on one of its machines\n"
-            + "hint: "
-            + BackupHints.ACCEPT);
+        Advice.of("see the keys of those backups with: ")
+            .run("fireweed ls REPO@latest --history " + furthest.id())
+            .and("\nhint: read them with any etcd client from: ")
+            .run("fireweed serve REPO@latest --history " + furthest.id())
+            .and(
+                "\nhint: if this is a rehearsal, stop its backups under this name, and accept the real cluster on one of its machines\nhint: ")
+            .and(BackupHints.ACCEPT));
   }
 
   private static Finding ofUnexplained(RunState run, List<String> histories, long lastRevision) {
@@ -178,8 +184,10 @@ public final class ConflictingHistories {
         Code.CLUSTER_CONTRADICTS_BACKUPS,
         "the running cluster does not continue history %s, saved up to revision %d: it is at revision %d, and no recorded restore explains that; the backups of both are kept"
             .formatted(String.join(", ", histories), lastRevision, run.writer().head().revision()),
-        "if it was wiped, stop its members and restore, which leaves out what it has written since; see what there is with: fireweed points REPO\n"
-            + "hint: "
-            + BackupHints.ACCEPT);
+        Advice.of(
+                "if it was wiped, stop its members and restore, which leaves out what it has written since; see what there is with: ")
+            .run("fireweed points REPO")
+            .and("\nhint: ")
+            .and(BackupHints.ACCEPT));
   }
 }

@@ -11,6 +11,7 @@ import io.fireweed.backup.check.continuity.HistoryEnds;
 import io.fireweed.backup.fetch.snapshot.OpenedSnapshot;
 import io.fireweed.backup.state.run.ObservedCluster;
 import io.fireweed.backup.state.run.RunState;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.Finding;
@@ -88,8 +89,10 @@ public record GapCheck(RunState run, ObservedCluster observed, OpenedSnapshot ta
                 Code.FORCED_MEMBER,
                 "%s saved up to revision %d, but the cluster has compacted that revision and lost its other members, as after --force-new-cluster; it may lack the writes after revision %d"
                     .formatted(folder.told(), endOf(folder), head.revision()),
-                "this is reported only once. See the keys of those backups with: fireweed ls REPO@rev:%d --history %s"
-                    .formatted(endOf(folder), folder.id())));
+                Advice.of("this is reported only once. See the keys of those backups with: ")
+                    .run(
+                        "fireweed ls REPO@rev:%d --history %s"
+                            .formatted(endOf(folder), folder.id()))));
       }
     }
     if (agreed == head.revision()) {

@@ -15,6 +15,7 @@ import io.fireweed.backup.check.continuity.HistoryEnds;
 import io.fireweed.backup.check.continuity.LastTick;
 import io.fireweed.backup.fetch.snapshot.OpenedSnapshot;
 import io.fireweed.backup.job.BackupHints;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Finding;
 import java.io.IOException;
@@ -384,12 +385,17 @@ public final class HistoryRelations {
                     new Finding(
                         Code.CLUSTER_CONTRADICTS_BACKUPS,
                         text,
-                        "this is reported only once. Those writes are still in the backups; see their keys with: fireweed ls REPO%1$s\nhint: read keys, users and roles with etcdctl from: fireweed serve REPO%1$s\nhint: %2$s"
-                            .formatted(old.point(), BackupHints.ACCEPT))));
+                        Advice.of(
+                                "this is reported only once. Those writes are still in the backups; see their keys with: ")
+                            .run("fireweed ls REPO" + old.point())
+                            .and("\nhint: read keys, users and roles with etcdctl from: ")
+                            .run("fireweed serve REPO" + old.point())
+                            .and("\nhint: ")
+                            .and(BackupHints.ACCEPT))));
   }
 
   /// {@return a note if the cluster could not be compared with any earlier backup}
-  public Optional<String> findUncomparedNote() {
+  public Optional<Advice> findUncomparedNote() {
     // A history that ends at revision 1 has no key that the cluster could lack.
     List<String> open =
         uncompared.stream()
@@ -400,9 +406,11 @@ public final class HistoryRelations {
     return open.isEmpty() || !withSameLastRows.isEmpty()
         ? Optional.empty()
         : Optional.of(
-            "this cluster could not be compared with history "
-                + String.join(", ", open)
-                + ", whose last revision it has compacted, or which another machine is just beginning; to compare them, with the identity if they are encrypted: fireweed verify REPO@latest");
+            Advice.of(
+                    "this cluster could not be compared with history "
+                        + String.join(", ", open)
+                        + ", whose last revision it has compacted, or which another machine is just beginning; to compare them, with the identity if they are encrypted: ")
+                .run("fireweed verify REPO@latest"));
   }
 
   /// {@return the problems that were found while [#record] compared the cluster with the saved

@@ -2,6 +2,7 @@ package io.fireweed.backup.check.histories;
 
 import io.fireweed.archive.object.Alarm;
 import io.fireweed.archive.object.Head;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Finding;
 import java.util.regex.MatchResult;
@@ -27,7 +28,7 @@ final class LegacyAlarmTexts {
 
   /// Rebuilds a conflict between clusters from its message, for earlier releases that stored
   /// neither its code nor its history ids.
-  static NameConflict conflictOf(String message, String hint) {
+  static NameConflict conflictOf(String message, Advice hint) {
     Code code =
         message.startsWith("expected one cluster under this name")
             ? Code.SEVERAL_HISTORIES

@@ -3,6 +3,7 @@ package io.fireweed.backup.check.histories;
 import io.fireweed.backup.workdir.Workspace;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Finding;
+import io.fireweed.format.fault.StoredAdvice;
 import io.fireweed.format.wire.Bytes;
 import java.io.IOException;
 import java.util.List;
@@ -36,13 +37,14 @@ record NameConflict(Finding finding, List<String> histories) {
             .map(
                 code ->
                     new NameConflict(
-                        new Finding(code, texts[0], texts[1]), facts.subList(1, facts.size())))
-            .orElseGet(() -> LegacyAlarmTexts.conflictOf(texts[0], texts[1])));
+                        new Finding(code, texts[0], StoredAdvice.read(texts[1])),
+                        facts.subList(1, facts.size())))
+            .orElseGet(() -> LegacyAlarmTexts.conflictOf(texts[0], StoredAdvice.read(texts[1]))));
   }
 
   void keep(Workspace workspace) throws IOException {
     workspace.keep(
         FACTS, Bytes.ofUtf8((finding.code().word() + " " + String.join(" ", histories)).strip()));
-    workspace.keep(PENDING, Bytes.ofUtf8(finding.message() + "\n" + finding.hint()));
+    workspace.keep(PENDING, Bytes.ofUtf8(finding.message() + "\n" + finding.hint().text()));
   }
 }

@@ -15,6 +15,7 @@ import io.fireweed.backup.connect.MemberFailure;
 import io.fireweed.backup.job.BackupHints;
 import io.fireweed.backup.state.run.ObservedCluster;
 import io.fireweed.backup.state.run.RunState;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.Fault;
@@ -320,8 +321,11 @@ public final class SameNameCheck {
                         .sorted()
                         .collect(Collectors.joining(", ")),
                     isReplaced ? " that was restored to take its place" : ""),
-            "no restore chooses between them. Stop the cluster that you do not want; see both with: fireweed points REPO\nhint: "
-                + BackupHints.ACCEPT);
+            Advice.of(
+                    "no restore chooses between them. Stop the cluster that you do not want; see both with: ")
+                .run("fireweed points REPO")
+                .and("\nhint: ")
+                .and(BackupHints.ACCEPT));
     return Optional.of(new NameConflict(finding, others.stream().map(Folder::history).toList()));
   }
 
@@ -350,8 +354,10 @@ public final class SameNameCheck {
                 hasOldToken ? Code.CLUSTER_TOKEN_REUSED : Code.REPLACED_CLUSTER_RUNNING,
                 "a recovery plan replaces this cluster, but it is still running; the new cluster will lack the writes that it accepts now",
                 hasOldToken
-                    ? BackupHints.NEW_TOKEN
-                    : "if the plan was a rehearsal or a mistake, cancel it; else stop this cluster. See how with: fireweed recover status REPO"));
+                    ? Advice.of(BackupHints.NEW_TOKEN)
+                    : Advice.of(
+                            "if the plan was a rehearsal or a mistake, cancel it; else stop this cluster. See how with: ")
+                        .run("fireweed recover status REPO")));
       }
     } catch (CorruptException
         | NotFoundException
@@ -371,7 +377,8 @@ public final class SameNameCheck {
             new Finding(
                 Code.REPLACED_CLUSTER_RUNNING,
                 "this cluster was given up with its recovery plan, but is still running; the old members may run beside it",
-                "stop its members. See which plan that is with: fireweed recover status REPO"))
+                Advice.of("stop its members. See which plan that is with: ")
+                    .run("fireweed recover status REPO")))
         : Optional.empty();
   }
 

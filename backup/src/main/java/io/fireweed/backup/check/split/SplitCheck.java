@@ -18,6 +18,7 @@ import io.fireweed.client.AdvertisedUrls;
 import io.fireweed.client.CallWords;
 import io.fireweed.client.Endpoint;
 import io.fireweed.client.EtcdctlFlags;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.FailureText;
 import io.fireweed.format.fault.Fault;
@@ -329,13 +330,18 @@ public final class SplitCheck {
   }
 
   private List<Finding> problems() {
-    String hint =
+    Advice hint =
         involved.size() == 1
-            ? "keep its data directory if its writes matter. On its machine this replaces it, and its writes are left out: fireweed node join --directory ignore"
-            : "only the side of "
-                + own.endpoint()
-                + " was saved. Stop the side that you do not want, and keep its data directories; compare them with: etcdctl endpoint status -w table "
-                + EtcdctlFlags.of(cluster.options(), involved);
+            ? Advice.of(
+                    "keep its data directory if its writes matter. On its machine this replaces it, and its writes are left out: ")
+                .run("fireweed node join --directory ignore")
+            : Advice.of(
+                    "only the side of "
+                        + own.endpoint()
+                        + " was saved. Stop the side that you do not want, and keep its data directories; compare them with: ")
+                .run(
+                    "etcdctl endpoint status -w table "
+                        + EtcdctlFlags.of(cluster.options(), involved));
     return findings.stream().map(text -> new Finding(Code.CLUSTER_SPLIT, text, hint)).toList();
   }
 }

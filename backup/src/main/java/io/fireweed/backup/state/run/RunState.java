@@ -14,6 +14,7 @@ import io.fireweed.backup.job.BackupReport;
 import io.fireweed.backup.save.write.HistoryWriter;
 import io.fireweed.backup.state.agent.AgentState;
 import io.fireweed.backup.workdir.Workspace;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.FailureText;
@@ -43,7 +44,7 @@ public final class RunState {
   private final Optional<AgentState> agentState;
   private final InstantSource clock;
   private final Progress progress;
-  private final List<String> notes = new ArrayList<>();
+  private final List<Advice> notes = new ArrayList<>();
   private final SequencedSet<Finding> problems = new LinkedHashSet<>();
 
   /// For each member whose data this run distrusts, the reason.
@@ -192,13 +193,21 @@ public final class RunState {
   }
 
   public void note(String text) {
+    note(Advice.of(text));
+  }
+
+  public void note(Advice text) {
     notes.add(text);
   }
 
   /// Adds a note that a safety check was skipped, unless the report already has the note. A skipped
   /// check does not fail the run.
   public void noteSkipped(String text) {
-    String note = Code.CHECK_SKIPPED.tag(text);
+    noteSkipped(Advice.of(text));
+  }
+
+  public void noteSkipped(Advice text) {
+    Advice note = Code.CHECK_SKIPPED.tag(text);
     if (!notes.contains(note)) {
       notes.add(note);
     }

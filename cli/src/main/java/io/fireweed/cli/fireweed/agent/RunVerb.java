@@ -10,6 +10,7 @@ import io.fireweed.cli.fireweed.flags.Configuration;
 import io.fireweed.cli.fireweed.flags.MachineFlag;
 import io.fireweed.cli.fireweed.hint.Hints;
 import io.fireweed.cli.system.SignalHandler;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.settings.Settings;
 import java.io.IOException;
@@ -65,7 +66,8 @@ public final class RunVerb {
             call.terminal().environment(),
             DrillVerb.ownEtcd(),
             call.clock(),
-            (cluster, text) -> err.println(cluster.isEmpty() ? text : cluster + ": " + text),
+            (cluster, text) ->
+                err.println(cluster.isEmpty() ? text : Advice.of(cluster + ": ").and(text)),
             (cluster, location, text) -> Hints.about(settings, cluster, location, call, text));
     Agent agent;
     try {

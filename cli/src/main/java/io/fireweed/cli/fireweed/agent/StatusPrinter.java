@@ -10,6 +10,7 @@ import io.fireweed.cli.fireweed.output.Ages;
 import io.fireweed.cli.fireweed.output.StoredText;
 import io.fireweed.cli.fireweed.output.WriteOut;
 import io.fireweed.cli.print.FindingJson;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Finding;
 import io.fireweed.format.schema.MemberId;
@@ -25,7 +26,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.UnaryOperator;
+import java.util.function.Function;
 
 /// Prints a [Coverage]: a few lines and its alarms, or one line of JSON.
 record StatusPrinter(PrintStream out, WriteOut format, InstantSource clock) {
@@ -33,7 +34,10 @@ record StatusPrinter(PrintStream out, WriteOut format, InstantSource clock) {
 
   /// @param advice makes the commands in a line of hint whole
   void print(
-      Coverage coverage, List<PendingRewind> rewinds, Source source, UnaryOperator<String> advice) {
+      Coverage coverage,
+      List<PendingRewind> rewinds,
+      Source source,
+      Function<Advice, String> advice) {
     switch (format) {
       case TABLE -> lines(coverage, rewinds, source, advice);
       case JSON -> out.println(json(coverage, rewinds, source, advice));
@@ -41,7 +45,10 @@ record StatusPrinter(PrintStream out, WriteOut format, InstantSource clock) {
   }
 
   private void lines(
-      Coverage coverage, List<PendingRewind> rewinds, Source source, UnaryOperator<String> advice) {
+      Coverage coverage,
+      List<PendingRewind> rewinds,
+      Source source,
+      Function<Advice, String> advice) {
     long count = coverage.alarms().size();
     out.println(
         "cluster   "
@@ -99,7 +106,7 @@ record StatusPrinter(PrintStream out, WriteOut format, InstantSource clock) {
     for (PendingRewind rewind : rewinds) {
       Finding finding = rewind.finding();
       out.println("warning   " + finding.code().tag(finding.message()));
-      out.println(advice.apply(HINT + finding.hint()));
+      out.println(advice.apply(Advice.of(HINT).and(finding.hint())));
     }
     for (AgentAlarm alarm : coverage.alarms()) {
       out.println(
@@ -107,15 +114,15 @@ record StatusPrinter(PrintStream out, WriteOut format, InstantSource clock) {
               + alarm.kind().word()
               + ": "
               + alarm.code().tag(alarm.text()).replaceAll("[\\p{Cc}\\p{Cf}]", " "));
-      out.println(advice.apply(HINT + alarm.hint()));
+      out.println(advice.apply(Advice.of(HINT).and(alarm.hint())));
     }
   }
 
   /// The warnings about a db share much of their remedy, so each line of it is printed once. That
   /// for NOSPACE includes the remedy for a db that is filling up.
-  private void warnings(List<EtcdWarning> warnings, UnaryOperator<String> advice) {
+  private void warnings(List<EtcdWarning> warnings, Function<Advice, String> advice) {
     boolean isFull = warnings.stream().anyMatch(one -> one.kind() == EtcdWarning.Kind.NOSPACE);
-    Set<String> printed = new HashSet<>();
+    Set<Advice> printed = new HashSet<>();
     for (EtcdWarning warning : warnings) {
       // The warning at 80 % was released without a code.
       String text =
@@ -123,12 +130,14 @@ record StatusPrinter(PrintStream out, WriteOut format, InstantSource clock) {
               ? warning.text()
               : warning.kind().code().tag(warning.text());
       out.println("warning   " + StoredText.shown(text));
-      List<String> fresh =
+      List<Advice> fresh =
           isFull && warning.kind().code() == Code.DB_FILLING_UP
               ? List.of()
-              : warning.hint().lines().map(String::strip).filter(printed::add).toList();
+              : warning.hint().lines().stream().filter(printed::add).toList();
       if (!fresh.isEmpty()) {
-        out.println(advice.apply(HINT + String.join("\n" + " ".repeat(HINT.length()), fresh)));
+        out.println(
+            advice.apply(
+                Advice.of(HINT).and(Advice.join("\n" + " ".repeat(HINT.length()), fresh))));
       }
     }
   }
@@ -196,7 +205,10 @@ record StatusPrinter(PrintStream out, WriteOut format, InstantSource clock) {
   }
 
   private Json json(
-      Coverage coverage, List<PendingRewind> rewinds, Source source, UnaryOperator<String> advice) {
+      Coverage coverage,
+      List<PendingRewind> rewinds,
+      Source source,
+      Function<Advice, String> advice) {
     Json json =
         new Json()
             .beginObject()
@@ -275,14 +287,14 @@ record StatusPrinter(PrintStream out, WriteOut format, InstantSource clock) {
   }
 
   private static void finding(
-      Json json, String kind, Finding finding, UnaryOperator<String> advice) {
+      Json json, String kind, Finding finding, Function<Advice, String> advice) {
     json.beginObject()
         .name("kind")
         .value(kind)
         .name("text")
         .value(finding.message())
         .name("hint")
-        .value(advice.apply(HINT + finding.hint()).substring(HINT.length()));
+        .value(advice.apply(finding.hint()));
     FindingJson.addCode(json, finding.code()).end();
   }
 

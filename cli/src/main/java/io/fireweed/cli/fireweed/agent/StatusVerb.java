@@ -19,6 +19,7 @@ import io.fireweed.cli.fireweed.flags.MachineFlag;
 import io.fireweed.cli.fireweed.flags.RepositoryFlags;
 import io.fireweed.cli.fireweed.hint.Hints;
 import io.fireweed.cli.fireweed.output.WriteOut;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.FailureText;
 import io.fireweed.format.fault.Fault;
@@ -36,7 +37,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.function.UnaryOperator;
 
 /// `fireweed status [REPO]`.
 public final class StatusVerb {
@@ -77,7 +77,7 @@ public final class StatusVerb {
 
   private static ExitCode ofRepository(Invocation call) throws IOException {
     List<ClusterStatus> read = new ArrayList<>();
-    UnaryOperator<String> advice = hint -> Hints.filled(call, hint);
+    Function<Advice, String> advice = hint -> Hints.filled(call, hint);
     try (OpenRepository access = RepositoryFlags.open(call)) {
       Catalog all = access.recentCatalog();
       Instant now = call.now();
@@ -144,14 +144,16 @@ public final class StatusVerb {
       Invocation call,
       ClusterStatus status,
       List<PendingRewind> rewinds,
-      UnaryOperator<String> advice) {
+      Function<Advice, String> advice) {
     new StatusPrinter(call.terminal().out(), WriteOut.of(call), InstantSource.fixed(status.time()))
         .print(status.coverage(), rewinds, status.source(), advice);
   }
 
   /// @param advice by the name of a cluster
   private static void summarize(
-      Invocation call, List<ClusterStatus> read, Function<String, UnaryOperator<String>> advice) {
+      Invocation call,
+      List<ClusterStatus> read,
+      Function<String, Function<Advice, String>> advice) {
     List<ClusterStatus> summary = ClusterStatus.summarize(read);
     switch (WriteOut.of(call)) {
       case TABLE -> new SummaryPrinter(call.terminal().out()).print(summary);

@@ -8,6 +8,7 @@ import io.fireweed.archive.object.ObjectName;
 import io.fireweed.cli.command.Invocation;
 import io.fireweed.cli.fireweed.hint.Hints;
 import io.fireweed.cli.fireweed.output.WriteOut;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.schema.ClusterId;
 import io.fireweed.format.text.Json;
 import io.fireweed.format.text.Printable;
@@ -36,8 +37,11 @@ record AcceptPrinter(Invocation call, WriteOut format, boolean isConfirmed) {
           .err()
           .println(
               isConfirmed
-                  ? "note: the running cluster is accepted, and the alarm ends on each machine with its next backup. To take that back: fireweed accept -c FILE --undo"
-                  : "hint: nothing is accepted yet. To do it: fireweed accept -c FILE --confirm");
+                  ? Advice.of(
+                          "note: the running cluster is accepted, and the alarm ends on each machine with its next backup. To take that back: ")
+                      .run("fireweed accept -c FILE --undo")
+                  : Advice.of("hint: nothing is accepted yet. To do it: ")
+                      .run("fireweed accept -c FILE --confirm"));
     }
   }
 
@@ -68,12 +72,12 @@ record AcceptPrinter(Invocation call, WriteOut format, boolean isConfirmed) {
                 row(
                     "  read with",
                     Hints.filled(
-                            call,
-                            "hint: fireweed ls %s --history %s"
+                        call,
+                        Advice.toRun(
+                            "fireweed ls %s --history %s"
                                 .formatted(
                                     ShellWord.of(location + "@rev:" + pin.revision()),
-                                    generation.id()))
-                        .substring("hint: ".length()));
+                                    generation.id()))));
               });
     }
   }
@@ -134,8 +138,9 @@ record AcceptPrinter(Invocation call, WriteOut format, boolean isConfirmed) {
         .err()
         .println(
             isConfirmed
-                ? "note: the acceptance is taken back, and those histories count again"
-                : "hint: nothing is taken back yet. To do it: fireweed accept -c FILE --undo --confirm");
+                ? Advice.of("note: the acceptance is taken back, and those histories count again")
+                : Advice.of("hint: nothing is taken back yet. To do it: ")
+                    .run("fireweed accept -c FILE --undo --confirm"));
   }
 
   private void takenBack(Acceptances place, Acceptance acceptance) {

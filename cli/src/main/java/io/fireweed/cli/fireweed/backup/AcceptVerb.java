@@ -20,6 +20,7 @@ import io.fireweed.cli.fireweed.flags.MachineFlag;
 import io.fireweed.cli.fireweed.flags.PointFlags;
 import io.fireweed.cli.fireweed.flags.RepositoryFlags;
 import io.fireweed.cli.fireweed.output.WriteOut;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Finding;
 import io.fireweed.format.fault.NotFoundException;
@@ -211,7 +212,7 @@ public record AcceptVerb(
                 () ->
                     new NotFoundException(
                         "there is no acceptance to take back for " + cluster.name(),
-                        "see the histories with: fireweed points REPO"));
+                        Advice.of("see the histories with: ").run("fireweed points REPO")));
     // A repository that was away has accepted the same cluster at another time.
     last.values().removeIf(acceptance -> acceptance.clusterId() != newest.clusterId());
     if (call.isOn(CONFIRM)) {
@@ -224,6 +225,6 @@ public record AcceptVerb(
   }
 
   private void warn(String text) {
-    call.terminal().err().println("warning: " + text);
+    call.terminal().err().println(Advice.of("warning: " + text));
   }
 }

@@ -22,10 +22,12 @@ import io.fireweed.cli.fireweed.hint.Hints;
 import io.fireweed.cli.fireweed.output.StoredText;
 import io.fireweed.cli.fireweed.output.WriteOut;
 import io.fireweed.cli.print.FindingJson;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.FailureText;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.Finding;
+import io.fireweed.format.fault.StoredAdvice;
 import io.fireweed.format.text.Humanize;
 import io.fireweed.format.text.Json;
 import io.fireweed.recovery.backup.MachineBackup;
@@ -147,16 +149,18 @@ public final class BackupVerb {
             call.terminal().environment(),
             alarm ->
                 err.println(
-                    "warning: "
-                        + alarm.code().tag(StoredText.shown(alarm.text()))
-                        + (alarm.code() == Code.MEMBER_LEFT_OUT
-                            ? "; " + LeftOutMembers.HINT
-                            : "; this could make a recovery fail, see: fireweed doctor -c FILE")));
+                    Advice.of("warning: ")
+                        .and(alarm.code().tag(StoredAdvice.read(StoredText.shown(alarm.text()))))
+                        .and(
+                            alarm.code() == Code.MEMBER_LEFT_OUT
+                                ? Advice.of("; ").and(LeftOutMembers.HINT)
+                                : Advice.of("; this could make a recovery fail, see: ")
+                                    .run("fireweed doctor -c FILE"))));
     BackupReport report;
     try (ProgressLine progress = new ProgressLine(call.terminal(), System::nanoTime)) {
       report = new AgentCalls(backup, location).backUp(scope, progress, err::println, call.clock());
     }
-    report.notes().forEach(text -> err.println("note: " + text));
+    report.notes().forEach(text -> err.println(Advice.of("note: ").and(text)));
     tell(
         report.problems(),
         Hints.advising(Hints.about(settings, cluster.name(), location, call)).err());
@@ -165,11 +169,11 @@ public final class BackupVerb {
 
   /// Prints each hint once, after the problems that it is for.
   static void tell(List<Finding> problems, PrintStream err) {
-    for (String hint : problems.stream().map(Finding::hint).distinct().toList()) {
+    for (Advice hint : problems.stream().map(Finding::hint).distinct().toList()) {
       problems.stream()
           .filter(problem -> problem.hint().equals(hint))
           .forEach(problem -> err.println("Error: " + problem.code().tag(problem.message())));
-      err.println("hint: " + hint);
+      err.println(Advice.of("hint: ").and(hint));
     }
   }
 
@@ -223,7 +227,7 @@ public final class BackupVerb {
             .value(bytes)
             .name("seconds")
             .value(seconds);
-        json.name("notes").values(report.notes());
+        json.name("notes").values(report.notes().stream().map(Advice::text).toList());
         json.name("problems").values(report.problems().stream().map(Finding::message).toList());
         json.name("findings").beginArray();
         report.problems().forEach(problem -> FindingJson.add(json, problem.withHint("")));

@@ -15,6 +15,7 @@ import io.fireweed.cli.fireweed.output.PointQuality;
 import io.fireweed.cli.fireweed.output.StoredText;
 import io.fireweed.cli.fireweed.output.WriteOut;
 import io.fireweed.format.disk.Disk;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.schema.AlarmRow;
 import io.fireweed.format.schema.MemberRow;
@@ -122,12 +123,15 @@ public record ImportVerb(Disk disk) implements Action {
                 ? "none are listed"
                 : StoredText.shown(String.join(", ", members))));
     out.println(
-        "next      stop the old cluster for good. Then install the chart, or write a plan: fireweed recover "
-            + CallContext.tellable(location).map(ShellWord::of).orElse("REPO")
-            + " --members members.yaml"
-            + (members.isEmpty()
-                ? ""
-                : " --lost " + StoredText.shown(ShellWord.of(String.join(",", members)))));
+        Advice.of(
+                "next      stop the old cluster for good. Then install the chart, or write a plan: ")
+            .run(
+                "fireweed recover "
+                    + CallContext.tellable(location).map(ShellWord::of).orElse("REPO")
+                    + " --members members.yaml"
+                    + (members.isEmpty()
+                        ? ""
+                        : " --lost " + StoredText.shown(ShellWord.of(String.join(",", members))))));
   }
 
   private static Json json(ImportReport report, Invocation call) {

@@ -13,6 +13,7 @@ import io.fireweed.cli.fireweed.flags.PointFlags;
 import io.fireweed.cli.fireweed.output.WriteOut;
 import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.disk.LocalDisk;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.schema.EtcdRelease;
 import io.fireweed.format.text.Json;
 import io.fireweed.restore.doctor.Complaint;
@@ -105,7 +106,7 @@ public final class DoctorVerb implements Action {
               + complaint.cause().word()
               + ": "
               + complaint.message());
-      complaint.next().ifPresent(next -> out.println("  next: " + next));
+      complaint.next().ifPresent(next -> out.println(Advice.of("  next: ").and(next)));
     }
     diagnosis.version().ifPresent(version -> print(version, out));
     out.println("verdict    " + word(diagnosis));
@@ -156,7 +157,7 @@ public final class DoctorVerb implements Action {
       json.beginObject().name("cause").value(complaint.cause().word());
       json.name("severity").value(complaint.severity().name().toLowerCase(Locale.ROOT));
       json.name("message").value(complaint.message());
-      complaint.next().ifPresent(next -> json.name("next").value(next));
+      complaint.next().ifPresent(next -> json.name("next").value(next.text()));
       json.end();
     }
     json.end();

@@ -14,6 +14,7 @@ import io.fireweed.cli.fireweed.output.StoredText;
 import io.fireweed.cli.fireweed.output.WriteOut;
 import io.fireweed.cli.fireweed.restore.AlternateRepository;
 import io.fireweed.cli.print.FindingJson;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.text.Humanize;
 import io.fireweed.format.text.Json;
 import io.fireweed.recovery.doctor.FleetReadiness;
@@ -153,7 +154,7 @@ public final class ReadinessVerb {
                           .map(code -> code.tag(item.message()))
                           .orElse(item.message())
                           .replaceAll("\\s*\n\\s*", "; "))));
-      item.next().ifPresent(next -> out.println("  next: " + next));
+      item.next().ifPresent(next -> out.println(Advice.of("  next: ").and(next)));
     }
   }
 
@@ -184,7 +185,7 @@ public final class ReadinessVerb {
           .value(word(item.state()))
           .name("message")
           .value(item.message());
-      item.next().ifPresent(next -> json.name("next").value(next));
+      item.next().ifPresent(next -> json.name("next").value(next.text()));
       item.code().ifPresent(code -> FindingJson.addCode(json, code));
       json.end();
     }

@@ -2,6 +2,7 @@ package io.fireweed.cli.fireweed.drill;
 
 import io.fireweed.cli.fireweed.output.WriteOut;
 import io.fireweed.cli.print.Table;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.text.Humanize;
 import io.fireweed.format.text.Json;
 import io.fireweed.format.text.ShellWord;
@@ -91,18 +92,22 @@ final class DrillPrinter {
 
   private static String verdict(DrillReport report) {
     String time = " (" + seconds(report.took()) + " s in all)";
-    return switch (report.verdict()) {
-      case PROVEN -> "PROVEN: " + proven(report) + time;
-      case PROVEN_ON_FILES ->
-          "PROVEN ON FILES: three members were built, and every row is equal; "
-              + skipped(report)
-              + time;
-      case DIFFERENT -> "NOT PROVEN: something did not come back as it was; see above" + time;
-      case UNHEALTHY -> "NOT PROVEN: the members did not become a healthy cluster" + time;
-      case DAMAGED ->
-          "DAMAGED: do not rely on this file; look at it with: fireweed verify "
-              + ShellWord.of(report.origin());
-    };
+    return (switch (report.verdict()) {
+          case PROVEN -> Advice.of("PROVEN: " + proven(report) + time);
+          case PROVEN_ON_FILES ->
+              Advice.of(
+                  "PROVEN ON FILES: three members were built, and every row is equal; "
+                      + skipped(report)
+                      + time);
+          case DIFFERENT ->
+              Advice.of("NOT PROVEN: something did not come back as it was; see above" + time);
+          case UNHEALTHY ->
+              Advice.of("NOT PROVEN: the members did not become a healthy cluster" + time);
+          case DAMAGED ->
+              Advice.of("DAMAGED: do not rely on this file; look at it with: ")
+                  .run("fireweed verify " + ShellWord.of(report.origin()));
+        })
+        .text();
   }
 
   private static String proven(DrillReport report) {

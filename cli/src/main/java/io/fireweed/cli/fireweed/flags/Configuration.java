@@ -4,6 +4,7 @@ import io.fireweed.cli.command.CommandFailure;
 import io.fireweed.cli.command.ExitCode;
 import io.fireweed.cli.command.Flag;
 import io.fireweed.cli.command.Invocation;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.fault.RefusedException;
@@ -120,6 +121,8 @@ public final class Configuration {
   public static CommandFailure usage(RefusedException mistake) {
     return new CommandFailure(
         ExitCode.USAGE,
-        mistake.getMessage() + mistake.hint().map(hint -> "\nhint: " + hint).orElse(""));
+        mistake
+            .statement()
+            .and(mistake.hint().map(hint -> Advice.of("\nhint: ").and(hint)).orElse(Advice.NONE)));
   }
 }

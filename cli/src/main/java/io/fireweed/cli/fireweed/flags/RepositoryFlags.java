@@ -6,6 +6,7 @@ import io.fireweed.cli.command.ExitCode;
 import io.fireweed.cli.command.Failures;
 import io.fireweed.cli.command.Flag;
 import io.fireweed.cli.command.Invocation;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.Finding;
@@ -198,7 +199,7 @@ public final class RepositoryFlags {
             () -> {
               Finding mistake = settings.configured().findMistake(name).orElseThrow();
               return new CommandFailure(
-                  ExitCode.USAGE, mistake.message() + "\nhint: " + mistake.hint());
+                  ExitCode.USAGE, Advice.of(mistake.message() + "\nhint: ").and(mistake.hint()));
             });
   }
 

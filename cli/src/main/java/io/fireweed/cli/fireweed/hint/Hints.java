@@ -1,18 +1,19 @@
 package io.fireweed.cli.fireweed.hint;
 
 import io.fireweed.cli.command.Action;
+import io.fireweed.cli.command.AdviceStream;
 import io.fireweed.cli.command.CommandFailure;
 import io.fireweed.cli.command.Dialect;
 import io.fireweed.cli.command.ExitCode;
 import io.fireweed.cli.command.Failures;
 import io.fireweed.cli.command.Flag;
 import io.fireweed.cli.command.Invocation;
-import io.fireweed.cli.command.RewordingStream;
 import io.fireweed.cli.command.Terminal;
 import io.fireweed.cli.fireweed.flags.Configuration;
 import io.fireweed.cli.fireweed.flags.RepositoryFlags;
 import io.fireweed.cli.fireweed.output.WriteOut;
 import io.fireweed.cli.print.FindingJson;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.Finding;
 import io.fireweed.format.text.Json;
@@ -24,13 +25,14 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 
 /// Runs a verb so that the commands which it advises can be typed as they are printed.
 ///
-/// Libraries and verbs write `fireweed points REPO`; [HintRewriter] makes that whole on its way
-/// out.
+/// Libraries and verbs put `fireweed points REPO` into an [Advice], and [AdvicePrinter] completes
+/// that command when the advice is printed.
 public record Hints(Action verb) implements Action {
-  /// These print no keys or values. Of every other verb, results and errors stay as they are.
+  /// These print no keys or values. Of every other verb, the results stay as they are.
   private static final Set<String> WITHOUT_DATA =
       Set.of(
           "backup", "doctor", "expire", "import", "node", "pin", "points", "recover", "save",
@@ -66,7 +68,7 @@ public record Hints(Action verb) implements Action {
 
   /// {@return a text whose hints are whole for one of the configured clusters and repositories}
   public static String about(
-      Settings settings, String cluster, String location, Invocation call, String text) {
+      Settings settings, String cluster, String location, Invocation call, Advice text) {
     return filled(about(settings, cluster, location, call), text);
   }
 
@@ -84,8 +86,8 @@ public record Hints(Action verb) implements Action {
   }
 
   /// {@return a text whose hints are whole, for a verb that prints its results as they are}
-  public static String filled(Invocation call, String text) {
-    return new HintRewriter(new CallContext(call), HintRewriter.Lines.REMARKS).apply(text);
+  public static String filled(Invocation call, Advice text) {
+    return AdvicePrinter.print(text, new CallContext(call));
   }
 
   /// {@return the call as if it had been given more flags}
@@ -109,13 +111,11 @@ public record Hints(Action verb) implements Action {
   public static Terminal advising(Invocation call) {
     Terminal plain = call.terminal();
     boolean showsData = !WITHOUT_DATA.contains(call.path().get(1).name());
-    HintRewriter advice =
-        new HintRewriter(
-            new CallContext(call), showsData ? HintRewriter.Lines.REMARKS : HintRewriter.Lines.ALL);
+    Function<Advice, String> advice = text -> filled(call, text);
     return new Terminal(
         plain.in(),
-        showsData ? plain.out() : new RewordingStream(plain.out(), advice),
-        new RewordingStream(plain.err(), advice),
+        showsData ? plain.out() : new AdviceStream(plain.out(), advice),
+        new AdviceStream(plain.err(), advice),
         plain.interactive(),
         plain.environment(),
         plain.clock());

@@ -5,6 +5,7 @@ import io.fireweed.cli.fireweed.flags.Configuration;
 import io.fireweed.cli.fireweed.flags.DryRunFlag;
 import io.fireweed.cli.fireweed.flags.MachineFlag;
 import io.fireweed.cli.fireweed.flags.RepositoryFlags;
+import io.fireweed.format.fault.Advice.Machine;
 import io.fireweed.format.text.ShellWord;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,12 +18,6 @@ record NextCommand(PrintedCommand printed, CallContext facts, Machine machine) {
   private static final String HISTORY = "history";
   private static final String FROM = "from";
 
-  /// Where the command is to be typed.
-  enum Machine {
-    THIS,
-    ANY
-  }
-
   String text() {
     if (printed.arguments().equals(List.of("..."))) {
       return facts.findRepetition().orElse("fireweed ...");
@@ -30,7 +25,7 @@ record NextCommand(PrintedCommand printed, CallContext facts, Machine machine) {
     List<String> words = new ArrayList<>(List.of("fireweed"));
     if (printed.verb().equals("node status") && facts.findCopy().isPresent()) {
       // Where the store is out of reach, only this verb can read the copy.
-      words.addAll(List.of("recover status", repository(REPO)));
+      words.addAll(List.of("recover status", withRepository(REPO, facts)));
     } else {
       words.add(printed.verb());
     }
@@ -40,7 +35,9 @@ record NextCommand(PrintedCommand printed, CallContext facts, Machine machine) {
       words.add(
           isConfiguration
               ? facts.findConfiguration().map(ShellWord::of).orElse("CONFIGURATION")
-              : isCopy ? facts.findCopy().map(ShellWord::of).orElse(word) : repository(word));
+              : isCopy
+                  ? facts.findCopy().map(ShellWord::of).orElse(word)
+                  : withRepository(word, facts));
     }
     words.addAll(inherited());
     if (needsKit()) {
@@ -56,7 +53,7 @@ record NextCommand(PrintedCommand printed, CallContext facts, Machine machine) {
   }
 
   /// {@return a word with the real repository, if it is `REPO` or `REPO@MOMENT`}
-  private String repository(String word) {
+  static String withRepository(String word, CallContext facts) {
     return isRepository(word)
         ? facts
             .findRepository()
@@ -65,7 +62,7 @@ record NextCommand(PrintedCommand printed, CallContext facts, Machine machine) {
         : word;
   }
 
-  static boolean isRepository(String word) {
+  private static boolean isRepository(String word) {
     return word.equals(REPO) || word.startsWith(REPO + "@");
   }
 

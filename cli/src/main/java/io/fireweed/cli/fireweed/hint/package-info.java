@@ -1,7 +1,7 @@
 /// Completes the commands in hints, so that they can be typed as printed.
 ///
-/// [Hints] wraps every verb. [HintRewriter] takes the command of a `CommandHint`, or finds the
-/// commands in plain text, and [NextCommand] completes each from the [CallContext].
+/// [Hints] wraps every verb. [AdvicePrinter] lays out the words and commands of an `Advice`, and
+/// [NextCommand] completes each command from the [CallContext].
 @NullMarked
 package io.fireweed.cli.fireweed.hint;
 

@@ -21,6 +21,7 @@ import io.fireweed.cli.fireweed.output.RemarkPrinter;
 import io.fireweed.cli.fireweed.output.TimePrinter;
 import io.fireweed.cli.fireweed.output.WriteOut;
 import io.fireweed.format.disk.Disk;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.text.Humanize;
 import io.fireweed.format.text.Printable;
 import io.fireweed.format.text.ShellWord;
@@ -154,13 +155,15 @@ public record ChangesVerb(Disk disk) implements Action {
     }
   }
 
-  static String leftBehind(Restoration restore) {
-    return "the old cluster went on from revision %d to %d, which the restore left behind; see that with: fireweed changes REPO --since rev:%d --history %s"
-        .formatted(
-            restore.revision(),
-            restore.reachedRevision(),
-            restore.revision(),
-            ShellWord.of(Printable.text(Bytes.ofUtf8(restore.history()))));
+  static Advice leftBehind(Restoration restore) {
+    return Advice.of(
+            "the old cluster went on from revision %d to %d, which the restore left behind; see that with: "
+                .formatted(restore.revision(), restore.reachedRevision()))
+        .run(
+            "fireweed changes REPO --since rev:%d --history %s"
+                .formatted(
+                    restore.revision(),
+                    ShellWord.of(Printable.text(Bytes.ofUtf8(restore.history())))));
   }
 
   /// What is missing comes last, where a long list does not bury it.

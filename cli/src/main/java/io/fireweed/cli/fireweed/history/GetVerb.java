@@ -13,6 +13,7 @@ import io.fireweed.cli.fireweed.output.KeyPrinter;
 import io.fireweed.cli.fireweed.output.ObjectPrinter;
 import io.fireweed.cli.fireweed.output.WriteOut;
 import io.fireweed.format.disk.Disk;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.schema.KeyValue;
 import io.fireweed.format.text.Json;
@@ -126,11 +127,13 @@ public final class GetVerb implements Action {
   private static NotFoundException absent(Invocation call, KeyArgument key, long revision) {
     return new NotFoundException(
         key.told() + " does not exist at revision " + revision,
-        "see when it lived: fireweed log "
-            + ShellWord.of(call.arguments().getFirst())
-            + " "
-            + key.words()
-            + (call.isOn("skip-hash-check") ? " --skip-hash-check" : ""));
+        Advice.of("see when it lived: ")
+            .run(
+                "fireweed log "
+                    + ShellWord.of(call.arguments().getFirst())
+                    + " "
+                    + key.words()
+                    + (call.isOn("skip-hash-check") ? " --skip-hash-check" : "")));
   }
 
   private static void print(KeyValue row, ObjectPrinter objects, PrintStream out) {

@@ -21,6 +21,7 @@ import io.fireweed.cli.fireweed.output.ObjectPrinter;
 import io.fireweed.cli.fireweed.output.RemarkPrinter;
 import io.fireweed.cli.fireweed.output.TimePrinter;
 import io.fireweed.format.disk.Disk;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.restore.history.History;
@@ -143,7 +144,8 @@ public record LogVerb(Disk disk) implements Action {
               timeline.losses().stream(),
               log.gaps().stream().map(Gap::told).map("cannot show "::concat))
           .flatMap(texts -> texts)
-          .filter(text -> !point.warnings().contains(text) && !point.losses().contains(text))
+          .filter(
+              text -> !point.warnings().contains(text) && !point.losses().contains(Advice.of(text)))
           .forEach(text -> call.terminal().err().println("warning: " + text));
       log.restorations().stream()
           .filter(Restoration::leftChangesBehind)

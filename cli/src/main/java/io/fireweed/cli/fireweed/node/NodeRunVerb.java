@@ -10,6 +10,7 @@ import io.fireweed.cli.command.Failures;
 import io.fireweed.cli.command.Invocation;
 import io.fireweed.cli.fireweed.agent.RunVerb;
 import io.fireweed.cli.fireweed.flags.Configuration;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.recovery.context.NodeOptions;
@@ -115,7 +116,7 @@ record NodeRunVerb(Invocation call) implements PodLoop.Commands {
       throw new RefusedException(
           Code.WRONG_SETTING,
           call.text(Configuration.FLAG) + ": this command needs the setting member.pods",
-          "outside a StatefulSet, run only the agent: fireweed run -c FILE");
+          Advice.of("outside a StatefulSet, run only the agent: ").run("fireweed run -c FILE"));
     }
     return settings;
   }

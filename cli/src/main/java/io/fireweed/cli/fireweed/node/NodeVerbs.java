@@ -21,6 +21,7 @@ import io.fireweed.cli.fireweed.output.WriteOut;
 import io.fireweed.cli.fireweed.restore.AlternateRepository;
 import io.fireweed.cli.print.FindingJson;
 import io.fireweed.format.disk.LocalDisk;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.peers.PeerUrl;
@@ -226,11 +227,17 @@ public final class NodeVerbs {
   private static CommandFailure incomplete(Invocation call, Settings settings) {
     return new CommandFailure(
         ExitCode.USAGE,
-        call.text(Configuration.FLAG)
-            + ": this command needs the section member: with name, data-dir, start and stop"
-            + (settings.member().isEmpty() && settings.memberDir().isPresent()
-                ? ". A data directory alone serves only maintenance\nhint: if another program starts etcd, restore with its command, from a snapshot: fireweed extract REPO@latest --output snapshot.db\n      To check the backups, run: fireweed status -c FILE"
-                : ""));
+        Advice.of(
+                call.text(Configuration.FLAG)
+                    + ": this command needs the section member: with name, data-dir, start and stop")
+            .and(
+                settings.member().isEmpty() && settings.memberDir().isPresent()
+                    ? Advice.of(
+                            ". A data directory alone serves only maintenance\nhint: if another program starts etcd, restore with its command, from a snapshot: ")
+                        .run("fireweed extract REPO@latest --output snapshot.db")
+                        .and("\n      To check the backups, run: ")
+                        .run("fireweed status -c FILE")
+                    : Advice.NONE));
   }
 
   static Waiter waiter(Invocation call) {
@@ -250,7 +257,9 @@ public final class NodeVerbs {
     try (Closeable _ = new CommandTurn(machine).takeForOperator()) {
       if (machine.isPod() && role == NodeOptions.Verb.RECOVER) {
         waiter.say(
-            "note: once a plan is open, the pods follow it even if you interrupt this command. To end it: fireweed recover cancel REPO");
+            Advice.of(
+                    "note: once a plan is open, the pods follow it even if you interrupt this command. To end it: ")
+                .run("fireweed recover cancel REPO"));
       }
       RecoveryOutcome outcome = withRecovery(call, machine, role, waiter, NodeRecovery::carryOut);
       print(machine, outcome, format, call.terminal().out());
@@ -341,7 +350,7 @@ public final class NodeVerbs {
     switch (format) {
       case TABLE -> {
         outcome.verdict().ifPresent(verdict -> PlanPrinter.print(verdict, out));
-        outcome.missing().forEach(text -> out.println("missing   " + text));
+        outcome.missing().forEach(text -> out.println(Advice.of("missing   ").and(text)));
         outcome.kept().forEach(path -> out.println("kept      " + path));
         out.println(
             outcome
@@ -356,8 +365,10 @@ public final class NodeVerbs {
         } else if (outcome.agreement().isPresent()) {
           out.println(
               machine.isPod()
-                  ? "next      the pods become ready by themselves, once they have compared their members"
-                  : "next      before clients come in: fireweed node wait --all");
+                  ? Advice.of(
+                      "next      the pods become ready by themselves, once they have compared their members")
+                  : Advice.of("next      before clients come in: ")
+                      .run("fireweed node wait --all"));
         }
       }
       case JSON -> {
@@ -379,7 +390,7 @@ public final class NodeVerbs {
                         .name("lost")
                         .values(after.lost())
                         .name("warnings")
-                        .values(after.warnings())
+                        .values(after.warnings().stream().map(Advice::text).toList())
                         .name("next")
                         .values(after.next())
                         .end());
@@ -388,7 +399,7 @@ public final class NodeVerbs {
         }
         out.println(
             json.name("missing")
-                .values(outcome.missing())
+                .values(outcome.missing().stream().map(Advice::text).toList())
                 .name("kept")
                 .values(outcome.kept().stream().map(Path::toString).toList())
                 .end());

@@ -4,6 +4,8 @@ import io.fireweed.archive.catalog.Span;
 import io.fireweed.cli.fireweed.output.StoredText;
 import io.fireweed.cli.fireweed.output.WriteOut;
 import io.fireweed.cli.print.Table;
+import io.fireweed.format.fault.Advice;
+import io.fireweed.format.fault.StoredAdvice;
 import io.fireweed.format.text.Humanize;
 import io.fireweed.format.text.Json;
 import io.fireweed.recovery.node.OpenPhase;
@@ -46,7 +48,9 @@ record PlanPrinter(PrintStream out, WriteOut format, InstantSource clock) {
     print(opening, state.word(), lines, plan.findVerdict());
     if (format == WriteOut.TABLE && state == Plan.State.OPEN) {
       out.println("file      " + plan.path(plan.has(Step.POINT, "") ? Step.POINT : Step.OPEN, ""));
-      out.println("next      on each machine that is not in: fireweed node recover");
+      out.println(
+          Advice.of("next      on each machine that is not in: ")
+              .runAnywhere("fireweed node recover"));
     }
   }
 
@@ -169,12 +173,15 @@ record PlanPrinter(PrintStream out, WriteOut format, InstantSource clock) {
             + verdict.startRevision());
     if (offer.revision() > verdict.committedRevision()) {
       out.println(
-          "in doubt  revisions "
-              + new Span(verdict.committedRevision() + 1, offer.revision())
-              + " are kept, and may or may not have been acknowledged: fireweed diff REPO@rev:"
-              + verdict.committedRevision()
-              + " REPO@rev:"
-              + offer.revision());
+          Advice.of(
+                  "in doubt  revisions "
+                      + new Span(verdict.committedRevision() + 1, offer.revision())
+                      + " are kept, and may or may not have been acknowledged: ")
+              .run(
+                  "fireweed diff REPO@rev:"
+                      + verdict.committedRevision()
+                      + " REPO@rev:"
+                      + offer.revision()));
     }
     if (verdict.droppedRevision() > offer.revision()) {
       out.println(
@@ -182,7 +189,12 @@ record PlanPrinter(PrintStream out, WriteOut format, InstantSource clock) {
               + new Span(offer.revision() + 1, verdict.droppedRevision())
               + ", as asked; they may have been acknowledged");
     }
-    offer.losses().forEach(text -> out.println("missing   " + StoredText.shown(text)));
+    offer
+        .losses()
+        .forEach(
+            text ->
+                out.println(
+                    Advice.of("missing   ").and(StoredAdvice.read(StoredText.shown(text)))));
   }
 
   /// Adds the member `point`.

@@ -22,9 +22,11 @@ import io.fireweed.cli.fireweed.output.WriteOut;
 import io.fireweed.cli.fireweed.restore.AlternateRepository;
 import io.fireweed.cli.fireweed.restore.RestoreVerb;
 import io.fireweed.client.ClientOptions;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.fault.RefusedException;
+import io.fireweed.format.fault.StoredAdvice;
 import io.fireweed.format.peers.PeerUrl;
 import io.fireweed.recovery.context.OperatorDecisions;
 import io.fireweed.recovery.evidence.SuccessorSearch;
@@ -179,7 +181,7 @@ public final class RecoverVerb {
       throw new NotFoundException(
           Code.PLAN_NOT_OPEN,
           "the cluster " + plans.cluster() + " has no recovery plan",
-          "to begin a recovery, on each machine: fireweed node recover");
+          Advice.of("to begin a recovery, on each machine: ").runAnywhere("fireweed node recover"));
     }
     return id.isEmpty()
         ? plans.all().stream()
@@ -313,7 +315,10 @@ public final class RecoverVerb {
         gap.requireCovered(catalog, call.now());
         gap.findUndated(catalog)
             .ifPresent(
-                text -> call.terminal().err().println("warning: " + Code.WRITES_MISSING.tag(text)));
+                text ->
+                    call.terminal()
+                        .err()
+                        .println(Advice.of("warning: ").and(Code.WRITES_MISSING.tag(text))));
       }
       draft
           .losses()
@@ -321,7 +326,9 @@ public final class RecoverVerb {
               text ->
                   call.terminal()
                       .err()
-                      .println("warning: " + Code.WRITES_MISSING.tag(StoredText.shown(text))));
+                      .println(
+                          Advice.of("warning: ")
+                              .and(Code.WRITES_MISSING.tag(StoredText.shown(text)))));
       draft
           .opening()
           .findUnguarded()
@@ -341,10 +348,11 @@ public final class RecoverVerb {
                     "warning: "
                         + warning.code().tag(warning.message())
                         + (isWritten ? "; this plan goes on all the same" : ""));
-                err.println("hint: " + warning.hint());
+                err.println(Advice.of("hint: ").and(warning.hint()));
                 if (isWritten) {
                   err.println(
-                      "hint: if the plan is not wanted, end it first: fireweed recover cancel REPO");
+                      Advice.of("hint: if the plan is not wanted, end it first: ")
+                          .run("fireweed recover cancel REPO"));
                 }
               });
       if (DryRunFlag.isOn(call)) {
@@ -355,11 +363,13 @@ public final class RecoverVerb {
                     call.terminal()
                         .err()
                         .println(
-                            "warning: %s machine %s: %s\nhint: on that machine: fireweed doctor"
-                                .formatted(
-                                    wrong.code().tag(),
-                                    StoredText.shown(wrong.machine()),
-                                    StoredText.shown(wrong.text()))));
+                            Advice.of(
+                                    "warning: %s machine %s: "
+                                        .formatted(
+                                            wrong.code().tag(), StoredText.shown(wrong.machine())))
+                                .and(StoredAdvice.read(StoredText.shown(wrong.text())))
+                                .and("\nhint: on that machine: ")
+                                .runAnywhere("fireweed doctor")));
       }
       return checkLocks(call, backups, draft);
     }
@@ -377,9 +387,12 @@ public final class RecoverVerb {
     }
     stale
         .findWarning(
-            "to leave those keys out, run the command again with --drop-stale-locks"
-                + (DryRunFlag.isOn(call) ? "" : ", after: fireweed recover cancel REPO"))
-        .ifPresent(warning -> call.terminal().err().println("warning: " + warning.printed()));
+            Advice.of("to leave those keys out, run the command again with --drop-stale-locks")
+                .and(
+                    DryRunFlag.isOn(call)
+                        ? Advice.NONE
+                        : Advice.of(", after: ").run("fireweed recover cancel REPO")))
+        .ifPresent(warning -> call.terminal().err().println(warning.asWarning()));
     return draft;
   }
 

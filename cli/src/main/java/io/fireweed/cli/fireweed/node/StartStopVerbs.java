@@ -14,6 +14,7 @@ import io.fireweed.cli.fireweed.flags.RepositoryFlags;
 import io.fireweed.cli.fireweed.output.StoredText;
 import io.fireweed.cli.fireweed.output.WriteOut;
 import io.fireweed.cli.fireweed.restore.AlternateRepository;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.text.Json;
 import io.fireweed.recovery.machine.Machine;
@@ -88,10 +89,10 @@ final class StartStopVerbs {
         .out()
         .println(
             format == WriteOut.JSON
-                ? new Json().beginObject().name("stopped").value(name).end().toString()
-                : "stopped   "
-                    + StoredText.shown(name)
-                    + "\nnext      to go on as before: fireweed node start");
+                ? Advice.of(new Json().beginObject().name("stopped").value(name).end().toString())
+                : Advice.of(
+                        "stopped   " + StoredText.shown(name) + "\nnext      to go on as before: ")
+                    .run("fireweed node start"));
     return ExitCode.DONE;
   }
 

@@ -2,6 +2,7 @@ package io.fireweed.cli.fireweed.output;
 
 import io.fireweed.archive.point.write.BuiltPoint;
 import io.fireweed.cli.command.ExitCode;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.text.Json;
 import io.fireweed.restore.folder.TakenFile;
 import java.time.Instant;
@@ -40,7 +41,11 @@ public final class PointQuality {
         .name("proven_revision")
         .value(point.provenRevision());
     json.name("age_seconds").value(Ages.seconds(point.generation().reached(), now));
-    json.name("missing").values(point.losses()).name("warnings").values(point.warnings()).end();
+    json.name("missing")
+        .values(point.losses().stream().map(Advice::text).toList())
+        .name("warnings")
+        .values(point.warnings())
+        .end();
   }
 
   /// {@return the code of a verb that has done its work, which a loss overrules}

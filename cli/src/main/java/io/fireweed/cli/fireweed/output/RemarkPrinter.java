@@ -8,6 +8,7 @@ import io.fireweed.cli.command.Failures;
 import io.fireweed.cli.command.Invocation;
 import io.fireweed.cli.command.ProgressLine;
 import io.fireweed.cli.command.Terminal;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Finding;
 import io.fireweed.format.text.Humanize;
@@ -37,7 +38,11 @@ public final class RemarkPrinter implements PointListener {
 
   /// Prints a remark of the verb itself.
   public static void note(Invocation call, String text) {
-    call.terminal().err().println("note: " + text);
+    note(call, Advice.of(text));
+  }
+
+  public static void note(Invocation call, Advice text) {
+    call.terminal().err().println(Advice.of("note: ").and(text));
   }
 
   @Override
@@ -67,56 +72,66 @@ public final class RemarkPrinter implements PointListener {
     progress = new ProgressLine(terminal, System::nanoTime);
   }
 
-  private static String words(PointRemark remark) {
+  private static Advice words(PointRemark remark) {
     return switch (remark) {
       case PointRemark.Unpacking(Path file, Packing packing, Path folder, long sizeBytes) ->
-          "note: %s is packed with %s: unpacked in %s for this call, %s"
-              .formatted(file, packing.word(), folder, Humanize.bytes(sizeBytes));
-      case PointRemark.DbInDoubt(String text) -> "note: " + text;
-      case PointRemark.OfStandby(String text) -> "note: " + text;
-      case PointRemark.DbReceived(String text) -> "note: " + text;
-      case PointRemark.LogNotShown(String text) -> "note: " + text;
-      case PointRemark.Built(Moment asked, BuiltPoint point) -> point(asked, point);
+          Advice.of(
+              "note: %s is packed with %s: unpacked in %s for this call, %s"
+                  .formatted(file, packing.word(), folder, Humanize.bytes(sizeBytes)));
+      case PointRemark.DbInDoubt(String text) -> Advice.of("note: " + text);
+      case PointRemark.OfStandby(String text) -> Advice.of("note: " + text);
+      case PointRemark.DbReceived(String text) -> Advice.of("note: " + text);
+      case PointRemark.LogNotShown(Advice text) -> Advice.of("note: ").and(text);
+      case PointRemark.Built(Moment asked, BuiltPoint point) -> Advice.of(point(asked, point));
       case PointRemark.Taken(TakenFile file) ->
-          "point: " + StoredText.shown(file.where()) + ", " + file.reason();
-      case PointRemark.OfFolder(String text) -> "note: " + text;
+          Advice.of("point: " + StoredText.shown(file.where()) + ", " + file.reason());
+      case PointRemark.OfFolder(String text) -> Advice.of("note: " + text);
       case PointRemark.AwaitingRun() ->
-          "note: the repository is behind what is saved elsewhere; waiting for its next backup";
+          Advice.of(
+              "note: the repository is behind what is saved elsewhere; waiting for its next backup");
       case PointRemark.NoLinkKey() ->
-          "warning: "
-              + Code.KEYS_NEEDED.tag()
-              + " without the link key of the recovery kit, forged objects would not be noticed";
-      case PointRemark.BackupInDoubt(String text) -> "warning: " + text;
-      case PointRemark.Missing(String text) -> "missing: " + text;
-      case PointRemark.LocksKept(Finding warning) -> "warning: " + warning.printed();
-      case PointRemark.Repeated(String text) -> "note: " + text;
-      case PointRemark.LocksDropped(StaleLocks locks) -> "note: " + locks.toldAsDropped();
+          Advice.of(
+              "warning: "
+                  + Code.KEYS_NEEDED.tag()
+                  + " without the link key of the recovery kit, forged objects would not be noticed");
+      case PointRemark.BackupInDoubt(String text) -> Advice.of("warning: " + text);
+      case PointRemark.Missing(Advice text) -> Advice.of("missing: ").and(text);
+      case PointRemark.LocksKept(Finding warning) -> warning.asWarning();
+      case PointRemark.Repeated(String text) -> Advice.of("note: " + text);
+      case PointRemark.LocksDropped(StaleLocks locks) ->
+          Advice.of("note: " + locks.toldAsDropped());
       case PointRemark.OneOfSeveral(Path directory) ->
-          "warning: "
-              + directory
-              + " is one member of several, and may have been behind; to get what"
-              + " the others acknowledged: fireweed salvage "
-              + ShellWord.of(directory)
-              + " DIR... --output FILE";
-      case PointRemark.LogNotRestored(String text) -> "warning: only the db is restored; " + text;
+          Advice.of(
+                  "warning: "
+                      + directory
+                      + " is one member of several, and may have been behind; to get what the others acknowledged: ")
+              .run("fireweed salvage " + ShellWord.of(directory) + " DIR... --output FILE");
+      case PointRemark.LogNotRestored(Advice text) ->
+          Advice.of("warning: only the db is restored; ").and(text);
       case PointRemark.EmptyEvidence(Path directory) ->
-          "note: " + directory + " is an empty directory, and is ignored";
+          Advice.of("note: " + directory + " is an empty directory, and is ignored");
       case PointRemark.UncomparedEvidence(Path directory, String cause) ->
-          "warning: %s %s could not be compared with the point, and may have later writes: %s"
-              .formatted(Code.CHECK_SKIPPED.tag(), directory, cause);
-      case PointRemark.LaterOnDisk(String text) -> "warning: " + text;
-      case PointRemark.BumpBeyondEvidence(RevisionCeiling ceiling) -> "bump: " + ceiling.told();
+          Advice.of(
+              "warning: %s %s could not be compared with the point, and may have later writes: %s"
+                  .formatted(Code.CHECK_SKIPPED.tag(), directory, cause));
+      case PointRemark.LaterOnDisk(Advice text) -> Advice.of("warning: ").and(text);
+      case PointRemark.BumpBeyondEvidence(RevisionCeiling ceiling) ->
+          Advice.of("bump: " + ceiling.told());
       case PointRemark.LaterEvidence(Path evidence) ->
-          "warning: %s %s goes further than what is restored; to get later writes too: fireweed salvage DIR... --output FILE"
-              .formatted(Code.DATA_DIR_HAS_MORE_WRITES.tag(), evidence);
+          Advice.of(
+                  "warning: %s %s goes further than what is restored; to get later writes too: "
+                      .formatted(Code.DATA_DIR_HAS_MORE_WRITES.tag(), evidence))
+              .run("fireweed salvage DIR... --output FILE");
       case PointRemark.BumpBeyondBackups(AutoBump bump) ->
-          "bump: to revision " + bump.revision() + ": " + bump.reason();
+          Advice.of("bump: to revision " + bump.revision() + ": " + bump.reason());
       case PointRemark.TokenIgnoresBump() ->
-          "warning: start all members from this one call: another may bump differently under the same token";
-      case PointRemark.NearQuota(Finding finding) -> "warning: " + finding.printed();
+          Advice.of(
+              "warning: start all members from this one call: another may bump differently under the same token");
+      case PointRemark.NearQuota(Finding finding) -> finding.asWarning();
       case PointRemark.NotRecorded(Exception cause) ->
-          "warning: the restore was not recorded, so backups of the new cluster will count as another history: "
-              + Failures.message(cause);
+          Advice.of(
+              "warning: the restore was not recorded, so backups of the new cluster will count as another history: "
+                  + Failures.message(cause));
     };
   }
 

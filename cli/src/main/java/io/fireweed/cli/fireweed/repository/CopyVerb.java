@@ -146,7 +146,7 @@ public final class CopyVerb {
       Finding warning =
           keep.map(time -> expiry.finding(copy.location(), time))
               .orElseGet(() -> expiry.finding(copy.location()));
-      call.terminal().err().println("warning: " + warning.printed());
+      call.terminal().err().println(warning.asWarning());
     }
   }
 
@@ -222,9 +222,7 @@ public final class CopyVerb {
                       ? ""
                       : ", and deleted " + Humanize.count(deletedCount, "expired file")));
     }
-    report
-        .problem()
-        .ifPresent(problem -> call.terminal().err().println("warning: " + problem.printed()));
+    report.problem().ifPresent(problem -> call.terminal().err().println(problem.asWarning()));
     return report.problem().isPresent() ? ExitCode.DAMAGED : ExitCode.DONE;
   }
 

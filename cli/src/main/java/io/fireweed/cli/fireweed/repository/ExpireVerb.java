@@ -16,6 +16,7 @@ import io.fireweed.cli.fireweed.flags.RepositoryFlags;
 import io.fireweed.cli.fireweed.output.RemarkPrinter;
 import io.fireweed.cli.fireweed.output.StoredText;
 import io.fireweed.cli.fireweed.output.WriteOut;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.text.Humanize;
 import io.fireweed.format.text.Json;
@@ -186,7 +187,7 @@ public final class ExpireVerb {
       if (folders.stream().noneMatch(folder -> names.test(folder, word))) {
         throw new NotFoundException(
             "the repository has no folder or history " + StoredText.shown(word),
-            "see them with: fireweed points REPO");
+            Advice.of("see them with: ").run("fireweed points REPO"));
       }
     }
     return folders.stream()

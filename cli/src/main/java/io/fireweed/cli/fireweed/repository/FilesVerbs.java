@@ -14,6 +14,8 @@ import io.fireweed.cli.fireweed.flags.RepositoryFlags;
 import io.fireweed.cli.fireweed.output.RemarkPrinter;
 import io.fireweed.cli.fireweed.output.StoredText;
 import io.fireweed.cli.fireweed.output.WriteOut;
+import io.fireweed.format.fault.Advice;
+import io.fireweed.format.fault.StoredAdvice;
 import io.fireweed.format.text.Json;
 import io.fireweed.format.text.RawWords;
 import io.fireweed.recovery.backup.ThisMachine;
@@ -112,7 +114,11 @@ public final class FilesVerbs {
   private static List<SavedFile> chosen(Invocation call, PointFiles files) {
     files
         .remarks()
-        .forEach(text -> RemarkPrinter.note(call, files.told() + ": " + StoredText.shown(text)));
+        .forEach(
+            text ->
+                RemarkPrinter.note(
+                    call,
+                    Advice.of(files.told() + ": ").and(StoredAdvice.read(StoredText.shown(text)))));
     return files.below(
         call.arguments().stream()
             .skip(1)

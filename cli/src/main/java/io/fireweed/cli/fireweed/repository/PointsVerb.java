@@ -20,7 +20,9 @@ import io.fireweed.cli.fireweed.output.RemarkPrinter;
 import io.fireweed.cli.fireweed.output.StoredText;
 import io.fireweed.cli.fireweed.output.WriteOut;
 import io.fireweed.format.disk.LocalDisk;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
+import io.fireweed.format.fault.StoredAdvice;
 import io.fireweed.format.text.ShellWord;
 import io.fireweed.restore.folder.Series;
 import io.fireweed.restore.folder.SnapshotFolder;
@@ -86,24 +88,29 @@ public final class PointsVerb {
     if (folder.isPresent()) {
       return list(call, folder.get(), maxAge);
     }
-    List<String> problems = new ArrayList<>();
-    List<String> hints = new ArrayList<>();
+    List<Advice> problems = new ArrayList<>();
+    List<Advice> hints = new ArrayList<>();
     try (OpenRepository access = RepositoryFlags.open(call)) {
       Catalog all = access.catalog();
       Pins.Listing pins = new Pins(all.repository()).list();
-      Stream<String> lacks =
+      Stream<Advice> lacks =
           pins.pins().stream()
               .filter(pin -> access.cluster().isEmpty() || all.clusters().contains(pin.cluster()))
               .filter(pin -> !pin.isExpired(call.now()))
               .flatMap(pin -> Pins.findLack(all, pin).map(lack -> told(pin, lack)).stream());
-      Stream.of(all.damageMessages().stream(), pins.damage().stream(), lacks)
+      Stream.of(
+              all.damageMessages().stream().map(Advice::of),
+              pins.damage().stream().map(Advice::of),
+              lacks)
           .flatMap(texts -> texts)
-          .forEach(text -> call.terminal().err().println("warning: " + text));
+          .forEach(text -> call.terminal().err().println(Advice.of("warning: ").and(text)));
       if (call.arguments().isEmpty() && access.cluster().isEmpty()) {
         Configuration.read(call).configured().names().stream()
             .filter(cluster -> !all.clusters().contains(cluster))
             .forEach(
-                cluster -> problems.add(Code.BACKUPS_NOT_FOUND.tag(cluster + " has no backups")));
+                cluster ->
+                    problems.add(
+                        Advice.of(Code.BACKUPS_NOT_FOUND.tag(cluster + " has no backups"))));
       }
       for (String cluster : all.clusters()) {
         Catalog catalog = all.ofCluster(Optional.of(cluster));
@@ -118,47 +125,56 @@ public final class PointsVerb {
         if (maxAge.isPresent() && overview.generations().size() > 1) {
           for (ClusterGeneration generation : overview.generations()) {
             hints.add(
-                "\nhint: see the keys of the history that ends at revision %d: fireweed ls REPO@latest --history %s%s"
-                    .formatted(
-                        generation.lastRevision(),
-                        ShellWord.of(generation.id()),
-                        cluster.isEmpty()
-                            ? ""
-                            : " --cluster " + ShellWord.of(StoredText.shown(cluster))));
+                Advice.of(
+                        "\nhint: see the keys of the history that ends at revision %d: "
+                            .formatted(generation.lastRevision()))
+                    .run(
+                        "fireweed ls REPO@latest --history %s%s"
+                            .formatted(
+                                ShellWord.of(generation.id()),
+                                cluster.isEmpty()
+                                    ? ""
+                                    : " --cluster " + ShellWord.of(StoredText.shown(cluster)))));
           }
-          hints.add("\nhint: " + BackupHints.ACCEPT);
+          hints.add(Advice.of("\nhint: ").and(BackupHints.ACCEPT));
         }
-        List<String> found = new ArrayList<>();
-        overview.findings().forEach(problem -> found.add(problem.code().tag(problem.text())));
+        List<Advice> found = new ArrayList<>();
+        overview
+            .findings()
+            .forEach(problem -> found.add(problem.code().tag(StoredAdvice.read(problem.text()))));
         if (overview.generations().size() == 1
             && overview.findings().stream().anyMatch(RepositoryProblem::isAboutLaterWrites)) {
-          hints.add("\nhint: " + BackupHints.ACCEPT);
+          hints.add(Advice.of("\nhint: ").and(BackupHints.ACCEPT));
         }
         if (maxAge.isPresent()) {
           Optional<ReplacedBackups> replaced = ReplacedBackups.find(catalog, cluster, call.now());
           if (replaced.isPresent()) {
-            found.add(replaced.get().code().tag(replaced.get().text()));
-            hints.add("\nhint: " + replaced.get().hint());
+            found.add(Advice.of(replaced.get().code().tag(replaced.get().text())));
+            hints.add(Advice.of("\nhint: ").and(replaced.get().hint()));
           } else if (overview.generations().size() == 1) {
             PlanObjections.findForMonitoring(catalog, overview.generations().getFirst(), call.now())
                 .ifPresent(
                     text ->
                         found.add(
                             Code.WRITES_MISSING.tag(
-                                "the newest point may be incomplete: " + text)));
+                                Advice.of("the newest point may be incomplete: ").and(text))));
           }
         }
         found.forEach(
             text ->
-                problems.add((cluster.isEmpty() ? "" : StoredText.shown(cluster) + ": ") + text));
+                problems.add(
+                    Advice.of(cluster.isEmpty() ? "" : StoredText.shown(cluster) + ": ")
+                        .and(text)));
       }
     }
     if (!problems.isEmpty()) {
       throw new CommandFailure(
           ExitCode.DAMAGED,
-          String.join("\nError: ", problems)
-              + String.join("", hints)
-              + "\nhint: look at the runs on the machines (journalctl -u fireweed-agent -u fireweed-backup), and at: fireweed verify REPO");
+          Advice.join("\nError: ", problems)
+              .and(Advice.join("", hints))
+              .and(
+                  "\nhint: look at the runs on the machines (journalctl -u fireweed-agent -u fireweed-backup), and at: ")
+              .run("fireweed verify REPO"));
     }
     return ExitCode.DONE;
   }
@@ -179,15 +195,26 @@ public final class PointsVerb {
     if (!problems.isEmpty()) {
       throw new CommandFailure(
           ExitCode.DAMAGED,
-          String.join("\nError: ", problems)
-              + "\nhint: look at the job that takes the snapshots, and check them with: fireweed verify REPO");
+          Advice.of(
+                  String.join("\nError: ", problems)
+                      + "\nhint: look at the job that takes the snapshots, and check them with: ")
+              .run("fireweed verify REPO"));
     }
     return ExitCode.DONE;
   }
 
-  private static String told(Pin pin, String lack) {
-    return "pin %1$s: %2$s\nhint: see whether other objects hold its point: fireweed verify REPO@pin:%1$s --cluster %3$s; if not, bring that back, or: fireweed pin REPO --remove %1$s --cluster %3$s"
-        .formatted(
-            StoredText.shown(pin.name()), lack, ShellWord.of(StoredText.shown(pin.cluster())));
+  private static Advice told(Pin pin, String lack) {
+    return Advice.of(
+            "pin %s: %s\nhint: see whether other objects hold its point: "
+                .formatted(StoredText.shown(pin.name()), lack))
+        .run(
+            "fireweed verify REPO@pin:%s --cluster %s"
+                .formatted(
+                    StoredText.shown(pin.name()), ShellWord.of(StoredText.shown(pin.cluster()))))
+        .and("; if not, bring that back, or: ")
+        .run(
+            "fireweed pin REPO --remove %s --cluster %s"
+                .formatted(
+                    StoredText.shown(pin.name()), ShellWord.of(StoredText.shown(pin.cluster()))));
   }
 }

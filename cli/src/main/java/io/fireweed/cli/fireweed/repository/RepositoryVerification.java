@@ -12,6 +12,7 @@ import io.fireweed.cli.fireweed.flags.RepositoryFlags;
 import io.fireweed.cli.fireweed.output.StoredText;
 import io.fireweed.cli.fireweed.output.WriteOut;
 import io.fireweed.cli.print.Table;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.text.Json;
@@ -45,7 +46,7 @@ final class RepositoryVerification {
     if (audit.results().isEmpty()) {
       throw new NotFoundException(
           "the repository has no history " + StoredText.shown(call.text("history")),
-          "see them with: fireweed points REPO");
+          Advice.of("see them with: ").run("fireweed points REPO"));
     }
     switch (format) {
       case TABLE -> print(audit, share, call.terminal().out());

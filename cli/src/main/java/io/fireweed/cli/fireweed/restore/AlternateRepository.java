@@ -7,6 +7,7 @@ import io.fireweed.cli.command.Invocation;
 import io.fireweed.cli.fireweed.flags.Configuration;
 import io.fireweed.cli.fireweed.flags.RepositoryFlags;
 import io.fireweed.cli.fireweed.hint.Hints;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.text.ShellWord;
 import io.fireweed.recovery.check.RestoreSources;
 import io.fireweed.recovery.saved.OtherRepository;
@@ -67,7 +68,7 @@ public final class AlternateRepository {
           copy.repository().keys(),
           cluster,
           restore,
-          warning -> call.terminal().err().println("warning: " + warning.printed()));
+          warning -> call.terminal().err().println(warning.asWarning()));
     }
   }
 
@@ -98,14 +99,11 @@ public final class AlternateRepository {
   }
 
   /// {@return a hint whose commands name the second repository}
-  public static String hintForSecond(
-      Invocation call, Settings settings, String cluster, String hint) {
+  public static Advice hintForSecond(
+      Invocation call, Settings settings, String cluster, Advice hint) {
     return settings
         .second()
-        .map(
-            location ->
-                Hints.about(settings, cluster, location, call, "hint: " + hint)
-                    .substring("hint: ".length()))
+        .map(location -> Advice.of(Hints.about(settings, cluster, location, call, hint)))
         .orElse(hint);
   }
 }

@@ -5,6 +5,7 @@ import io.fireweed.cli.command.Terminal;
 import io.fireweed.cli.fireweed.output.PointQuality;
 import io.fireweed.cli.fireweed.output.StoredText;
 import io.fireweed.cli.fireweed.output.WriteOut;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.schema.AlarmRow;
 import io.fireweed.format.schema.hash.HashKv;
@@ -88,11 +89,13 @@ record ExtractPrinter(Terminal terminal, WriteOut format) {
                     savedAt.truncatedTo(ChronoUnit.SECONDS),
                     isNewest ? "" : "; its newer token does not fit this snapshot"));
         err.println(
-            "hint: get it with: fireweed files restore REPO@%s %s --machine %s --root DIR"
-                .formatted(
-                    moment.word(),
-                    StoredText.shown(ShellWord.of(path)),
-                    StoredText.shown(ShellWord.of(machine))));
+            Advice.of("hint: get it with: ")
+                .run(
+                    "fireweed files restore REPO@%s %s --machine %s --root DIR"
+                        .formatted(
+                            moment.word(),
+                            StoredText.shown(ShellWord.of(path)),
+                            StoredText.shown(ShellWord.of(machine)))));
       }
       case ServerToken.NoneFits(int tokenCount, Optional<String> unread) -> {
         unread.ifPresent(

@@ -15,6 +15,7 @@ import io.fireweed.cli.fireweed.output.PointQuality;
 import io.fireweed.cli.fireweed.output.WriteOut;
 import io.fireweed.cli.print.RevisionWarning;
 import io.fireweed.format.disk.Disk;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.schema.EtcdRelease;
 import io.fireweed.format.text.HumanText;
@@ -246,8 +247,9 @@ public final class RestoreVerb implements Action {
     try {
       return RestorePlan.ofAll(source, members(call), outputDir, proof);
     } catch (RefusedException contradiction) {
-      String hint = contradiction.hint().map(text -> "\nhint: " + text).orElse("");
-      throw new CommandFailure(ExitCode.USAGE, contradiction.getMessage() + hint);
+      Advice hint =
+          contradiction.hint().map(text -> Advice.of("\nhint: ").and(text)).orElse(Advice.NONE);
+      throw new CommandFailure(ExitCode.USAGE, contradiction.statement().and(hint));
     }
   }
 

@@ -3,6 +3,7 @@ package io.fireweed.cli.fireweed.salvage;
 import io.fireweed.cli.fireweed.output.WriteOut;
 import io.fireweed.cli.print.Table;
 import io.fireweed.format.bbolt.Checker;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.raftlog.EntryRange;
 import io.fireweed.format.text.Humanize;
 import io.fireweed.format.text.Json;
@@ -125,10 +126,12 @@ public final class SalvagePrinter {
                 + Integer.toHexString(report.status().hash()));
         if (report.status().userKeyCount() == 0) {
           out.println(
-              "note      keys of the old v2 API are in no snapshot: fireweed v2 ls "
-                  + report.survivors().stream()
-                      .map(survivor -> ShellWord.of(survivor.place().dataDir()))
-                      .collect(Collectors.joining(" ")));
+              Advice.of("note      keys of the old v2 API are in no snapshot: ")
+                  .run(
+                      "fireweed v2 ls "
+                          + report.survivors().stream()
+                              .map(survivor -> ShellWord.of(survivor.place().dataDir()))
+                              .collect(Collectors.joining(" "))));
         }
         losses(report.plan());
         out.println("next      " + next);

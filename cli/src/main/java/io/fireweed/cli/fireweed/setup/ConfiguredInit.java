@@ -10,6 +10,7 @@ import io.fireweed.cli.fireweed.flags.RepositoryFlags;
 import io.fireweed.cli.fireweed.hint.Hints;
 import io.fireweed.cli.fireweed.node.NodeVerbs;
 import io.fireweed.cli.fireweed.output.RemarkPrinter;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.text.ShellWord;
 import io.fireweed.recovery.machine.Machine;
 import io.fireweed.settings.Settings;
@@ -59,7 +60,10 @@ record ConfiguredInit(Invocation call, Settings settings) implements FirstBackup
             : ExitCode.DONE;
     PrintStream err = call.terminal().err();
     if (!InitFlags.file(call).equals(Path.of(Configuration.flag().fallback()))) {
-      err.println("next: keep it saved: fireweed run -c " + ShellWord.of(InitFlags.file(call)));
+      err.println(
+          Advice.of("next: keep it saved: ")
+              .run("fireweed run -c " + ShellWord.of(InitFlags.file(call)))
+              .text());
     } else if (result.agent() == FirstBackup.AgentState.NOT_STARTED) {
       err.println("next: keep it saved: systemctl enable --now " + InitContext.AGENT);
     }

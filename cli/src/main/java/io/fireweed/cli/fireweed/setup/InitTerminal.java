@@ -7,6 +7,7 @@ import io.fireweed.cli.fireweed.flags.RepositoryFlags;
 import io.fireweed.cli.fireweed.hint.CallContext;
 import io.fireweed.cli.fireweed.output.StoredText;
 import io.fireweed.cli.fireweed.output.WriteOut;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.text.Json;
 import io.fireweed.format.text.ShellWord;
@@ -25,6 +26,12 @@ import java.util.Optional;
 
 /// Connects the workflows of `init` to one call, and puts their remarks on standard error.
 record InitTerminal(Invocation call) implements InitCaller {
+  /// Printed as text, so that the command inherits none of the flags of this call.
+  private static final Advice ADD_GUARD =
+      Advice.of(
+              "next: keep a blank disk from founding an empty cluster, which restarts etcd here once: ")
+          .run("fireweed init --kubeadm --guard");
+
   static InitContext context(Invocation call) {
     return new InitContext(
         InitFlags.configuration(call),
@@ -37,9 +44,9 @@ record InitTerminal(Invocation call) implements InitCaller {
   static void printNextStep(Invocation call, String before) {
     String command =
         call.isGiven(Configuration.FLAG)
-            ? ": fireweed run -c " + ShellWord.of(call.text(Configuration.FLAG))
-            : ": systemctl enable --now fireweed-agent";
-    call.terminal().err().println("next: " + before + "start the agent" + command);
+            ? "fireweed run -c " + ShellWord.of(call.text(Configuration.FLAG))
+            : "systemctl enable --now fireweed-agent";
+    call.terminal().err().println("next: " + before + "start the agent: " + command);
   }
 
   static void printPreview(Invocation call, WriteOut format, Optional<String> text) {
@@ -88,30 +95,33 @@ record InitTerminal(Invocation call) implements InitCaller {
     return CallContext.tellable(location);
   }
 
-  private String words(InitRemark remark) {
+  private Advice words(InitRemark remark) {
     return switch (remark) {
-      case InitRemark.Note(String text) -> "note: " + text;
-      case InitRemark.Warning(String text) -> "warning: " + text;
-      case InitRemark.OfStaticPod(String text) -> text;
-      case InitRemark.ConfigurationWritten() -> "wrote " + InitFlags.file(call);
+      case InitRemark.Note(String text) -> Advice.of("note: " + text);
+      case InitRemark.Warning(Advice text) -> Advice.of("warning: ").and(text);
+      case InitRemark.OfStaticPod(Advice text) -> text;
+      case InitRemark.ConfigurationWritten() -> Advice.of("wrote " + InitFlags.file(call));
       case InitRemark.ConfigurationKept() ->
-          "kept " + InitFlags.file(call) + " as it is; to change a setting, edit it";
-      case InitRemark.PlacesReplaced() -> "wrote the new places into " + InitFlags.file(call);
+          Advice.of("kept " + InitFlags.file(call) + " as it is; to change a setting, edit it");
+      case InitRemark.PlacesReplaced() ->
+          Advice.of("wrote the new places into " + InitFlags.file(call));
       case InitRemark.KeysAdded() ->
-          "added the keys for writing to " + call.text(Configuration.FLAG);
+          Advice.of("added the keys for writing to " + call.text(Configuration.FLAG));
       case InitRemark.RepositoryReady(RepositoryPlace place, boolean isEncrypted) ->
-          (place.isNew() ? "made the repository " : "kept the repository ")
-              + place.location()
-              + (isEncrypted ? ", encrypted" : ", not encrypted")
-              + "; keep "
-              + (call.isGiven(InitFlags.OUTPUT) ? call.text(InitFlags.OUTPUT) : "the recovery kit")
-              + " away from this machine";
-      case InitRemark.MemberFound(Machine machine) -> describe(machine);
-      case InitRemark.GuardEnabled() -> "enabled " + Units.GUARD;
-      case InitRemark.GuardMissing() ->
-          "next: keep a blank disk from founding an empty cluster, which restarts etcd here once: fireweed init --kubeadm --guard";
-      case InitRemark.Saved(long revision) -> "saved revision " + revision;
-      case InitRemark.AgentStarted() -> "enabled and started " + InitContext.AGENT;
+          Advice.of(
+              (place.isNew() ? "made the repository " : "kept the repository ")
+                  + place.location()
+                  + (isEncrypted ? ", encrypted" : ", not encrypted")
+                  + "; keep "
+                  + (call.isGiven(InitFlags.OUTPUT)
+                      ? call.text(InitFlags.OUTPUT)
+                      : "the recovery kit")
+                  + " away from this machine");
+      case InitRemark.MemberFound(Machine machine) -> Advice.of(describe(machine));
+      case InitRemark.GuardEnabled() -> Advice.of("enabled " + Units.GUARD);
+      case InitRemark.GuardMissing() -> Advice.of(ADD_GUARD.text());
+      case InitRemark.Saved(long revision) -> Advice.of("saved revision " + revision);
+      case InitRemark.AgentStarted() -> Advice.of("enabled and started " + InitContext.AGENT);
     };
   }
 

@@ -9,6 +9,7 @@ import io.fireweed.cli.fireweed.hint.CallContext;
 import io.fireweed.cli.fireweed.hint.Hints;
 import io.fireweed.cli.fireweed.node.NodeVerbs;
 import io.fireweed.cli.fireweed.output.WriteOut;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.text.Json;
 import io.fireweed.format.text.ShellWord;
 import io.fireweed.recovery.doctor.Readiness;
@@ -96,8 +97,14 @@ record InitVerdict(Invocation call, Settings settings, String cluster) {
         item.message(),
         InitCheck.awaitsOthers(item)
             ? Optional.of(
-                "set up the other machines with the command below; they must reach this same repository")
-            : item.next().map(next -> Hints.filled(call, label + next).substring(label.length())));
+                Advice.of(
+                    "set up the other machines with the command below; they must reach this same repository"))
+            : item.next()
+                .map(
+                    next ->
+                        Advice.of(
+                            Hints.filled(call, Advice.of(label).and(next))
+                                .substring(label.length()))));
   }
 
   private String commandForOthers() {

@@ -12,6 +12,7 @@ import io.fireweed.cli.fireweed.output.WriteOut;
 import io.fireweed.cli.fireweed.salvage.RestoreCommand;
 import io.fireweed.cli.fireweed.salvage.SalvageVerb;
 import io.fireweed.format.disk.Disk;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.text.Humanize;
 import io.fireweed.format.text.Json;
 import io.fireweed.format.text.RawWords;
@@ -95,7 +96,8 @@ record V2MigrateVerb(Disk disk) implements Action {
     if (keys.children().isEmpty()) {
       throw source.absent(
           "there are no v2 keys to migrate",
-          "for v3 keys: fireweed salvage " + source.words() + " --output " + ShellWord.of(output));
+          Advice.of("for v3 keys: ")
+              .run("fireweed salvage " + source.words() + " --output " + ShellWord.of(output)));
     }
     Bytes prefix = Bytes.of(RawWords.bytes(call.text("prefix")));
     KeyMapping mapping = new KeyMapping(keys, prefix, directories, binary, source.time());
@@ -154,7 +156,7 @@ record V2MigrateVerb(Disk disk) implements Action {
       out.println(
           "proven    no acknowledged write is missing, unless these are copies made earlier");
     }
-    out.println("next      " + next(source, report, output));
+    out.println(Advice.of("next      ").and(next(source, report, output)));
   }
 
   private static String witness(TreeTime time) {
@@ -171,18 +173,19 @@ record V2MigrateVerb(Disk disk) implements Action {
     json.name("output").value(output.toString()).name("revision").value(report.revision());
     json.name("keys").value(report.keys()).name("leases").value(report.leases());
     json.name("v3_keys").value(report.v3Keys()).name("sha256").value(report.digest().toHex());
-    return json.name("next").value(next(source, report, output)).end();
+    return json.name("next").value(next(source, report, output).text()).end();
   }
 
   /// After a loss, v3 clients may have seen revisions that mean something else now.
-  private static String next(V2Source source, KeyMigration.Report report, Path output) {
+  private static Advice next(V2Source source, KeyMigration.Report report, Path output) {
     String members =
         RestoreCommand.members(new StoreMembers(source.tree().store()).rows(), List.of());
-    return "fireweed restore "
-        + ShellWord.of(output)
-        + " --members "
-        + ShellWord.of(members)
-        + (report.losses().isEmpty() ? "" : " --bump " + RevisionCeiling.MARGIN)
-        + " --output-dir restored";
+    return Advice.toRun(
+        "fireweed restore "
+            + ShellWord.of(output)
+            + " --members "
+            + ShellWord.of(members)
+            + (report.losses().isEmpty() ? "" : " --bump " + RevisionCeiling.MARGIN)
+            + " --output-dir restored");
   }
 }

@@ -11,6 +11,7 @@ import io.fireweed.cli.fireweed.salvage.SalvageVerb;
 import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.disk.FileKind;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.fault.RefusedException;
@@ -121,7 +122,7 @@ record V2Source(RecoveredTree tree, Optional<TreeTime> time, String words) {
 
   /// {@return the failure for something that is not there; only a proven tree knows that it never
   /// was}
-  RuntimeException absent(String message, String hint) {
+  RuntimeException absent(String message, Advice hint) {
     return tree.losses().isEmpty()
         ? new NotFoundException(message, hint)
         : new CorruptException(message + ", but " + tree.losses().getFirst(), hint);

@@ -10,6 +10,7 @@ import io.fireweed.cli.fireweed.output.KeyPrinter;
 import io.fireweed.cli.fireweed.output.WriteOut;
 import io.fireweed.cli.fireweed.salvage.SalvageVerb;
 import io.fireweed.format.disk.Disk;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.text.Json;
 import io.fireweed.format.text.Printable;
 import io.fireweed.format.text.RawWords;
@@ -97,8 +98,8 @@ public final class V2Verbs {
       call.terminal()
           .err()
           .println(
-              "note      no v2 keys; those of v3 are listed by: fireweed ls "
-                  + ShellWord.of(call.arguments().getFirst()));
+              Advice.of("note      no v2 keys; those of v3 are listed by: ")
+                  .run("fireweed ls " + ShellWord.of(call.arguments().getFirst())));
     }
     return tree.losses().isEmpty() ? ExitCode.DONE : ExitCode.DAMAGED;
   }
@@ -110,7 +111,7 @@ public final class V2Verbs {
             () ->
                 source.absent(
                     "key " + Printable.text(key) + " is not in the v2 store",
-                    "see what is there: fireweed v2 ls " + source.words()));
+                    Advice.of("see what is there: ").run("fireweed v2 ls " + source.words())));
   }
 
   private void list(WriteOut format) {
@@ -183,7 +184,8 @@ public final class V2Verbs {
       if (node.isDirectory()) {
         throw source.absent(
             key + " is a directory, and has no value",
-            "list it: fireweed v2 ls " + source.words() + " --path " + ShellWord.of(key));
+            Advice.of("list it: ")
+                .run("fireweed v2 ls " + source.words() + " --path " + ShellWord.of(key)));
       }
       out.writeBytes(node.value().toArray());
     } else if (WriteOut.of(call) == WriteOut.JSON) {

@@ -9,6 +9,7 @@ import io.fireweed.archive.object.DbUsage;
 import io.fireweed.archive.object.EtcdWarning;
 import io.fireweed.archive.object.EtcdWarning.Kind;
 import io.fireweed.cli.fireweed.output.WriteOut;
+import io.fireweed.format.fault.Advice;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.time.Instant;
@@ -27,7 +28,7 @@ class StatusPrinterTest {
             hintsOf(
                 NOSPACE,
                 QUOTA,
-                new EtcdWarning(Kind.QUOTA_FORECAST, "growing", "delete keys"),
+                new EtcdWarning(Kind.QUOTA_FORECAST, "growing", Advice.of("delete keys")),
                 new EtcdWarning(Kind.MAINTENANCE, "no room", EtcdWarning.NOSPACE_HINT)))
         .isEqualTo(hintsOf(NOSPACE))
         .isNotEmpty();
@@ -37,8 +38,8 @@ class StatusPrinterTest {
   void aHintKeepsTheLinesThatNoEarlierHintHas() {
     assertThat(
             hintsOf(
-                new EtcdWarning(Kind.QUOTA, "nearly full", "defragment\n      look"),
-                new EtcdWarning(Kind.MAINTENANCE, "waits", "look\n      free the disk")))
+                new EtcdWarning(Kind.QUOTA, "nearly full", Advice.of("defragment\n      look")),
+                new EtcdWarning(Kind.MAINTENANCE, "waits", Advice.of("look\n      free the disk"))))
         .containsExactly("hint: defragment", "      look", "hint: free the disk");
   }
 
@@ -50,7 +51,7 @@ class StatusPrinterTest {
             RepositoryFacts.nothing("prod", "file:/b").withFindings(List.of(warnings), List.of()),
             List.of(),
             ClusterStatus.Source.AGENT,
-            hint -> hint);
+            Advice::text);
     List<String> lines = out.toString(UTF_8).lines().toList();
     assertThat(lines).filteredOn(line -> line.startsWith("warning")).hasSize(warnings.length);
     return lines.stream().filter(line -> line.matches("(hint:| ) .*")).toList();
