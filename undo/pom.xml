@@ -17,6 +17,10 @@
     </dependency>
     <dependency>
       <groupId>io.fireweed</groupId>
+      <artifactId>fireweed-store</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.fireweed</groupId>
       <artifactId>fireweed-archive</artifactId>
     </dependency>
     <dependency>

@@ -37,7 +37,7 @@ final class WriteTimes {
     long afterMillis = before == null ? 0 : before.getValue();
     if (source.isTick() && source.name().time().isPresent()) {
       return between(
-          afterMillis, source.name().timeOrEpoch().toEpochMilli(), WriteTime.Precision.SECOND);
+          afterMillis, source.name().time().get().toEpochMilli(), WriteTime.Precision.SECOND);
     }
     Map.Entry<Long, Instant> sighted = sightings.times().ceilingEntry(revision);
     Map.Entry<Long, Instant> earlier = sightings.times().lowerEntry(revision);

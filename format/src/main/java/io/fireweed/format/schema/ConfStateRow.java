@@ -2,6 +2,7 @@ package io.fireweed.format.schema;
 
 import com.fasterxml.jackson.core.JsonParser;
 import io.fireweed.format.raftlog.ConfState;
+import io.fireweed.format.text.Json;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.format.wire.Origin;
 import java.io.IOException;
@@ -18,13 +19,12 @@ import java.util.List;
 /// Source: etcd 3.5.30 to 3.7.1, raftpb.ConfState through Go's encoding/json.
 public record ConfStateRow(ConfState state) {
   public Bytes value() {
-    StringBuilder out = new StringBuilder("{");
+    Json out = GoJson.beginRow();
     list(out, "voters", state.voters());
     list(out, "learners", state.learners());
     list(out, "voters_outgoing", state.votersOutgoing());
     list(out, "learners_next", state.learnersNext());
-    out.append("\"auto_leave\":").append(state.autoLeave()).append('}');
-    return Bytes.ofUtf8(out.toString());
+    return GoJson.endRow(out.name("auto_leave").value(state.autoLeave()));
   }
 
   public static ConfStateRow decode(MemorySegment json, Origin where) {
@@ -39,15 +39,13 @@ public record ConfStateRow(ConfState state) {
             draft.autoLeave));
   }
 
-  private static void list(StringBuilder out, String name, List<Long> ids) {
+  private static void list(Json out, String name, List<Long> ids) {
     if (ids.isEmpty()) {
       return;
     }
-    out.append('"').append(name).append("\":[");
-    for (int i = 0; i < ids.size(); i++) {
-      (i == 0 ? out : out.append(',')).append(Long.toUnsignedString(ids.get(i)));
-    }
-    out.append("],");
+    out.name(name).beginArray();
+    ids.forEach(out::unsigned);
+    out.end();
   }
 
   private static final class Draft implements GoJson.Fields {

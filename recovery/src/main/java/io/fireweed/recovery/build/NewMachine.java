@@ -133,7 +133,9 @@ public record NewMachine(
             .map(one -> new Peer(one.getKey(), 0, one.getValue().source().peerUrls(), List.of()))
             .toList();
     List<Peer> members = planned.map(Opening::members).orElse(List.of());
-    for (List<Peer> peers : open.isPresent() ? List.of(members, saved) : List.of(saved, members)) {
+    List<List<Peer>> byPriority =
+        open.isPresent() ? List.of(members, saved) : List.of(saved, members);
+    for (List<Peer> peers : byPriority) {
       List<Peer> here =
           peers.stream()
               .filter(

@@ -58,19 +58,13 @@ public interface Network {
 
     /// Compares the cluster's key changes with those at a backed-up position. The result is
     /// `UNKNOWN` if the member cannot supply that revision.
-    default Agreement compareRows(Position position, Keys keys) throws IOException {
-      return Agreement.UNKNOWN;
-    }
+    Agreement compareRows(Position position, Keys keys) throws IOException;
 
     /// Checks by HashKV whether the cluster once had exactly the key versions of a db.
-    default Agreement compareHash(ReadTx db) throws IOException {
-      return Agreement.UNKNOWN;
-    }
+    Agreement compareHash(ReadTx db) throws IOException;
 
     /// {@return how the cluster's keys compare with backups whose last revision it has compacted}
-    default SurvivingRowCheck.Finding survivorsOf(CompactedEnd end) throws IOException {
-      return SurvivingRowCheck.Finding.UNSHOWN;
-    }
+    SurvivingRowCheck.Finding survivorsOf(CompactedEnd end) throws IOException;
 
     /// Saves a snapshot of its db in a file that is not there yet, and refuses one that is damaged.
     void save(Disk disk, Path file, Progress progress) throws IOException;

@@ -15,13 +15,18 @@ import io.fireweed.api.rpc.RangeResponse;
 import io.fireweed.api.rpc.ResponseHeader;
 import io.fireweed.api.rpc.StatusRequest;
 import io.fireweed.api.rpc.StatusResponse;
+import io.fireweed.archive.catalog.SurvivingRowCheck;
+import io.fireweed.archive.compare.Agreement;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.Keys;
+import io.fireweed.archive.object.Position;
+import io.fireweed.backup.check.continuity.CompactedEnd;
 import io.fireweed.backup.check.continuity.LastTick;
 import io.fireweed.backup.check.continuity.SavedUsers;
 import io.fireweed.client.ClientOptions;
 import io.fireweed.client.Endpoint;
 import io.fireweed.client.Rpc;
+import io.fireweed.format.bbolt.ReadTx;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.fault.UnavailableException;
 import io.fireweed.format.schema.MemberRow;
@@ -191,6 +196,21 @@ record ModelNetwork(ModelMachine from) implements Network {
     public Optional<String> findContradiction(Head head, SavedUsers users, Keys keys) {
       return Optional.of("it reads differently")
           .filter(_ -> !folder.holding.continues(at.world.backups.saved));
+    }
+
+    @Override
+    public Agreement compareRows(Position position, Keys keys) {
+      return Agreement.UNKNOWN;
+    }
+
+    @Override
+    public Agreement compareHash(ReadTx db) {
+      return Agreement.UNKNOWN;
+    }
+
+    @Override
+    public SurvivingRowCheck.Finding survivorsOf(CompactedEnd end) {
+      return SurvivingRowCheck.Finding.UNSHOWN;
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.fireweed.restore.compare;
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.ClusterGeneration;
 import io.fireweed.archive.catalog.Folder;
+import io.fireweed.archive.compare.Agreement;
 import io.fireweed.archive.object.Head;
 import java.time.Instant;
 import java.util.Comparator;
@@ -18,19 +19,11 @@ import java.util.Optional;
 /// @param catalog all backups under the point's `cluster.name`
 /// @param generation the backups that lead to the point
 public record Comparison(Catalog catalog, ClusterGeneration generation, long revision) {
-  /// Whether the point has the rows of a state's last revision.
-  public enum Rows {
-    SAME,
-    DIFFERENT,
-    /// They are compacted, expired, encrypted or unreadable.
-    UNKNOWN
-  }
-
   public boolean needsRows(SavedState state) {
-    return relationTo(state, Rows.DIFFERENT) == Relation.DIVERGED;
+    return relationTo(state, Agreement.DIFFERENT) == Relation.DIVERGED;
   }
 
-  public Relation relationTo(SavedState state, Rows rows) {
+  public Relation relationTo(SavedState state, Agreement rows) {
     if (!isOfCluster(state.clusterId())) {
       return isReplacedBy(state.clusterId(), state.time())
           ? Relation.REPLACED
@@ -43,7 +36,7 @@ public record Comparison(Catalog catalog, ClusterGeneration generation, long rev
     if (!rivals.isEmpty()) {
       return Relation.LEFT_BEHIND;
     }
-    if (rows == Rows.DIFFERENT && !hasReplaced(state.history())) {
+    if (rows == Agreement.DIFFERENT && !hasReplaced(state.history())) {
       return Relation.DIVERGED;
     }
     if (state.revision() >= generation.knownRevision()
@@ -54,7 +47,7 @@ public record Comparison(Catalog catalog, ClusterGeneration generation, long rev
       return Relation.LEFT_BEHIND;
     }
     boolean knowsUsers = state.head().isPresent() && findNewestHead().isPresent();
-    return rows == Rows.SAME && knowsUsers ? Relation.CONTAINS : Relation.UNKNOWN;
+    return rows == Agreement.SAME && knowsUsers ? Relation.CONTAINS : Relation.UNKNOWN;
   }
 
   public boolean isOfCluster(long clusterId) {

@@ -21,7 +21,7 @@ import java.util.stream.Collectors;
 /// What a restore needs to know about another repository of the same cluster.
 ///
 /// @param moment what to restore from there, as it follows the `@`
-/// @param lineCount more than one if its histories contradict each other
+/// @param generationCount more than one if its histories contradict each other
 /// @param replacing its plans whose cluster may have accepted writes
 /// @param restores its restores without a plan
 /// @param reported what disks have reported to its plans that created no cluster
@@ -29,7 +29,7 @@ import java.util.stream.Collectors;
 public record OtherBackups(
     String location,
     String moment,
-    int lineCount,
+    int generationCount,
     List<Folder> folders,
     List<Replacing> replacing,
     List<RestoreRecord> restores,
@@ -80,7 +80,7 @@ public record OtherBackups(
     return new OtherBackups(
         location,
         time.toString(),
-        lineCount,
+        generationCount,
         folders.stream()
             .filter(
                 folder ->

@@ -4,6 +4,7 @@ import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.ClusterGeneration;
 import io.fireweed.archive.catalog.ClusterGenerations;
 import io.fireweed.archive.catalog.Folder;
+import io.fireweed.archive.compare.Agreement;
 import io.fireweed.archive.object.RestoreRecord;
 import io.fireweed.archive.standby.StandbyPoint;
 import io.fireweed.backup.workdir.KeptHead;
@@ -11,7 +12,6 @@ import io.fireweed.format.fault.Advice;
 import io.fireweed.format.schema.ClusterId;
 import io.fireweed.format.text.ShellWord;
 import io.fireweed.restore.compare.Comparison;
-import io.fireweed.restore.compare.Comparison.Rows;
 import io.fireweed.restore.compare.Lack;
 import io.fireweed.restore.compare.Policy;
 import io.fireweed.restore.compare.SavedState;
@@ -81,12 +81,13 @@ public final class PointCheck {
   private Optional<Lack> findInOther(OtherBackups other) throws IOException {
     String location = ShellWord.of(other.location());
     // If this repository has several histories too, the operator has already chosen one.
-    if (other.lineCount() > 1 && new ClusterGenerations(point.catalog()).current().size() == 1) {
+    if (other.generationCount() > 1
+        && new ClusterGenerations(point.catalog()).current().size() == 1) {
       return Optional.of(
           new Lack(
               0,
               "the other repository has %d histories that contradict each other, and this one has only one of them"
-                  .formatted(other.lineCount()),
+                  .formatted(other.generationCount()),
               Advice.of("see them with: ").run("fireweed points " + location)));
     }
     String advice =
@@ -175,13 +176,14 @@ public final class PointCheck {
   }
 
   private interface RowReader {
-    Rows read() throws IOException;
+    Agreement read() throws IOException;
   }
 
   /// {@return what a state has and the point lacks, in words that follow "has"}
   private Optional<String> findMore(SavedState state, RowReader reader) throws IOException {
     long saved = state.revision();
-    return switch (point.relationTo(state, point.needsRows(state) ? reader.read() : Rows.UNKNOWN)) {
+    return switch (point.relationTo(
+        state, point.needsRows(state) ? reader.read() : Agreement.UNKNOWN)) {
       case BEHIND ->
           Optional.of(
               "revisions up to " + saved + ", and this point is revision " + point.revision());

@@ -3,6 +3,7 @@ package io.fireweed.restore.point;
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.ClusterGeneration;
 import io.fireweed.archive.catalog.Folder;
+import io.fireweed.archive.compare.Agreement;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.object.ObjectKind;
@@ -10,7 +11,6 @@ import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.object.Position;
 import io.fireweed.backup.check.continuity.LastTick;
 import io.fireweed.backup.workdir.KeptHead;
-import io.fireweed.restore.compare.Comparison.Rows;
 import java.io.IOException;
 import java.util.Optional;
 
@@ -23,42 +23,38 @@ record SavedRows(Catalog catalog, ClusterGeneration generation, InBase inBase) {
   }
 
   /// Digests depend on the link key, so those made with another key show nothing.
-  Rows compare(KeptHead kept) throws IOException {
+  Agreement compare(KeptHead kept) throws IOException {
     Keys keys = catalog.repository().keys();
     boolean hasSameKey =
         keys.hasLinkKey()
             ? kept.keyId().equals(Optional.of(keys.id()))
             : kept.keyId().isPresent() == isEncrypted();
-    return hasSameKey ? compare(kept.head(), kept.spooled()) : Rows.UNKNOWN;
+    return hasSameKey ? compare(kept.head(), kept.spooled()) : Agreement.UNKNOWN;
   }
 
-  Rows compare(Folder folder) throws IOException {
+  Agreement compare(Folder folder) throws IOException {
     return folder.head().isPresent()
         ? compare(folder.head().get(), LastTick.find(folder).map(LastTick::name))
-        : Rows.UNKNOWN;
+        : Agreement.UNKNOWN;
   }
 
   /// @param last the object with which the state ends, which may be a tick beyond the head
-  private Rows compare(Head head, Optional<ObjectName> last) throws IOException {
+  private Agreement compare(Head head, Optional<ObjectName> last) throws IOException {
     ObjectName end = last.orElse(head.newest());
     if (generation.folders().stream().anyMatch(folder -> folder.objects().containsKey(end))) {
-      return Rows.SAME;
+      return Agreement.SAME;
     }
     if (end.kind() == ObjectKind.TICK && end.to() > head.revision()) {
       // The name of a tick has only the start of a digest, which can refute but not prove.
       return findPosition(end.to()).filter(here -> end.contradicts(here.tip())).isPresent()
-          ? Rows.DIFFERENT
-          : Rows.UNKNOWN;
+          ? Agreement.DIFFERENT
+          : Agreement.UNKNOWN;
     }
     Optional<Position> here = findPosition(head.revision());
     if (here.isEmpty()) {
-      return Rows.UNKNOWN;
+      return Agreement.UNKNOWN;
     }
-    return switch (here.get().compareRows(head.position())) {
-      case SAME -> Rows.SAME;
-      case DIFFERENT -> Rows.DIFFERENT;
-      case UNKNOWN -> Rows.UNKNOWN;
-    };
+    return here.get().compareRows(head.position());
   }
 
   private Optional<Position> findPosition(long at) throws IOException {

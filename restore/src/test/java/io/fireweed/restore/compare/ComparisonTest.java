@@ -3,7 +3,7 @@ package io.fireweed.restore.compare;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.archive.catalog.Folder;
-import io.fireweed.restore.compare.Comparison.Rows;
+import io.fireweed.archive.compare.Agreement;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -51,7 +51,7 @@ class ComparisonTest {
       long auth,
       long second,
       long rival,
-      Rows rows,
+      Agreement rows,
       boolean needsRows,
       Relation relation)
       throws IOException {

@@ -119,10 +119,11 @@ public record GapCheck(RunState run, ObservedCluster observed, OpenedSnapshot ta
   /// {@return the revision at which a history ends for this comparison} The history's ticks count
   /// only if the cluster has compacted some of their revisions.
   private long endOf(Folder folder) {
-    return TickRun.findAfter(List.of(folder), folder.savedRevision())
-        .filter(_ -> HistoryEnds.hasCompactedTicks(folder, taken))
-        .map(ticks -> Math.min(ticks.last().to(), taken.revision()))
-        .orElse(folder.savedRevision());
+    Optional<TickRun> ticks = TickRun.findAfter(List.of(folder), folder.savedRevision());
+    if (ticks.isPresent() && HistoryEnds.hasCompactedTicks(folder, taken)) {
+      return Math.min(ticks.get().last().to(), taken.revision());
+    }
+    return folder.savedRevision();
   }
 
   /// {@return whether the work directory has the ledger of the saved rows} A new work directory has

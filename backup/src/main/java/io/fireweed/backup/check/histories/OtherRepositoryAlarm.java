@@ -79,11 +79,8 @@ public record OtherRepositoryAlarm(RunState run) {
     boolean wasContradicted =
         (own.has(Alarm.Kind.RIVAL) && own.notes(CONTRADICTED).equals(endOf(other)))
             || LegacyAlarmTexts.isContradictedBy(other, own);
-    Instant saved = other.newest().timeOrEpoch();
     boolean isBehind =
-        own.seenRevision() < other.revision()
-            && saved.isAfter(Instant.EPOCH)
-            && saved.isBefore(own.reached());
+        own.seenRevision() < other.revision() && other.newest().isBefore(own.reached());
     // A head keeps the digests of recent revisions only. Once the differing revision is too old to
     // be compared, the alarm that it raised stays.
     boolean differs =

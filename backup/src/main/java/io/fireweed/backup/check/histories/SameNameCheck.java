@@ -214,10 +214,8 @@ public final class SameNameCheck {
   /// still lack the writes in the ticks.
   private boolean hasOtherTicks(Folder folder, LinearizableRead now) throws IOException {
     Head head = run.writer().head();
-    Optional<LastTick> tick =
-        LastTick.find(folder)
-            .filter(_ -> folder.findClusterId().equals(Optional.of(head.clusterId())));
-    if (tick.isEmpty()) {
+    Optional<LastTick> tick = LastTick.find(folder);
+    if (tick.isEmpty() || !folder.findClusterId().equals(Optional.of(head.clusterId()))) {
       return false;
     }
     ObjectName name = tick.get().name();

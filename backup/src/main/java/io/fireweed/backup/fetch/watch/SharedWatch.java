@@ -77,11 +77,11 @@ public final class SharedWatch {
   /// it any more.
   public synchronized void leave(Object user) throws IOException {
     Map.Entry<ChangeFeed, Long> before = needs.remove(user);
-    Optional<ChangeFeed> last = current.filter(_ -> needs.isEmpty());
-    if (last.isPresent()) {
+    if (needs.isEmpty() && current.isPresent()) {
+      ChangeFeed last = current.get();
       current = Optional.empty();
-      last.get().close();
-      tidy(last.get());
+      last.close();
+      tidy(last);
     }
     if (before != null) {
       tidy(before.getKey());

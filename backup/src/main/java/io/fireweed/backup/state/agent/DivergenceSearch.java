@@ -85,7 +85,10 @@ final class DivergenceSearch {
           groups.values().stream()
               .filter(other -> !other.equals(group) && other.size() >= group.size())
               .max(Comparator.comparingInt(List::size));
-      for (AnsweringMember suspect : larger.isPresent() ? group : List.<AnsweringMember>of()) {
+      if (larger.isEmpty()) {
+        continue;
+      }
+      for (AnsweringMember suspect : group) {
         Optional<DivergedMember> old =
             known.stream().filter(one -> one.member().value() == suspect.id()).findFirst();
         found.add(
