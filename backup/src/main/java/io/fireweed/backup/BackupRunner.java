@@ -247,7 +247,9 @@ final class BackupRunner implements SlowStoreWork {
         run.workspace().keep(ContinuousCapture.TICKED, Bytes.EMPTY);
       }
     } catch (Fault | IOException kept) {
-      run.note("ticks that a segment has replaced were not deleted: " + FailureText.of(kept));
+      run.note(
+          "temporary increments that an incremental backup has replaced were not deleted: "
+              + FailureText.of(kept));
     }
   }
 

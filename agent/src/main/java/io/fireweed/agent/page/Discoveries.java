@@ -35,7 +35,7 @@ final class Discoveries {
                 new AgentAlarm(
                     AgentAlarm.Kind.REPOSITORY,
                     found.text(),
-                    Advice.of("take a new base: ")
+                    Advice.of("take a new full snapshot: ")
                         .run("fireweed save REPO -c FILE")
                         .and("; see all damage with: ")
                         .run("fireweed verify REPO")))

@@ -76,7 +76,8 @@ final class CatalogReader {
           damage.add(
               new Damage(
                   entry.name(),
-                  opened.where(entry.name()) + ": this head is archived and cannot be read"));
+                  opened.where(entry.name())
+                      + ": this status file is archived and cannot be read"));
         }
       } catch (CorruptException damaged) {
         damage.add(new Damage(entry.name(), FailureText.of(damaged)));

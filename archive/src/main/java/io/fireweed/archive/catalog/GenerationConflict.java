@@ -71,7 +71,7 @@ public final class GenerationConflict {
         if (catalog.hasLostHead(folder)
             && replacements.directSuccessors(folder).findAny().isPresent()) {
           reasons.add(
-              "history %s may have ended with a restore, but what would show it is gone, archived or damaged: the head of %s"
+              "history %s may have ended with a restore, but what would show it is gone, archived or damaged: the status file of %s"
                   .formatted(Bytes.ofUtf8(folder.id()), folder.told()));
         }
       }
@@ -109,7 +109,7 @@ public final class GenerationConflict {
       if (keys.isPresent()) {
         return keys.get()
             + " keys"
-            + (folder.lastRevision() == name.to() ? "" : " in its last base");
+            + (folder.lastRevision() == name.to() ? "" : " in its last full snapshot");
       }
     }
     return "keys unknown";

@@ -56,7 +56,9 @@ public final class GenerationDoubts {
         doubts.add(
             "history "
                 + Bytes.ofUtf8(folder.id())
-                + (folder.archived().isEmpty() ? " has lost its head and bases" : " is archived")
+                + (folder.archived().isEmpty()
+                    ? " has lost its status file and full snapshots"
+                    : " is archived")
                 + ", so its rows were not compared with these");
       }
     }

@@ -49,7 +49,7 @@ public final class TickDisputes {
     }
 
     public String told() {
-      return "ticks of %s are left out: its segments or its other ticks have other rows at revision %d, as those of a clone do"
+      return "temporary increments of %s are left out: its incremental backups or its other temporary increments have other rows at revision %d, as those of a clone do"
           .formatted(run.folder().told(), revision);
     }
   }
@@ -64,7 +64,7 @@ public final class TickDisputes {
     }
 
     public String told() {
-      return "the histories %s and %s have other rows at revision %d, which ticks of %s hold"
+      return "the histories %s and %s have other rows at revision %d, which temporary increments of %s hold"
           .formatted(Bytes.ofUtf8(one.id()), Bytes.ofUtf8(other.id()), revision, one.told());
     }
   }

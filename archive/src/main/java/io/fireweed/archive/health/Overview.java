@@ -204,8 +204,7 @@ public record Overview(
     if (newest.isEmpty()) {
       problems.add(
           RepositoryProblem.of(
-              Code.BACKUP_DAMAGED,
-              "nothing can be restored, because there is no base (full snapshot)"));
+              Code.BACKUP_DAMAGED, "nothing can be restored, because there is no full snapshot"));
     }
     newest
         .flatMap(
@@ -308,7 +307,7 @@ public record Overview(
                 losses.add(
                     RepositoryProblem.of(
                         Code.BACKUP_DAMAGED,
-                        "the newest base is gone, truncated or archived: "
+                        "the newest full snapshot is gone, truncated or archived: "
                             + catalog.repository().where(chain.folder().path() + own.base()))));
     return losses;
   }
@@ -393,7 +392,7 @@ public record Overview(
     return Optional.of(
         RepositoryProblem.of(
             Code.MEMBERS_DIFFER,
-            "the last witness of history "
+            "the last hash check of history "
                 + generation.id()
                 + " had another HashKV than what is saved"));
   }

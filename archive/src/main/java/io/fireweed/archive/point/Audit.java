@@ -136,7 +136,7 @@ public final class Audit {
         tally.damaged.addAll(run.get().ticks());
         tally.findings.add(
             where(folder, run.get().ticks().getFirst())
-                + ": this tick does not continue the newest incremental backup");
+                + ": this temporary increment does not continue the newest incremental backup");
       } catch (UnusableObject unusable) {
         for (ObjectName name : run.get().ticks()) {
           if (unusable.isAbout(name) && catalog.repository().store().exists(folder.path() + name)) {

@@ -111,7 +111,7 @@ final class FromMember extends Shortcut {
             db
                 + " equals the backups at revision "
                 + witness.to()
-                + ", so their base is not needed");
+                + ", so their full snapshot is not needed");
         return Optional.of(point);
       }
     }

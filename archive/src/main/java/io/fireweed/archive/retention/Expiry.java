@@ -393,7 +393,7 @@ public final class Expiry {
             Code.BACKUP_DAMAGED,
             "nothing was deleted, because the newest backups are damaged: "
                 + FailureText.of(damaged),
-            Advice.of("take a new base: ").run("fireweed save REPO -c FILE"));
+            Advice.of("take a new full snapshot: ").run("fireweed save REPO -c FILE"));
       }
     }
   }

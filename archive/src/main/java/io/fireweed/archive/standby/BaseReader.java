@@ -71,7 +71,8 @@ final class BaseReader implements AutoCloseable {
       throw new UnavailableException(
           Code.BACKUP_DAMAGED,
           String.valueOf(damaged.getMessage()),
-          Advice.of("the standby is of no use until the next base; see what is intact with: ")
+          Advice.of(
+                  "the standby is of no use until the next full snapshot; see what is intact with: ")
               .run("fireweed verify REPO"));
     }
     reads.remove(base);

@@ -109,7 +109,7 @@ public final class OwnTicks {
           Code.STORAGE_MISCONFIGURED,
           "cannot delete "
               + replaced.size()
-              + " ticks that an incremental backup has replaced, so no more ticks are written; other backups continue",
+              + " temporary increments that an incremental backup has replaced, so no more are written; other backups continue",
           "allow these credentials to delete tick-*, or set backup.tick: off");
     }
     if (isAt(of)) {

@@ -270,7 +270,7 @@ final class TimelineReader implements AutoCloseable {
       context
           .findings()
           .lose(
-              "a witness had other keys than "
+              "a hash check had other keys than "
                   + source.folder().told()
                   + " saved, and no other backup has those revisions: what is shown of them may be wrong");
     }

@@ -38,7 +38,7 @@ class LostHeadTest extends ModelScene {
     a.save();
     refusal(site.latest());
     loseHead();
-    assertThat(refusal(site.latest())).contains(staging.history(), "the head of machine a");
+    assertThat(refusal(site.latest())).contains(staging.history(), "the status file of machine a");
     assertThat(site.monitor().problems()).isNotEmpty();
   }
 

@@ -38,7 +38,8 @@ public final class SaveAttempt {
       snapshotReason = watchSaver.catchUp();
     }
     if (observed.continuesHead() && verifier.isDue() && !writer.isUnbroken()) {
-      writer.change(head -> head.wantingBase("segments since the last base are gone"));
+      writer.change(
+          head -> head.wantingBase("incremental backups since the last full snapshot are gone"));
     }
     if (observed.continuesHead() && snapshotReason.isEmpty()) {
       proveAndTakeBaseIfDue();

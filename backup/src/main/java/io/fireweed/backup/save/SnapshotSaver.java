@@ -223,7 +223,9 @@ final class SnapshotSaver {
         saveBase(taken, early, hashCheck, hole.isEmpty() && observed.continuesHead());
         run.tookBase(
             downloaded.examination().requireSound().status(),
-            (!observed.continuesHead() ? "a new history begins, because " : "a new base, because ")
+            (!observed.continuesHead()
+                    ? "a new history begins, because "
+                    : "a new full snapshot, because ")
                 + reason.get());
       } else {
         run.note("revisions were read from a snapshot, because " + snapshotReason.orElseThrow());
@@ -269,7 +271,7 @@ final class SnapshotSaver {
       return writer.savedUsers().areLostIn(now, writer.head());
     } catch (Fault | IOException unread) {
       // An unreadable old full snapshot must not keep a new snapshot from being saved.
-      run.noteSkipped("users and roles were not compared with the last base", unread);
+      run.noteSkipped("users and roles were not compared with the last full snapshot", unread);
       return false;
     }
   }

@@ -209,7 +209,7 @@ class ChangesVerbTest {
     agent.save().witness("equal");
     etcd.put("k", "w");
     agent.save().witness("differs");
-    assertThat(changes().requireExit(3).err()).contains("missing: a witness had other keys");
+    assertThat(changes().requireExit(3).err()).contains("missing: a hash check had other keys");
     changes("--until=rev:6").requireExit(0);
   }
 

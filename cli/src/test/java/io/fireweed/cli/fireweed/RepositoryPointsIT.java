@@ -393,7 +393,7 @@ class RepositoryPointsIT extends BackupScene {
     repo.run("expire", "", "", "--keep-last=1", "--confirm").requireExit(2);
     repo.run("expire", "", "pro", "--keep-last=1", "--confirm").requireExit(5);
     Files.delete(repo.root.resolve("prod/a/head"));
-    assertThat(repo.verify().requireExit(3).err()).contains("no head");
+    assertThat(repo.verify().requireExit(3).err()).contains("no status file");
   }
 
   @Test

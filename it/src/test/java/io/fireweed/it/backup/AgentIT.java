@@ -270,7 +270,7 @@ class AgentIT {
         site.close();
         site.start();
         agent.awaitWatching(site.client().put("a", "3"));
-        assertThat(agent.log()).doesNotContain("a new base");
+        assertThat(agent.log()).doesNotContain("a new full snapshot");
       }
       assertThat(saver.contents("@rev:2").pairs()).containsExactly("a=1");
     }

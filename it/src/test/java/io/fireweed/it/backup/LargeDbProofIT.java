@@ -146,7 +146,7 @@ class LargeDbProofIT {
     site.member(1).catchUp();
     site.member(1).stop();
     Path db = site.db(1);
-    return provenFrom(notes -> Shortcut.fromMember(db, notes), "their base is not needed");
+    return provenFrom(notes -> Shortcut.fromMember(db, notes), "their full snapshot is not needed");
   }
 
   /// @param used what the shortcut says if the point comes from it

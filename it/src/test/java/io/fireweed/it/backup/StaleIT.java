@@ -434,7 +434,7 @@ class StaleIT {
       saver.store = UnaryOperator.identity();
       assertThat(saver.backup().notes())
           .map(Advice::text)
-          .containsExactly("a new base, because the recipients changed");
+          .containsExactly("a new full snapshot, because the recipients changed");
       assertThat(saver.head().alarms()).isEmpty();
 
       saver.keys = linked.withRecipient(second.recipient(), "test");
@@ -494,7 +494,7 @@ class StaleIT {
       relay.status = told -> told.toBuilder().setVersion("3.6.0").build();
       assertThat(saver.backup().notes())
           .map(Advice::text)
-          .containsExactly("a new base, because etcd changed from 3.5 to 3.6");
+          .containsExactly("a new full snapshot, because etcd changed from 3.5 to 3.6");
       assertThat(saver.backup().base()).isEmpty();
     }
   }

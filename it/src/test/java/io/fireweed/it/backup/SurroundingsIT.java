@@ -172,7 +172,7 @@ class SurroundingsIT {
         assertThat(saver.backup().notes())
             .map(Advice::text)
             .as(change)
-            .containsExactly("a new base, because users or roles changed");
+            .containsExactly("a new full snapshot, because users or roles changed");
       }
       site.client().as("root", "sesame").put("a", "1");
       assertThat(saver.backup().base()).isEmpty();

@@ -253,7 +253,8 @@ public record Pinning(
             .orElse(Duration.ZERO);
     if (left.isPositive()) {
       waits.accept(
-          "waiting for the agent's next segment, which will hold revision " + way.revision());
+          "waiting for the agent's next incremental backup, which will hold revision "
+              + way.revision());
     }
     Catalog catalog = first;
     for (Retry retry = Retry.every(LOOK).within(left); retry.again(); ) {

@@ -63,7 +63,7 @@ public final class StoreProbe {
         versions instanceof OldVersions.NotKept
             ? List.of()
             : List.of(
-                "the bucket keeps old versions, so deleted ticks and expired backups still take space and are billed; it needs a lifecycle rule that deletes noncurrent versions and expired delete markers (on Backblaze B2, daysFromHidingToDeleting), see docs/backup/storage.md#lifecycle-rules"));
+                "the bucket keeps old versions, so deleted temporary increments and expired backups still take space and are billed; it needs a lifecycle rule that deletes noncurrent versions and expired delete markers (on Backblaze B2, daysFromHidingToDeleting), see docs/backup/storage.md#lifecycle-rules"));
   }
 
   private List<Finding> tryObject(BiConsumer<String, Exception> undeleted) throws IOException {

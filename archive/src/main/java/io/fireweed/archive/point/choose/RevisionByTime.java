@@ -69,7 +69,8 @@ final class RevisionByTime {
                                     .map(ObjectName::timeOrEpoch)
                                     .min(Comparator.naturalOrder())
                                     .orElse(generation.reached())),
-                        Advice.of("older revisions may be in the first base, without a time: ")
+                        Advice.of(
+                                "older revisions may be in the first full snapshot, without a time: ")
                             .run("fireweed points REPO")));
     requireReached(revision, time);
     long nearest = nearestFrom(revision, time);

@@ -159,7 +159,7 @@ public final class Replay implements AutoCloseable {
         compactedCount = ledger.rowCount();
       }
       progress.update(
-          "reading segments",
+          "reading incremental backups",
           Math.min(name.to(), chain.revision()) - chain.base().to(),
           chain.revision() - chain.base().to(),
           Progress.Unit.REVISIONS);
@@ -212,7 +212,7 @@ public final class Replay implements AutoCloseable {
       } catch (CorruptException | NotFoundException damaged) {
         if (name.has(Witness.Verdict.DIFFERS)) {
           throw UnusableObject.disputed(
-              reached, "a witness that differed cannot be read: " + damaged.getMessage());
+              reached, "a hash check that differed cannot be read: " + damaged.getMessage());
         }
         damagedWitnesses.add(String.valueOf(damaged.getMessage()));
       } catch (RefusedException closed) {

@@ -82,7 +82,7 @@ public final class TickRows {
           run.folder().requireOwn(tick.label(), tick.where());
           if (link.isPresent() && !link.get().equals(tick.label().bytes("link-before"))) {
             throw new CorruptException(
-                tick.where() + ": this tick does not continue the tick before it");
+                tick.where() + ": this temporary increment does not continue the one before it");
           }
           rows.read(run.folder(), tick, out);
           link = Optional.of(tick.label().bytes("link"));

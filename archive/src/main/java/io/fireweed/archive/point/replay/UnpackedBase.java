@@ -47,7 +47,11 @@ public record UnpackedBase(Label label, Path file) {
     try (OpenObject object = repository.open(folderPath, name)) {
       Label label = object.label();
       Path path =
-          scratch.freshDb("base.db", label.number("bytes"), alsoBytes, "a base and its segments");
+          scratch.freshDb(
+              "base.db",
+              label.number("bytes"),
+              alsoBytes,
+              "a full snapshot and its incremental backups");
       Bytes expected = label.bytes("content");
       Bytes found;
       try (DiskFile file = scratch.disk().create(path);
@@ -138,7 +142,7 @@ public record UnpackedBase(Label label, Path file) {
                       file.write(ByteBuffer.wrap(bytes, 0, count), offset);
                       return bytes;
                     })));
-        progress.update("reading the base", at + count, size, Progress.Unit.BYTES);
+        progress.update("reading the full snapshot", at + count, size, Progress.Unit.BYTES);
       }
       for (Piece piece : pieces) {
         byte[] _ = piece.await();

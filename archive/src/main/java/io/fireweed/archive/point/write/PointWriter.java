@@ -265,7 +265,7 @@ public record PointWriter(
       warnings.add(
           "users, roles and members are those of revision "
               + chain.base().to()
-              + ": no earlier base leads here");
+              + ": no earlier full snapshot leads here");
     }
     made.small().guessedLeases().entrySet().stream()
         .gather(Gatherers.windowFixed(LEASES_A_LINE))

@@ -75,7 +75,7 @@ public final class HeadCheck {
     Optional<Head> head =
         job.repository().findLabel(job.machinePath() + Head.NAME, Head.NAME).map(Head::of);
     if (head.isEmpty()) {
-      return Optional.of("no head is there to compare it with");
+      return Optional.of("no status file is there to compare it with");
     }
     try (EtcdClient client = EtcdClient.open(job.cluster().client())) {
       for (Iterator<Endpoint> endpoints = client.endpoints().iterator(); ; ) {

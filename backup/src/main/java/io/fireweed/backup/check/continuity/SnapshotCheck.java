@@ -103,7 +103,7 @@ public final class SnapshotCheck {
   private void noteUnchecked(String cause) {
     unchecked.add(
         Advice.of(
-                "the cluster has changed users or roles since the last base, and they were not compared with it: %s. If members were put back from copies, look at: "
+                "the cluster has changed users or roles since the last full snapshot, and they were not compared with it: %s. If members were put back from copies, look at: "
                     .formatted(cause))
             .run("etcdctl user list")
             .text());

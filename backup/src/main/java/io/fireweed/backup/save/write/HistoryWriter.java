@@ -74,7 +74,7 @@ public final class HistoryWriter {
   private static final long SEGMENT_BYTES = 64L << 20;
   private static final String ADOPTED = "adopted";
   private static final String CLONE =
-      "the head in the store is of another history; a clone of this machine may have its id";
+      "the status file in the store is of another history; a clone of this machine may have its id";
 
   private final Repository repository;
   private final OwnTicks ticks;
@@ -222,7 +222,7 @@ public final class HistoryWriter {
         return isSetBack;
       }
       if (!ShortListing.isEmpty(store, path)) {
-        head = Optional.of(one.wantingBase("objects that the head names are gone"));
+        head = Optional.of(one.wantingBase("objects that the status file names are gone"));
         return isSetBack;
       }
       notes.accept("history " + one.history() + " is gone from the repository");
@@ -716,7 +716,7 @@ public final class HistoryWriter {
       Room.require(
           workspace.scratch(),
           SEGMENT_BYTES,
-          "segments that wait for their base",
+          "incremental backups that wait for their full snapshot",
           "free some, or name another disk as backup.work-dir");
       waitingSegments
           .get()

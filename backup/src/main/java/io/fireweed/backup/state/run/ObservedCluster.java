@@ -279,7 +279,7 @@ public final class ObservedCluster {
           && !run.hasTakenSnapshot()
           && continuity.compareHashWithLedger(head, run.workspace()) == Agreement.DIFFERENT;
     } catch (MemberFailure slow) {
-      run.noteSkipped("the keys were not compared before the next witness", slow);
+      run.noteSkipped("the keys were not compared before the next hash check", slow);
       return false;
     }
   }

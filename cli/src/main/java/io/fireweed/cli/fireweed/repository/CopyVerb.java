@@ -79,7 +79,9 @@ public final class CopyVerb {
         DETAILS,
         List.of(
             Configuration.flag(),
-            Flag.onOff(EVERYTHING, "make a repository that machines can use, with all ticks"),
+            Flag.onOff(
+                EVERYTHING,
+                "make a repository that machines can use, with all temporary increments"),
             Flag.string(
                 BEFORE,
                 "",

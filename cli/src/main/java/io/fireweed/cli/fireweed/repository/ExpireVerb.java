@@ -62,7 +62,7 @@ public final class ExpireVerb {
                         0,
                         "keep this many "
                             + (rule.equals("last") ? "of the newest" : rule)
-                            + " bases"));
+                            + " full snapshots"));
     Stream<Flag> others =
         Stream.of(
             Flag.strings("history", "", "remove the whole history of this `id`"),

@@ -58,7 +58,7 @@ final class RepositoryVerification {
   private static void warn(RepositoryAudit audit, PrintStream err) {
     for (String place : audit.lostHeads()) {
       err.println(
-          "warning: no head at "
+          "warning: no status file at "
               + place
               + ", so a loss of that machine's newest objects might not show");
     }

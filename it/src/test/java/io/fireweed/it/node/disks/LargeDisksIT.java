@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 /// A large base is not read where a disk has its keys, and the db is the same as from the store.
 @Slow
 class LargeDisksIT extends Scenarios {
-  private static final String SPARED = "so their base is not needed";
+  private static final String SPARED = "so their full snapshot is not needed";
 
   /// Leaves a base of over 32 MiB, a lease, segments after it, and writes that no backup has.
   private long beginLarge() {

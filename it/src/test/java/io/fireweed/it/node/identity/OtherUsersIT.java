@@ -272,6 +272,7 @@ class OtherUsersIT extends Scenarios {
     }
 
     m1.node("wait").ends(0, "warning", "users or roles", "not compared");
-    m1.fireweed("backup").ends(0, "not compared with the last base", "a new base");
+    m1.fireweed("backup")
+        .ends(0, "not compared with the last full snapshot", "a new full snapshot");
   }
 }
