@@ -82,7 +82,7 @@ final class BackupRunner implements SlowStoreWork {
   /// A run makes enough attempts to try each of five members, and once more after an election.
   private static final int MAX_ATTEMPTS = 6;
 
-  /// After a run has been trying for this long, it tries only members that it has not tried yet.
+  /// After a run has been trying for this long, it fails once every voter has been tried.
   private static final Duration PATIENCE = Duration.ofSeconds(20);
 
   private static final Duration PAUSE = Duration.ofMillis(500);
@@ -169,8 +169,10 @@ final class BackupRunner implements SlowStoreWork {
   }
 
   /// Makes a reduced backup run, which saves only the revisions that a watch delivers after the
-  /// given head, and a hash check if one is due. The run does not load the head from the store.
+  /// given head. The run does not load the head from the store.
   ///
+  /// @param haste when replaced ticks are deleted. `AT_ONCE` also skips a hash check that is due; a
+  ///     check that the scan budget of a large db limits is always skipped
   /// @return false if a watch is not enough, because a snapshot or a new history is needed
   boolean carryOutWatchOnly(Head from, OwnTicks.Haste haste) throws IOException {
     run.writer().continueFrom(from);
@@ -228,7 +230,7 @@ final class BackupRunner implements SlowStoreWork {
   }
 
   /// Lists this machine's ticks in the store. Only agents write ticks, so the listing is skipped
-  /// unless an agent has left its mark in the work directory.
+  /// unless the work directory says that an agent may have left some.
   private void listOwnTicks() throws IOException {
     if (run.writer().findHead().isPresent()
         && run.workspace()
@@ -321,7 +323,7 @@ final class BackupRunner implements SlowStoreWork {
 
   /// Saves the cluster from one member, and then checks the other members.
   ///
-  /// @param earlier the head as it was before this attempt
+  /// @param earlier the head from before the run's first attempt
   private void checkSaveAndProve(ObservedCluster observed, Optional<Head> earlier)
       throws IOException {
     try {
@@ -351,8 +353,8 @@ final class BackupRunner implements SlowStoreWork {
   }
 
   /// Begins a new history if another cluster was found under the same name, so that the history's
-  /// record names the conflict permanently. An alarm would end with the split, while the other
-  /// cluster's backups stay.
+  /// record names the conflict permanently. An alarm would end when the other cluster stops,
+  /// although its backups stay.
   private void recordOtherCluster(Optional<String> cause) throws IOException {
     if (cause.isPresent()) {
       Optional<Head> before = run.writer().findHead();
@@ -389,8 +391,8 @@ final class BackupRunner implements SlowStoreWork {
         sweep(OwnTicks.Haste.AT_THE_NEXT_SWEEP);
       }
     } catch (MemberFailure | Fault | IOException failure) {
-      // The long upload or deletion is still worth finishing. If this failure persists, the next
-      // backup run reports it.
+      // A failure to save new revisions must not abort the long upload or deletion that is under
+      // way. If the failure persists, the next backup run fails with it.
       connections.retireAll();
       run.note(
           "while the store was busy, new revisions were not saved: " + FailureText.of(failure));
@@ -459,8 +461,8 @@ final class BackupRunner implements SlowStoreWork {
     try {
       run.job().requireMounted();
       run.writer().publish(stored.substring(0, Math.min(stored.length(), MAX_FAILURE_LENGTH)));
-      // Stored objects are renewed even after a failed run, because the bucket's lifecycle rules
-      // keep expiring them.
+      // Long-lived records in the repository are rewritten even after a failed run, because a
+      // bucket's lifecycle rules would otherwise delete them by their age.
       run.writer().findHead().ifPresent(this::renewObjects);
     } catch (Fault | IOException also) {
       failure.addSuppressed(also);
@@ -546,8 +548,8 @@ final class BackupRunner implements SlowStoreWork {
     }
   }
 
-  /// Deletes the expired backups of retired machines. This machine's credentials may not allow that
-  /// in another machine's folder, so a failure causes only a note.
+  /// Deletes the expired backups of machines that no longer back up. This machine's credentials may
+  /// not allow that in another machine's folder, so a failure causes only a note.
   private void expireRetired(Expiry expiry, Retirement retirement, Keep keep) throws IOException {
     for (Folder folder : retirement.folders()) {
       String subject = "keep, for the retired " + folder.told();

@@ -72,8 +72,8 @@ public final class ContinuousCapture implements AutoCloseable {
   private long spooledNanos;
   private boolean hasTakenSnapshot;
 
-  /// The upload lease that decides which agent writes ticks, with the id of the history for which
-  /// the lease is valid.
+  /// The upload lease, a file in the store that decides which agent writes ticks, with the id of
+  /// the history for which the lease is valid.
   private Map.Entry<String, TickClaim> claim;
 
   /// The time up to which the last backup has saved all writes, and the same moment as a
@@ -204,8 +204,8 @@ public final class ContinuousCapture implements AutoCloseable {
     Optional<Head> last =
         findLastHead().filter(one -> !Continuity.isOfEmptyCluster(one) || one.rivals().isEmpty());
     if (store != Store.SPOOLING) {
-      // The spool's ticks are listed anew, because copies may have been added while the store hung.
-      // Segments will replace those copies.
+      // The spool's ticks are listed anew, because `copyToSpool` may have added some while the
+      // store hung. They must be known in order to be deleted once segments replace them.
       session.spooledTicks().forget();
     }
     store = hasRoomInSpool() && last.isPresent() ? Store.SPOOLING : Store.AWAY;
@@ -247,7 +247,8 @@ public final class ContinuousCapture implements AutoCloseable {
   /// Deletes the copies that [#copyToSpool] made in the spool, once the store has their revisions.
   public void settleCopies() throws IOException {
     // The stored revision is read before the watch is looked up. In the other order, the revision
-    // could belong to a newer watch that began after a gap, and needed copies would be deleted.
+    // could belong to a newer watch that began after a gap, and the spool's copies of the revisions
+    // before the gap would be deleted.
     long stored = standing().revision();
     if (agentState
         .spares()
@@ -290,7 +291,8 @@ public final class ContinuousCapture implements AutoCloseable {
 
   /// Stores the revisions since the last tick as a new tick. Nothing is stored if another agent
   /// holds the upload lease, or if the settings allow all new writes to wait for the next backup
-  /// run.
+  /// run. Neither exception applies to the spool, or to revisions that no agent has stored when the
+  /// watch ends.
   public void tick() throws IOException {
     ticking.lock();
     try {
@@ -321,9 +323,9 @@ public final class ContinuousCapture implements AutoCloseable {
     TickClaim.Cluster cluster = claimed -> feed.lacks(claimed, job.repository().keys());
     long clusterId = anchor.head().clusterId();
     long seen = anchor.journal().newest();
-    // When the process or its watch ends, unstored revisions are written even without the upload
-    // lease. The lease holder's member may have died first, and a recovery does not wait for the
-    // lease to expire.
+    // When the process or its watch ends, unstored revisions are written even if another agent is
+    // in charge of the ticks. That agent's member may have died first, and a recovery does not wait
+    // for this agent to take over.
     boolean isUrgent = isLast || (!feed.isAlive() && seen > current.claimed());
     try {
       long stored = writer.reached(anchor).revision();
@@ -384,8 +386,8 @@ public final class ContinuousCapture implements AutoCloseable {
     }
   }
 
-  /// Stores a last tick, even if another agent holds the upload lease, and gives up this agent's
-  /// lease. The thread that writes ticks calls this before it ends.
+  /// Stores a last tick, even if another agent is in charge of the ticks, and lets other agents
+  /// take over at once. The thread that writes ticks calls this before it ends.
   public void tickForTheLastTime() throws IOException {
     ticking.lock();
     try {

@@ -12,25 +12,27 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Where one machine's backup stands. Immutable: each step of a run makes the next one.
+/// A machine's status file: how far its backups reach, what it last saw of the cluster, and which
+/// alarms it has raised. A head is immutable, so each change returns a copy.
 public final class Head {
-  /// File name and kind.
+  /// The name of a head's file, and the object kind in its [Label].
   public static final String NAME = "head";
 
-  /// The note with an endpoint of the cluster, and after a blank the name of its member.
+  /// The key of the [#notes] that each hold an endpoint, a space and its member's name.
   public static final String ENDPOINT = "endpoint";
 
-  /// The note with the name of the member that last ran on its machine.
+  /// The key of the [#notes] with the name of the member that last ran on the head's machine.
   public static final String MEMBER = "member";
 
-  /// The note with the id, in hex, of the member on a machine whose settings name no member.
+  /// The key of the [#notes] with the local member's hexadecimal id, on a machine whose settings
+  /// name no member.
   public static final String MEMBER_ID = "member-id";
 
-  /// The note with the name of each voter.
+  /// The key of the [#notes] that each hold the name of a voter.
   public static final String VOTER = "voter";
 
-  /// The note with a time in milliseconds and, after a blank, the address of a member that was
-  /// removed in the ordinary way. A new history of the machine inherits it.
+  /// The key of the [#notes] about members that were properly removed. Each holds a time in
+  /// milliseconds, a space and the member's address. The machine's next history inherits them.
   public static final String REMOVED_ADDRESS = "removed-address";
 
   private static final Duration LAG_MEMORY = Duration.ofDays(1);
@@ -41,7 +43,7 @@ public final class Head {
     this.label = label;
   }
 
-  /// {@return the head that a label is; refuses one that lacks what readers need}
+  /// Reads a head from its stored fields, and throws if a field that all readers need is missing.
   public static Head of(Label label) {
     Head head = new Head(label);
     List<Object> _ =
@@ -55,7 +57,7 @@ public final class Head {
     return head;
   }
 
-  /// {@return the head of a new history, which is whole after [#after] its first base}
+  /// {@return the head of a new history} It is incomplete until [#after] has added the first base.
   public static Head begin(String history, long clusterId) {
     Label label = Label.of(NAME).with("history", history).with("cluster-id", clusterId);
     for (String field :
@@ -74,7 +76,7 @@ public final class Head {
     return new Head(label);
   }
 
-  /// {@return this head after a base or segment was stored}
+  /// {@return a copy whose backups end with a newly stored base or segment}
   public Head after(ObjectName name, Label stored) {
     Label next =
         Position.of(stored)
@@ -94,12 +96,13 @@ public final class Head {
         : new Head(next.withAll("source", List.of())).withBase(name, stored);
   }
 
-  /// {@return this head with the tips of revisions that its history has saved}
+  /// {@return a copy with the digests of more saved revisions added to its [#tips]}
   public Head withTips(Tips saved) {
     return new Head(label.withAll("tips", tips().plus(saved).lines()));
   }
 
-  /// {@return the lines that stand for the keys which its history wrote last}
+  /// {@return the encoded digests of the last saved writes, by which a cluster can be compared with
+  /// encrypted backups without decrypting them}
   public List<String> lastWrites() {
     return label.all("written");
   }
@@ -108,7 +111,8 @@ public final class Head {
     return new Head(label.withAll("written", lines));
   }
 
-  /// {@return this head on a base from which its newest segments go on}
+  /// {@return a copy with a new base, and the same last saved revision} The hash checks since the
+  /// old base are forgotten, and so is any request for a base.
   public Head withBase(ObjectName name, Label stored) {
     return new Head(
         label
@@ -126,7 +130,8 @@ public final class Head {
             .withAll("base-wanted", List.of()));
   }
 
-  /// {@return this head with what the cluster has reported, saved or not}
+  /// {@return a copy with the revision, raft index and users that the cluster has reported, whether
+  /// or not they are saved yet}
   public Head seeing(long revision, long appliedIndex, String accounts) {
     return new Head(
         label
@@ -135,7 +140,8 @@ public final class Head {
             .with("accounts-seen", accounts));
   }
 
-  /// {@return this head with what an earlier one had seen}
+  /// Undoes [#seeing]: returns a copy with the cluster's revision, raft index and users as an
+  /// earlier head recorded them.
   public Head unseeing(Head earlier) {
     return new Head(
         label
@@ -144,9 +150,9 @@ public final class Head {
             .with("accounts-seen", earlier.accountsSeen()));
   }
 
-  /// {@return this head when all is saved that the cluster had at `read`}
+  /// {@return a copy which records that all writes up to the time `read` are saved}
   ///
-  /// Until now a loss of the cluster would have lost what came after the run before: the lag.
+  /// The time from the previous run's read until `now` counts towards the [#lag].
   public Head reaching(Instant read, Instant now, Duration every) {
     long lagMillis = label.number("reached") == 0 ? 0 : Duration.between(reached(), now).toMillis();
     boolean counts =
@@ -172,23 +178,26 @@ public final class Head {
             : next);
   }
 
-  /// A proof is not among the [#named] objects, whose names earlier releases must be able to read.
+  /// Records a proof, which is a hash check by the hash that a member stored while compacting. It
+  /// is kept out of [#named], because earlier releases cannot parse a proof's name.
   public Head withProof(ObjectName name, Instant now) {
     return new Head(
         label.with("proof", name.text()).with("proof-time", now).with("agreed", name.to()));
   }
 
-  /// {@return the newest proof since its base}
+  /// {@return the newest hash check by a member's compaction hash, if it confirms a revision after
+  /// the base}
   public Optional<ObjectName> findProof() {
     return label.find("proof").flatMap(ObjectName::parse).filter(name -> name.to() > base().to());
   }
 
-  /// {@return when the newest proof was stored, or else the base}
+  /// {@return when the hash check of [#findProof] was stored; without one, the time of the base}
   public Instant lastProofOrBase() {
     return findProof().isPresent() ? label.time("proof-time") : base().timeOrEpoch();
   }
 
-  /// {@return the newest compaction that a run on a large db has dealt with; 0 if there is none}
+  /// {@return the cluster's compact revision when a run last looked for compaction hashes; 0 if no
+  /// run has} Runs do that only on a large db.
   public long seenCompaction() {
     return label.find("compaction").isPresent() ? label.number("compaction") : 0;
   }
@@ -197,7 +206,7 @@ public final class Head {
     return new Head(label.with("compaction", revision));
   }
 
-  /// {@return the members whose hash differed when it was last compared}
+  /// {@return the ids of the members whose hash differed at the last hash check}
   public Set<Long> dissenters() {
     return numbers("dissenter");
   }
@@ -207,7 +216,8 @@ public final class Head {
         label.withAll("dissenter", members.stream().map(Long::toUnsignedString).toList()));
   }
 
-  /// {@return the revision of the last witness that agreed, if a later one has differed}
+  /// {@return the revision of the last hash check that matched, if the newest witness records a
+  /// mismatch}
   public Optional<Long> findAgreedBeforeDissent() {
     return label
         .find("agreed")
@@ -215,8 +225,8 @@ public final class Head {
         .map(_ -> label.number("agreed"));
   }
 
-  /// {@return an object beyond this head, which its folder got while its work directory stood
-  /// still}
+  /// {@return a stored base or segment of this history that is newer than this head} A run finds
+  /// such an object after its work directory was rolled back.
   public Optional<ObjectName> findPassedBy() {
     return label.find("passed-by").map(_ -> label.name("passed-by"));
   }
@@ -233,7 +243,7 @@ public final class Head {
     return new Head(label.with("base-tried", time));
   }
 
-  /// {@return this head with a reason for a new base, which stays until one is stored}
+  /// {@return a copy that requests a new base} The request lasts until a base is stored.
   public Head wantingBase(String reason) {
     return new Head(label.with("base-wanted", reason));
   }
@@ -245,7 +255,9 @@ public final class Head {
             .with("fingerprint-compact", print.compactRevision()));
   }
 
-  /// @param failure why the run failed; empty if it did not
+  /// {@return the fields to store for this head}
+  ///
+  /// @param failure why the backup run failed; empty if it did not
   public Label label(Instant now, String failure) {
     return label
         .with("time", now)
@@ -268,7 +280,8 @@ public final class Head {
     return Position.of(label);
   }
 
-  /// {@return those of its last revisions, and that of its own whichever release saved it}
+  /// {@return short digests of the rows of the last saved revisions} The newest digest comes from
+  /// the [#position], because earlier releases do not update the stored list.
   public Tips tips() {
     Tips noted = Tips.parse(label.all("tips"));
     return label.find("to").isPresent() ? noted.plus(Tips.of(position())) : noted;
@@ -286,7 +299,8 @@ public final class Head {
     return label.name("base");
   }
 
-  /// {@return its base, its newest segment, and the newest witness since that base}
+  /// {@return the objects that this head refers to: the newest base, the last segment after it, and
+  /// the newest witness since that base}
   public List<ObjectName> named() {
     return Stream.concat(
             Stream.of(base(), newest()),
@@ -299,12 +313,12 @@ public final class Head {
     return label.number("base-member");
   }
 
-  /// {@return the members that gave the segments since the base}
+  /// {@return the ids of the members from which the segments since the base were read}
   public Set<Long> sources() {
     return numbers("source");
   }
 
-  /// {@return this head with one more of its [#sources]}
+  /// {@return a copy with a member added to its [#sources]}
   public Head withSource(long member) {
     return new Head(
         label.withAll(
@@ -320,24 +334,28 @@ public final class Head {
         .collect(Collectors.toSet());
   }
 
-  /// {@return what stands for the users and roles in the base}
+  /// {@return a text that identifies the state of etcd's users and roles in the base} It normally
+  /// holds the auth revision, or with etcd 3.4 a digest of the users and roles.
   public String accounts() {
     return label.text("accounts");
   }
 
-  /// {@return the same for those that the cluster had at the last run}
+  /// {@return the state of the users and roles at the last backup run, in the form of [#accounts]}
   public String accountsSeen() {
     return label.text("accounts-seen");
   }
 
-  /// {@return the same for those that the newest object knows of}
+  /// {@return the state of the users and roles that the newest base or segment records, in the form
+  /// of [#accounts]}
   public String accountsSaved() {
     return label.find("accounts-saved").orElseGet(this::accounts);
   }
 
-  /// {@return a digest of the users and roles in the base, where [#accounts] only counts changes}
+  /// {@return a digest of the users and roles in the base, if [#accounts] holds only an auth
+  /// revision}
   ///
-  /// It is noted with those, since an earlier release takes a base and leaves this as it is.
+  /// The digest is valid only for the auth revision stored with it, because an earlier release does
+  /// not update it when it takes a base.
   public Optional<String> findRoster() {
     return findAfter("roster", accounts() + " ");
   }
@@ -353,7 +371,8 @@ public final class Head {
     return BaseUsers.find(label);
   }
 
-  /// {@return the auth revision by the metrics of etcd 3.4, if only that shows a change}
+  /// {@return the auth revision from the metrics of etcd 3.4} It is recorded only if it has risen
+  /// since the base while the lists of users and roles look the same, as after a new password.
   public Optional<Long> findCountedAuthRevision() {
     return label
         .find("accounts-seen")
@@ -361,7 +380,7 @@ public final class Head {
         .map(seen -> Long.parseLong(seen.substring(seen.lastIndexOf(':') + 1)));
   }
 
-  /// {@return the highest auth revision that its cluster is known to have reached}
+  /// {@return the highest auth revision that the cluster is known to have reached}
   public Optional<Long> findKnownAuthRevision() {
     return Stream.concat(
             findAuthRevision().stream(),
@@ -369,11 +388,13 @@ public final class Head {
         .max(Long::compare);
   }
 
-  /// {@return whether it has seen changes of users or roles after another head of its cluster}
+  /// {@return whether this head has seen later changes of users or roles than another head of the
+  /// same cluster}
   public boolean hasLaterUsersThan(Head other) {
     Optional<Integer> order =
         findKnownAuthRevision().flatMap(own -> other.findKnownAuthRevision().map(own::compareTo));
-    // `auth enable` raises no revision, and etcd 3.4 tells that only in the next base.
+    // Equal auth revisions do not rule out a change: `auth enable` does not raise the auth
+    // revision, and with etcd 3.4 a higher one shows only in the next base.
     boolean differs =
         !accountsSeen().equals(other.accountsSeen())
             && (order.isEmpty()
@@ -383,7 +404,8 @@ public final class Head {
         && (order.orElse(0) == 0 ? differs : order.orElseThrow() > 0);
   }
 
-  /// {@return what stands for the recipients of the base and all after it}
+  /// {@return a digest of the public keys to which the base and all later backups are encrypted, or
+  /// `mixed` if the keys have changed since the base}
   public Optional<String> findRecipients() {
     return label.find("recipients");
   }
@@ -392,12 +414,13 @@ public final class Head {
     return new Head(label.with("recipients", digest));
   }
 
-  /// {@return the release of etcd that the cluster had at the base}
+  /// {@return the oldest etcd release among the members when the base was taken, such as `3.5`}
   public Optional<String> findRelease() {
     return label.find("release");
   }
 
-  /// How full the member's db was at the head's revision.
+  /// The used size and compact revision of the member's db at the last backup. The next run
+  /// estimates the size of the unsaved changes from them.
   public record Fill(long usedBytes, long compactRevision) {}
 
   public Optional<Fill> findFill() {
@@ -411,17 +434,20 @@ public final class Head {
         label.with("fill", fill.usedBytes()).with("fill-compact", fill.compactRevision()));
   }
 
-  /// {@return the histories that the cluster contradicts, and that no restore has left behind}
+  /// {@return the ids of the histories that the cluster contradicts, and that no restore has
+  /// replaced}
   public List<String> rivals() {
     return label.all("rival");
   }
 
-  /// {@return whether no restore that only another repository knows of can explain its rivals}
+  /// {@return whether the cluster contradicts a history for certain} Other [#rivals] may be
+  /// explained by a restore that only the other configured repository has recorded.
   public boolean hasCertainRivals() {
     return !label.all("certain-rival").isEmpty();
   }
 
-  /// @param histories those of its rivals that no such restore can explain
+  /// @param histories the contradicted histories that no restore from another repository can
+  ///     explain
   public Head withCertainRivals(List<String> histories) {
     return new Head(label.withAll("certain-rival", histories));
   }
@@ -430,7 +456,7 @@ public final class Head {
     return new Head(label.withAll("rival", histories));
   }
 
-  /// {@return the members that were found to disagree with the saved one}
+  /// {@return the ids of the members on the side of a split cluster that is not backed up}
   public Set<Long> apart() {
     return numbers("apart");
   }
@@ -439,7 +465,8 @@ public final class Head {
     return new Head(label.withAll("apart", members.stream().map(Long::toUnsignedString).toList()));
   }
 
-  /// {@return the members of the saved side, while any are [#apart]}
+  /// {@return the ids of the members on the side of a split cluster that is backed up; none unless
+  /// some members are [#apart]}
   public Set<Long> side() {
     return numbers("side");
   }
@@ -448,12 +475,14 @@ public final class Head {
     return new Head(label.withAll("side", members.stream().map(Long::toUnsignedString).toList()));
   }
 
-  /// {@return whether its last run found members that disagree, or missed one that did}
+  /// {@return whether the alarm of a split cluster is raised: members disagree, or a member that
+  /// disagreed has not answered since}
   public boolean isSplit() {
     return has(Alarm.Kind.SPLIT);
   }
 
-  /// {@return whether another head has its cluster id, and is not known to contradict it}
+  /// {@return whether another head has the same cluster id, and this head records no conflict with
+  /// its history}
   public boolean mayShareClusterWith(Head other) {
     return other.clusterId() == clusterId() && !rivals().contains(other.history());
   }
@@ -472,8 +501,8 @@ public final class Head {
     return addresses;
   }
 
-  /// {@return those of its [#addresses] that its last run has listed} After a clock was set back,
-  /// earlier ones too.
+  /// {@return the client URLs in the member list of the last backup run} After the clock was set
+  /// back, former URLs may be included.
   public List<String> listedAddresses() {
     Map<String, Instant> all = addresses();
     Instant listed =
@@ -510,12 +539,14 @@ public final class Head {
     return label.number("index");
   }
 
-  /// {@return whether surroundings with that digest are saved}
+  /// {@return whether the leases, members and etcd alarms that were saved last have the given
+  /// digest}
   public boolean hasSurroundings(Bytes digest) {
     return label.all("surroundings").contains(digest.toHex());
   }
 
-  /// A keyed digest of HashKV at the head's revision. Two are comparable at one compact revision.
+  /// A keyed digest of HashKV at the head's revision. Two fingerprints can be compared only if they
+  /// have the same compact revision.
   public record Fingerprint(long compactRevision, Bytes digest) {
     public static Fingerprint of(Keys keys, long compactRevision, int hash) {
       return new Fingerprint(
@@ -533,9 +564,11 @@ public final class Head {
         .map(_ -> new Fingerprint(label.number("fingerprint-compact"), label.bytes("fingerprint")));
   }
 
-  /// {@return a digest of the keys and values at its revision, which two members have confirmed}
+  /// {@return a digest of the live keys and values at the last saved revision, if the members'
+  /// HashKV has confirmed them}
   ///
-  /// It is noted with that revision, since an earlier release moves a head on and leaves it.
+  /// The digest is valid only for the revision stored with it, because an earlier release advances
+  /// a head without updating it.
   public Optional<String> findLiving() {
     return findAfter("living", revision() + " ");
   }
@@ -549,7 +582,7 @@ public final class Head {
     return label.time("reached");
   }
 
-  /// {@return when its machine last ran, with success or without}
+  /// {@return when a backup run last wrote this head, even if that run failed}
   public Instant written() {
     return label.find("time").isPresent() ? label.time("time") : reached();
   }
@@ -570,7 +603,7 @@ public final class Head {
     return label.all("alarm").stream().map(line -> Alarm.parse(line).explainedBy(this)).toList();
   }
 
-  /// {@return this head with these alarms in place of all of their kind}
+  /// {@return a copy in which the given alarms replace all alarms of the same kind}
   public Head withAlarms(Alarm.Kind kind, List<String> texts) {
     return new Head(
         label.withAll(
@@ -582,7 +615,8 @@ public final class Head {
                 .toList()));
   }
 
-  /// {@return this head with the alarms about a base that is needed, and the time of the first}
+  /// {@return a copy with the given alarms that a new base is needed} The copy also records since
+  /// when such alarms have been raised without a break.
   public Head needingBase(List<String> alarms, Instant now) {
     Instant since = findBaseNeededSince().orElse(now);
     Label next = withAlarms(Alarm.Kind.STALE, alarms).label;
@@ -599,7 +633,8 @@ public final class Head {
         .map(_ -> label.time("stale-since"));
   }
 
-  /// {@return what a run has noted of its machine, for a recovery}
+  /// {@return the values that backup runs have recorded under a key such as [#VOTER], for
+  /// recoveries and monitoring}
   public List<String> notes(String about) {
     return label.all("own-" + about);
   }
@@ -608,7 +643,9 @@ public final class Head {
     return new Head(label.withAll("own-" + about, values));
   }
 
-  /// {@return the histories that had begun when a run read from this cluster, whatever their times}
+  /// {@return the histories of restored clusters that were to replace this cluster, and that had
+  /// already begun when a run found this cluster still serving} The list holds even if clocks are
+  /// wrong.
   public List<String> beside() {
     return label.all("beside");
   }
@@ -617,7 +654,8 @@ public final class Head {
     return new Head(label.withAll("beside", histories));
   }
 
-  /// {@return whether its cluster has asked for a login since the last run that succeeded}
+  /// {@return whether a backup run has failed for lack of an etcd login, and no run has succeeded
+  /// since}
   public boolean isLockedOut() {
     return label.find("locked-out").equals(label.find("reached"));
   }
@@ -626,7 +664,7 @@ public final class Head {
     return new Head(label.with("locked-out", label.text("reached")));
   }
 
-  /// {@return whether authentication is known to be off in its base}
+  /// {@return whether authentication is known to be off in the newest base}
   public boolean hasOpenBase() {
     return label.find("open-base").equals(label.find("base"))
         || accounts().endsWith(":off")
@@ -637,7 +675,7 @@ public final class Head {
     return new Head(label.with("open-base", label.text("base")));
   }
 
-  /// {@return the last raft term in which a run saw a leader; 0 if not told}
+  /// {@return the last raft term in which a run saw a leader; 0 if none is recorded}
   public long term() {
     return label.find("term").isPresent() ? label.number("term") : 0;
   }
@@ -650,12 +688,13 @@ public final class Head {
     return label.find("failure");
   }
 
-  /// {@return how often the settings say that a run begins}
+  /// {@return the configured interval between backup runs}
   public Duration every() {
     return Duration.ofMillis(label.number("every"));
   }
 
-  /// {@return how often an agent stores ticks between its runs, if the last run was one of these}
+  /// {@return the interval between ticks; empty unless an agent that stores ticks made the last
+  /// run}
   public Optional<Duration> findTick() {
     return label
         .find("tick")
@@ -674,18 +713,20 @@ public final class Head {
     return Duration.ofMillis(label.number("run"));
   }
 
-  /// {@return the largest lag of up to a day}
+  /// {@return the longest recent time for which a write could wait until a backup run had saved it}
+  /// A maximum is kept for a day.
   public Duration lag() {
     return Duration.ofMillis(label.number("lag"));
   }
 
-  /// {@return the auth revision that the last run saw, where etcd tells it}
+  /// {@return the auth revision that the last run saw, if etcd answered AuthStatus, as 3.5 and
+  /// later do}
   public Optional<Long> findAuthRevision() {
     return findAuthRevision(accountsSeen());
   }
 
-  /// {@return whether two texts for users and roles can be compared} Releases differ in them, and a
-  /// base from a surviving disk has only a word.
+  /// {@return whether two texts of the kind that [#accounts] returns can be compared} Their form
+  /// depends on the etcd release, and a base from a member's disk has only a placeholder.
   public static boolean isOfOneForm(String accounts, String other) {
     return accounts.split(":", 2)[0].equals(other.split(":", 2)[0]);
   }

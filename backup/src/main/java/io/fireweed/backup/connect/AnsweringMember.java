@@ -89,8 +89,8 @@ public record AnsweringMember(EtcdClient client, Endpoint endpoint, StatusRespon
     }
   }
 
-  /// Converts a failed call into a refusal if every member would fail alike, and otherwise into a
-  /// [MemberFailure].
+  /// Converts a failed call into a refusal if the login is at fault or the endpoint is a proxy, and
+  /// otherwise into a [MemberFailure].
   ///
   /// It matches etcd's error texts, because a cancelled watch gives its reason only as text.
   public static RuntimeException translated(Fault fault) {

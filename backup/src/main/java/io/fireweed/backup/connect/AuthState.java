@@ -38,7 +38,7 @@ public final class AuthState {
   /// role costs a call that goes through the raft log.
   private static final int MAX_DETAILED = 16;
 
-  /// Finds the status file of the last backup under this cluster's name.
+  /// Finds the head of the last backup under this cluster's name.
   public interface LastHead {
     Optional<Head> find() throws IOException;
   }
@@ -147,8 +147,8 @@ public final class AuthState {
             member.ask(Rpc.AUTH_STATUS, AuthStatusRequest.getDefaultInstance()).getAuthRevision());
   }
 
-  /// {@return the auth revision from the member's metrics, for a cluster that cannot be asked for
-  /// AuthStatus}
+  /// {@return the auth revision from the member's metrics, if the cluster may have members of etcd
+  /// 3.4, which lacks AuthStatus}
   public static Optional<Long> findRevisionInMetrics(
       String accounts, LiveCluster cluster, AnsweringMember member) {
     return isFromLists(accounts)

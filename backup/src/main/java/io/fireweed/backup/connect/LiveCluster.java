@@ -48,8 +48,8 @@ import java.util.stream.Stream;
 /// The members that answer at the configured endpoints or at their advertised URLs. Proxies are
 /// left out.
 public final class LiveCluster {
-  /// Once one member has answered, each further answer is awaited for at most this long, so that a
-  /// frozen member cannot hold up the backup.
+  /// Once one member has answered, each further member's status is awaited for at most this long,
+  /// so that a frozen member cannot hold up the backup.
   private static final Duration STRAGGLER_LIMIT = Duration.ofSeconds(3);
 
   /// Matches the hosts that mean this machine: a loopback address, or the path of a Unix socket.

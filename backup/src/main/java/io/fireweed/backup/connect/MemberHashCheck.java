@@ -16,7 +16,9 @@ import java.util.function.Function;
 public record MemberHashCheck(
     Witness witness, Witness.Verdict verdict, List<AnsweringMember> dissenters) {
   /// Compares the members' hashes with the saved rows, one member after another. The check ends
-  /// when a member agrees that supplied none of the rows, or when any two members agree.
+  /// when the rows match the hash of a member that supplied none of them, or the hashes of any two
+  /// members. It also ends, undecided, at a hash that cannot be compared, unless another has
+  /// differed.
   ///
   /// @param sources the members that supplied segments; alone, such a member would confirm even its
   ///     own damage

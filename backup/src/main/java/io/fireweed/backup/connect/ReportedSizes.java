@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.function.LongSupplier;
 import java.util.regex.Pattern;
 
-/// Asks the members for the quotas and sizes that their status does not give.
+/// Asks the members for their db quotas and sizes, using their metrics where the status lacks them.
 public record ReportedSizes(LiveCluster cluster) {
   /// The etcd releases whose status repeats the quota flag unchanged, so that 0 means the default
   /// quota.

@@ -88,8 +88,8 @@ public record StoppedMember(long id, List<Row> rows) {
     return isCompacted && serving.isSmall() && hasOtherKeys(serving);
   }
 
-  /// {@return whether the serving member wrote a key during the sampled revisions that the stopped
-  /// member did not write then}
+  /// {@return whether the serving member wrote a key that the stopped member did not write at the
+  /// same revision, within the revisions of `rows`}
   ///
   /// The query makes the serving member read all keys.
   private boolean hasOtherKeys(AnsweringMember serving) {
@@ -99,8 +99,8 @@ public record StoppedMember(long id, List<Row> rows) {
             .setKey(all)
             .setRangeEnd(all)
             .setKeysOnly(true)
-            // The oldest sampled revision is left out, because the sample may have only some of its
-            // rows.
+            // The oldest revision that was read from the stopped member's db is left out, because
+            // only some of its rows may have been read.
             .setMinModRevision(rows.getLast().main() + 1)
             .setMaxModRevision(revision())
             .setLimit(Budget.SAMPLED_KEYS_OF_DB)

@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
 /// The recovery plans and restores that a backup must know of. They are stored outside the
 /// cluster's folder, or in the other repository.
 public interface RecoveryRecords {
-  /// How long to wait for the cluster's second repository, in a check that no later run repeats.
+  /// How long to wait for the cluster's other repository, in a check that no later run repeats.
   Duration PATIENCE = Duration.ofSeconds(20);
 
   RecoveryRecords NOTHING =
@@ -35,7 +35,7 @@ public interface RecoveryRecords {
   /// {@return whether a recovery plan has already chosen the restore point for replacing the given
   /// cluster}
   ///
-  /// @param patience how long to wait for the cluster's second repository
+  /// @param patience how long to wait for the cluster's other repository
   boolean isRecovered(long clusterId, Duration patience, Instant now) throws IOException;
 
   /// {@return the ids of the clusters that the operator has abandoned, accepting the loss of their
@@ -57,13 +57,14 @@ public interface RecoveryRecords {
     return false;
   }
 
-  /// {@return the restores recorded in the second repository that may have created a cluster; none
-  /// if there is no such repository or it does not answer}
+  /// {@return the restores recorded in the other configured repository that may have created a
+  /// cluster; none if there is no such repository or it does not answer}
   List<Restored> restores(long clusterId);
 
   /// A recorded restore, with the id of the cluster whose backups were restored.
   ///
-  /// @param seenIds the ids of all clusters whose backups the operator could choose from
+  /// @param seenIds the ids of all clusters whose backups were in the repository at the time of the
+  ///     restore
   /// @param isDisputed whether several of these clusters have the id `originId`, as happens after
   ///     members were wiped or copied
   record Restored(RestoreRecord record, long originId, Set<Long> seenIds, boolean isDisputed) {

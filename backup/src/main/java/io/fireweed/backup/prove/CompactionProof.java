@@ -45,8 +45,8 @@ final class CompactionProof {
     this.newestCompaction = observed.now().compactRevision();
   }
 
-  /// After a new compaction, stores a checksum of the saved rows. It also stores a proof if the
-  /// members' hashes of the previous compaction match the saved rows.
+  /// After a new compaction, stores a checksum of the saved rows. It also records a successful hash
+  /// check if the members' hashes of the previous compaction match the saved rows.
   ///
   /// @return the members whose stored hash differs from the saved rows or from another member's
   Set<Long> follow() throws IOException {
@@ -60,8 +60,8 @@ final class CompactionProof {
     try (RowLedger ledger = new RowLedger()) {
       if (run.workspace().loadLedger(ledger, head.position().link())) {
         prove(hashes, ledger).ifPresent(suspects::add);
-        // The ledger is compacted only up to the previous compaction, because the next proof hashes
-        // the rows from there on.
+        // The ledger of saved rows is compacted only up to the previous compaction. The members'
+        // hash of the newest compaction, which is checked next time, covers the rows from there on.
         ledger.compact(previous);
         OptionalInt checksum = ledger.hash(head.revision(), newestCompaction);
         if (checksum.isPresent()) {
@@ -109,7 +109,9 @@ final class CompactionProof {
         .toList();
   }
 
-  /// Stores a proof if enough of the members' hashes match the saved rows.
+  /// Records a successful hash check if the saved rows match the compaction hashes of two members,
+  /// of the only answering voter, or of a member that supplied none of the rows. The hashed
+  /// revision must be later than the base.
   ///
   /// @return a member whose hash differs, in which case nothing is stored
   private Optional<Long> prove(Map<Long, Witness> hashes, RowLedger ledger) throws IOException {

@@ -42,9 +42,9 @@ import java.util.stream.Stream;
 /// [ScanBudget]. A mismatch in either raises no alarm by itself, but leads to a check of all
 /// members, as on a small db.
 public final class HashVerifier {
-  /// How long to wait for a proof from a compaction before a member is asked to scan its db.
-  /// Kubernetes compacts every five minutes, to the revision of five minutes ago, so the first
-  /// proof comes up to 15 minutes after a full snapshot.
+  /// How long to wait for a hash that members store while compacting, before a member is asked to
+  /// scan its db for a HashKV. Kubernetes compacts every five minutes, to the revision of five
+  /// minutes ago, so the first usable hash comes up to 15 minutes after a full snapshot.
   private static final Duration PROOF_PATIENCE = Duration.ofMinutes(20);
 
   private final RunState run;
@@ -74,8 +74,8 @@ public final class HashVerifier {
     return run.job().schedule().scanBudgetShares() > 0 && !now.member().isSmall();
   }
 
-  /// {@return whether the next hash check is a routine check of a large db, for which scans are
-  /// rationed}
+  /// {@return whether the next hash check is a routine check of a large db, whose HashKV calls the
+  /// [ScanBudget] limits}
   public boolean isBudgeted() {
     return avoidsScans() && !writer.head().witnessed().equals(Instant.EPOCH) && !hasMismatch();
   }
@@ -90,7 +90,7 @@ public final class HashVerifier {
   }
 
   /// On a large db, tries to prove the backup by the hashes that members stored while compacting.
-  /// After a mismatch, a full hash check is due at once.
+  /// After a new mismatch, a hash check without the limits of the [ScanBudget] is due at once.
   public void followCompaction() throws IOException {
     Set<Long> suspects = avoidsScans() ? new CompactionProof(run, observed).follow() : Set.of();
     if (!suspects.isEmpty() && !hasMismatch()) {
@@ -98,12 +98,12 @@ public final class HashVerifier {
     }
   }
 
-  /// Makes the hash check that is due. On a large db, a routine check scans at most one member, and
-  /// only if the scan budget allows.
+  /// Makes the hash check that is due. On a large db, a routine check asks at most one member for a
+  /// HashKV, and only if no compaction hash is expected and the [ScanBudget] allows.
   public void verify() throws IOException {
     if (isBudgeted() && (expectsProof() || scanOneMember())) {
-      // The hash check counts as done even if no member was scanned, so that the repository checks
-      // which accompany it keep their interval.
+      // The hash check counts as done even if no member was asked for a HashKV. Otherwise every run
+      // would repeat the listings of the repository that accompany a due check.
       writer.change(head -> head.witnessedAt(now.asked()));
     } else {
       verifyAllMembers();
@@ -116,8 +116,8 @@ public final class HashVerifier {
         && !observed.hasPassed(PROOF_PATIENCE, writer.head().lastProofOrBase());
   }
 
-  /// Compares one member's hash with the saved rows, if the scan budget allows. Returns false only
-  /// if the hash differs.
+  /// Compares one member's hash with the saved rows, if the [ScanBudget] allows a HashKV now.
+  /// Returns false only if the hash differs.
   private boolean scanOneMember() throws IOException {
     Head head = writer.head();
     Optional<Witness> witness = findBudgetedHash(head);
@@ -195,8 +195,8 @@ public final class HashVerifier {
   }
 
   /// Compares the members' hashes with the saved rows. The comparison normally ends with the first
-  /// independent member that agrees, so on a large db the members that differed before are asked as
-  /// well.
+  /// matching member that supplied none of the rows, so on a large db the members that differed
+  /// before are asked as well.
   private Optional<MemberHashCheck> perform(Head head, Function<Witness, Agreement> comparison) {
     Map<Long, Optional<Witness>> answers = new HashMap<>();
     Function<AnsweringMember, Optional<Witness>> askOnce =
@@ -221,8 +221,8 @@ public final class HashVerifier {
                         .toList()));
   }
 
-  /// Stores the result of the hash check of a new full snapshot. On a large db, further members are
-  /// scanned only after a mismatch.
+  /// Stores the result of the hash check of a new full snapshot. An agent then compares the HashKV
+  /// of all members, but under a [ScanBudget] only after a mismatch.
   public void keepForBase(Optional<MemberHashCheck> hashCheck, Bytes link) throws IOException {
     keep(hashCheck, writer.head().base(), link);
     if (!avoidsScans() || hasMismatch()) {

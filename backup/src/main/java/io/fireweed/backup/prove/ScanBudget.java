@@ -14,20 +14,22 @@ import java.util.function.LongFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Limits the routine HashKV scans that all machines together ask of a cluster's members.
+/// Limits the routine HashKV calls that all machines together make to a cluster's members. Each
+/// call makes a member scan its whole db.
 ///
-/// After a scan its member rests 10,000 times as long as the scan took, so it scans for at most
-/// 0.01 % of its time. The members take turns, spread evenly over that rest.
+/// After a scan, the member rests: it is not asked again for 10,000 times as long as the scan took.
+/// So it scans for at most 0.01 % of its time. The members take turns, spread evenly over that
+/// rest.
 ///
-/// Each member's last scan is an empty object `scan-<member>-<start>-<length>`, with times in
-/// milliseconds. Only the cluster's load depends on these objects, never what is saved.
+/// Each member's last scan is recorded as an empty object `scan-<member>-<start>-<length>`, with
+/// times in milliseconds. Only the cluster's load depends on these objects, never what is saved.
 final class ScanBudget {
   private static final long REST_FACTOR = 10_000;
   private static final Pattern NAME =
       Pattern.compile(".*/scan-([0-9a-f]{1,16})-(\\d{1,18})-(\\d{1,9})");
 
-  /// The speed from which a scan's duration is estimated until the scan has ended. If the machine
-  /// dies first, the estimate stays in the budget.
+  /// The speed from which the duration of a HashKV scan is estimated in advance. If this machine
+  /// dies during the scan, the estimate decides when the member may be asked again.
   private static final long ASSUMED_BYTES_PER_MILLI = 500_000;
 
   private final ObjectStore store;
@@ -38,7 +40,7 @@ final class ScanBudget {
 
   private record Scan(long member, long startMillis, long lengthMillis) {}
 
-  /// Opens a cluster's budget for hash scans.
+  /// Opens a cluster's budget for HashKV scans.
   ///
   /// @param shareCount the number of repositories that back up the cluster, and share the budget
   ///     equally
@@ -50,7 +52,7 @@ final class ScanBudget {
     this.clock = clock;
   }
 
-  /// Scans the member that has waited longest, if the budget allows a scan now.
+  /// Asks the member whose last HashKV scan is oldest for another, if the budget allows a scan now.
   ///
   /// @param members the member ids, in the order of preference
   /// @return the scan's result; empty if no member was scanned
@@ -112,14 +114,15 @@ final class ScanBudget {
                         .orElse(0)));
   }
 
-  /// {@return whether the pause that must follow a scan, divided by `partCount`, has passed}
+  /// {@return whether a member's rest after a HashKV scan, divided by `partCount`, is over} The
+  /// rest lasts `restFactor` times as long as the scan took.
   private boolean isRested(Scan scan, int partCount) {
     return clock.millis() - scan.startMillis()
         >= scan.lengthMillis() * restFactor / Math.max(1, partCount);
   }
 
-  /// Lists the scans that are recorded in the store. A scan that a wrong clock has dated far ahead
-  /// is ignored, because it would block all further scans.
+  /// Lists the HashKV scans that are recorded in the store. A scan that a wrong clock has dated far
+  /// ahead is ignored, because it would block all further scans.
   private List<Scan> list() throws IOException {
     return store.list(cluster + "/turns/").stream()
         .map(entry -> NAME.matcher(entry.name()))
@@ -148,8 +151,8 @@ final class ScanBudget {
     try {
       store.delete(nameOf(scan));
     } catch (Fault | IOException kept) {
-      // The credentials may forbid deletions. A leftover record of a scan is harmless once the
-      // pause after the scan has passed.
+      // The store's credentials may forbid deletions. The object that records an old HashKV scan
+      // then stays, but it delays further scans only for a time that its name determines.
     }
   }
 }

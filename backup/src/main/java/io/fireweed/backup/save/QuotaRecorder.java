@@ -24,8 +24,8 @@ import java.util.SequencedMap;
 ///
 /// A quota comes from the member, or else from the flags of this machine's member, or else from the
 /// setting `cluster.quota`. Before 3.6, a member reports its quota only in its metrics. The metrics
-/// are large and a quota seldom changes, so they are read again only every ten minutes, or during a
-/// warning that a new quota would end.
+/// are large and a quota seldom changes, so they are read again only every ten minutes, or in every
+/// run while the db is nearly full or etcd has an alarm.
 public final class QuotaRecorder {
   private static final Duration MEMORY = Duration.ofMinutes(10);
 

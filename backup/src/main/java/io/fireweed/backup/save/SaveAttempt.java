@@ -78,8 +78,8 @@ public final class SaveAttempt {
   }
 
   /// {@return whether to take a full snapshot in this run} A snapshot that is due only by age is
-  /// postponed while other clusters take their snapshots, because waiting would delay the
-  /// incremental backups.
+  /// postponed while the agent's other clusters take their snapshots, because waiting would delay
+  /// the incremental backups.
   private boolean shouldTakeBase() {
     if (snapshotSaver.findBaseReason().isEmpty()) {
       return false;

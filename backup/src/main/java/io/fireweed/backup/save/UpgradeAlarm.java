@@ -9,8 +9,8 @@ import io.fireweed.format.fault.Finding;
 import io.fireweed.format.fault.NewerEtcdException;
 import java.util.List;
 
-/// The alarm that a newer etcd has data which this release cannot back up. It lasts until a full
-/// snapshot is stored again.
+/// The alarm that etcd is newer than this Fireweed supports, and has data which cannot be backed
+/// up. It lasts until a full snapshot is stored again.
 ///
 /// Runs that only store segments succeed meanwhile, and would otherwise hide the problem.
 public final class UpgradeAlarm {
@@ -24,8 +24,8 @@ public final class UpgradeAlarm {
     return head.withAlarms(Alarm.Kind.UPGRADE, List.of(TEXT));
   }
 
-  /// Ends the alarm about a newer etcd if the run has stored a full snapshot. Otherwise an existing
-  /// alarm is reported as a problem of the run.
+  /// Ends the alarm that etcd has data which this Fireweed is too old to read, if the run has
+  /// stored a full snapshot. Otherwise an existing alarm is reported as a problem of the run.
   public static void review(RunState run) {
     if (run.report().base().isPresent()) {
       run.writer().change(head -> head.withAlarms(Alarm.Kind.UPGRADE, List.of()));

@@ -141,8 +141,8 @@ public final class WatchSaver {
           new HistoryWriter.Goal(
               now, revision, Instant.EPOCH, this::surroundingsWith, () -> 0, observed.notes()));
     } catch (Journal.Gone dropped) {
-      // The ended watch's revisions are no longer buffered. The snapshot that follows records them
-      // as a gap.
+      // The ended watch's revisions are no longer buffered. A snapshot follows, and the revisions
+      // that it has compacted are recorded as a gap.
     }
   }
 

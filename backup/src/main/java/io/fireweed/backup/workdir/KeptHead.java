@@ -23,8 +23,7 @@ import java.util.stream.Stream;
 ///
 /// @param folder the [Workspace] that holds the copy
 /// @param spooled the last object of the head's history that waits in a spool
-/// @param keyId the id of the authentication key for the head's digests, if the repository is
-///     encrypted
+/// @param keyId the id of the link key for the head's digests, if the repository is encrypted
 public record KeptHead(
     Path folder, Head head, Optional<ObjectName> spooled, Optional<String> keyId) {
   private static final int MAX_HEAD_BYTES = 1 << 20;

@@ -13,8 +13,9 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// Moves aside the files in a [Workspace] that this user cannot read. Root leaves such files when
-/// it is killed, and earlier releases always did. Backups continue as if the files were lost.
+/// Moves aside the files in a [Workspace] that this process may not read. A backup that runs as
+/// root leaves such files if it is killed, and in earlier releases always did. Backups continue as
+/// if the files were lost.
 final class UnreadableFiles {
   private static final String PREFIX = "unreadable-";
 

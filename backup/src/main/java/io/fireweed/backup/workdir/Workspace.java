@@ -37,7 +37,7 @@ import java.util.Optional;
 /// | `users` | the users and roles of the last base, as [KeptUsers] |
 /// | `term` | the raft term of the last run |
 /// | `members-term` | the raft term in which other machines' member lists were last compared |
-/// | `ledger/` | a [RowLedger]: `start`, then one file per segment, named by the link before it |
+/// | `ledger/` | a [RowLedger]: `start`, then one file per segment, named by its starting digest |
 /// | `look-again` | empty, unless a run is under way or `SameNameCheck` is due |
 /// | `conflict` | the code and histories of the last `NameConflict` |
 /// | `look-beside` | empty, unless `ClusterBesideRestoreCheck` is due |
@@ -50,8 +50,7 @@ import java.util.Optional;
 /// | `scratch/` | the snapshot and the objects of this run |
 ///
 /// Except for the spool, these files are caches. They are not synced, and a file with a wrong
-/// checksum counts as missing. What root writes in another user's work directory becomes that
-/// user's.
+/// checksum counts as missing. Files that root writes are handed over to the directory's owner.
 public final class Workspace implements AutoCloseable {
   private static final Duration LOCK_PAUSE = Duration.ofMillis(200);
   private static final int LOCK_TRIES = 300;
@@ -173,7 +172,8 @@ public final class Workspace implements AutoCloseable {
   public void keepLedger(RowLedger ledger, Bytes link) throws IOException {
     keepPiece(START, ledger, link);
     if (disk.exists(root.resolve("ledger").resolve(link.toHex()))) {
-      // Segments were saved while the base was uploaded, and their ledger files are still needed.
+      // Segments were saved while the base was uploaded, so the files with their row checksums are
+      // still needed, and nothing is deleted.
       return;
     }
     for (Path piece : disk.list(root.resolve("ledger"))) {
@@ -196,7 +196,7 @@ public final class Workspace implements AutoCloseable {
   }
 
   /// Loads the ledger of saved rows from the work directory. If the ledger files do not lead up to
-  /// the given chain digest, deletes them and returns false.
+  /// the backup whose chain digest is `link`, deletes them and returns false.
   public boolean loadLedger(RowLedger ledger, Bytes link) throws IOException {
     boolean isWhole = readLedger(disk, root, ledger, link);
     if (!isWhole) {
@@ -206,7 +206,8 @@ public final class Workspace implements AutoCloseable {
   }
 
   /// Loads the ledger of saved rows without locking the work directory. Returns false if the ledger
-  /// files do not lead up to the given chain digest, which a concurrent backup run can also cause.
+  /// files do not lead up to the backup whose chain digest is `link`, which a concurrent backup run
+  /// can also cause.
   public static boolean readLedger(Disk disk, Path root, RowLedger ledger, Bytes link)
       throws IOException {
     String name = START;
@@ -230,7 +231,6 @@ public final class Workspace implements AutoCloseable {
     return disk.create(scratch().resolve(name));
   }
 
-  /// Deletes the temporary files that a backup run has left in the scratch folder.
   public void emptyScratch() throws IOException {
     empty(scratch());
   }

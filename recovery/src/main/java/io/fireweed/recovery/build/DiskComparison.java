@@ -106,7 +106,8 @@ abstract sealed class DiskComparison implements DbOperations.Later {
               node.directories().findIdentity(place).map(WalMetadata::clusterId).orElse(0L));
       return (tx, later, passwords) -> {
         long revision = HashKv.currentRevision(tx);
-        // A restored directory without later writes is ahead only by its revision bump.
+        // A restored directory without later writes is ahead only by its revision bump, so only its
+        // users and roles can be missing from the restore point.
         if (revision == start && revision > pointRevision) {
           return hasOtherUsers(tx, later, passwords)
               ? Ancestry.HAS_OTHER_USERS
@@ -132,7 +133,7 @@ abstract sealed class DiskComparison implements DbOperations.Later {
     }
 
     /// A directory that `node join` has set aside needs no new comparison, because the join has
-    /// compared it or has given it up on purpose.
+    /// compared it with the cluster, or was told to ignore it.
     private static boolean isSetAsideByJoin(MemberDir place) {
       return NearbyDirectories.findTag(place).equals(Optional.of(Directories.JOIN_TAG));
     }
@@ -146,8 +147,9 @@ abstract sealed class DiskComparison implements DbOperations.Later {
   }
 
   /// Compares a directory with a running cluster, by HashKV where possible. A snapshot of the
-  /// cluster is needed if there are users, or if the cluster has compacted the directory's
-  /// revision. For a large cluster, the backups stand in for the compacted revision.
+  /// cluster is needed if the directory has etcd users or roles, if the cluster may come from a
+  /// restore or `--force-new-cluster`, or if the cluster has compacted the directory's revision.
+  /// For a large db, the compacted revision is first looked up in the backups.
   static final class WithCluster extends DiskComparison {
     private final ClientProbe.Responder serving;
     private final Optional<ClusterGeneration> saved;
@@ -217,8 +219,9 @@ abstract sealed class DiskComparison implements DbOperations.Later {
       return Agreement.UNKNOWN;
     }
 
-    /// Returns whether the directory's users are accepted by their auth revision alone. That weaker
-    /// check is used, with a warning, if there is no room for a snapshot of the cluster.
+    /// Returns whether the directory's etcd users and roles are accepted by their auth revision
+    /// alone. That weaker check is used, with a warning, if there is no room for a snapshot of the
+    /// cluster.
     private boolean acceptsUsersByAuthRevision(ReadTx tx) throws IOException {
       boolean isEnough = !snapshot.fits() && mayAskForAuthStatus() && hasReachedAuthRevisionOf(tx);
       if (isEnough) {

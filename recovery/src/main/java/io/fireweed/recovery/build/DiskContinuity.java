@@ -34,10 +34,14 @@ import java.util.stream.Stream;
 /// its writes.
 ///
 /// All keys at the last backed-up revision are compared, or after a compaction the key versions
-/// that remain. The directory may have no trace of a key that the backups gained after the last
-/// change that both share. Deletions may explain such a key, so the directory is used with a
-/// warning if it belongs to a known member, shares a key version with the backups, has seen neither
-/// `--force-new-cluster` nor a revision bump, and has no lower raft term or index.
+/// that remain.
+///
+/// If the directory lacks some of the newest backed-up keys, a compaction may have removed their
+/// deletions. The directory is then used with a warning if all of this holds:
+///
+/// - The backups know its member, and share a key version with it.
+/// - It has seen neither `--force-new-cluster` nor a revision bump since the last backup.
+/// - Its raft term and index are no lower than the backups recorded.
 ///
 /// Otherwise the operator decides with `--directory`. A directory that has later writes, but lacks
 /// backed-up changes of users, contradicts the backups.
@@ -105,7 +109,7 @@ final class DiskContinuity {
 
   /// Returns whether a backup was made under a leader of a later raft term. A backup reads after
   /// that leader's first entry, and so has all that earlier terms will ever commit. The term of a
-  /// lone member proves nothing, because it may come from `--force-new-cluster`.
+  /// one-member cluster proves nothing, because it may come from `--force-new-cluster`.
   boolean hasBackupOfLeaderAfter(long term) {
     return heads()
         .filter(head -> head.term() > term && head.seenRevision() <= point.revision())
@@ -270,7 +274,7 @@ final class DiskContinuity {
 
   /// Refuses the writes of a member that was started with `--force-new-cluster`, if the backups saw
   /// the other members go on or hold an election without it. Such a member is a clone, or one side
-  /// of a split.
+  /// of a split. `--directory use` accepts it anyway.
   private void requireNotLeftBehind(Tail tail, long forcedTerm) {
     boolean isLeftBehind =
         heads()

@@ -59,8 +59,8 @@ import java.util.concurrent.atomic.AtomicLong;
 /// Salvages a stopped member's directory, and uploads the writes that the backups lack.
 /// [DiskContinuity] decides whether the directory continues the backups at all.
 ///
-/// If a db names its member but does not match its WAL, the WAL is used. The db's writes are then
-/// reported as missing, unless a majority of several voters have intact logs.
+/// If the db belongs to this member but does not match the WAL, the WAL is used. The db's writes
+/// are then reported as missing, unless a majority of several voters have intact logs.
 final class DiskSalvage {
   private static final int MAX_LISTED = 1000;
 
@@ -316,8 +316,8 @@ final class DiskSalvage {
     if (!doubts.isEmpty() || replayed.relation() != Tail.Relation.CONTINUES) {
       return false;
     }
-    // If a lone member's db does not match its log, the log is not trusted, because no leader can
-    // have sent lost entries again.
+    // If the db of a cluster's only voter does not match its log, the log does not count as intact.
+    // In a larger cluster, the leader would have sent any lost entries again.
     return dbMismatches.isEmpty() || all.electorate().voters().size() > 1;
   }
 

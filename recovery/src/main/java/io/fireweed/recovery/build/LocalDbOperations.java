@@ -297,8 +297,9 @@ public record LocalDbOperations(
 
   /// {@return whether the later db has all writes of the earlier one}
   ///
-  /// A member that was down for long has many keys that were deleted since. So missing keys count
-  /// only if the backups do not hold the earlier db's revision.
+  /// A key that is gone from the later db is normally no sign of a loss, since clients may have
+  /// deleted it. Such keys count only if the earlier db's revision lies in a gap of the backups or
+  /// beyond their end, where no backup can confirm its writes.
   Ancestry judge(ReadTx earlier, ReadTx later, Agreement saved, Users.Passwords passwords)
       throws IOException {
     long revision = HashKv.currentRevision(earlier);

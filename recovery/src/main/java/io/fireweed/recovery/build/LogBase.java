@@ -64,7 +64,8 @@ record LogBase(Node node, Backups backups) {
   }
 
   /// Supplies the restore point's full snapshot as a guess, if an examined directory still has no
-  /// db on which to replay its log. The salvage reports the guess as a possible loss.
+  /// db on which to replay its log. The log may not continue that snapshot, so the salvage reports
+  /// a possible loss.
   Inquest orGuess(Inquest known, BuiltPoint point) throws IOException {
     if (hasDbOrSnapshot(known)) {
       return known;
@@ -143,8 +144,8 @@ record LogBase(Node node, Backups backups) {
                   backups.catalog(),
                   new Moment.AtRevision(restore.get().revision()),
                   Optional.of(restore.get().history()));
-      // The dropped locks are read from the plan first, because a restore record that release 0.2.0
-      // has copied from the other repository does not list them.
+      // The keys that `--drop-stale-locks` left out are read from the plan first, because a restore
+      // record that release 0.2.0 has copied from the other repository does not list them.
       Optional<DroppedLocks> dropped =
           plan.flatMap(maker -> maker.opening().findDroppedLocks())
               .or(() -> DroppedLocks.find(restore.get()));

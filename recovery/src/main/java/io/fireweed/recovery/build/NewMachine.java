@@ -44,9 +44,9 @@ import java.util.stream.Stream;
 
 /// Restores the files that a kubeadm machine has lost, before its recovery begins.
 ///
-/// The machine's address decides which member it is. The manifests are written beside the kubelet's
-/// folder. The manifest of etcd is written last, so that the next call resumes after an
-/// interruption.
+/// The machine's address decides which member it is. The static pod manifests are written beside
+/// the folder that the kubelet watches, so that no pod starts yet. The manifest of etcd is written
+/// last, so that an interrupted call leaves the machine recognizably incomplete.
 ///
 /// @param configuration where `fireweed.yaml` belongs
 /// @param say takes a line for the operator

@@ -10,7 +10,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/// Runs one named safety check. A check refuses by throwing, which no runner catches.
+/// Runs one named safety check. A check refuses by throwing a `RefusedException`, which always
+/// reaches the caller.
 @FunctionalInterface
 interface CheckRunner {
   /// The strict runner ends the command whenever a safety check fails, even for unreadable

@@ -37,8 +37,8 @@ public record CloneBackups(Node node) {
       return;
     }
     List<Peer> voters = node.directories().findVoters(node.machine().place());
-    // An operator who names this member in `--lost` has already been told that the member has
-    // moved.
+    // An operator who names this member in `--lost` already knows that the backups saw it at
+    // another address, so the recovery is not refused for that.
     if (voters.stream()
         .anyMatch(
             one -> one.id() == own.get().nodeId() && node.options().decisions().callsLost(one))) {

@@ -45,12 +45,16 @@ import java.util.stream.Stream;
 /// recommends what another refuses.
 ///
 /// If two sides of a split both serve under one cluster id, neither side is accepted. The other
-/// side is also looked for wherever a backup has seen a member in the last 30 days. Members that a
-/// backup records as removed are refused while they list a silent member that went on without them.
+/// side is also looked for wherever a backup has seen a member in the last 30 days. Serving members
+/// are also refused if a backup saw them removed by a member that they still list, and that does
+/// not answer.
 ///
-/// Members that answer only at their peer port are an objection if they have a higher revision, and
-/// belong to a cluster that no backup or plan knows, to the same restore, to this cluster with
-/// other members, or to the cluster that was restored.
+/// The cluster is refused if a member that answers only at its peer port has a higher revision, and
+/// belongs to one of these:
+///
+/// - a cluster that no backup or plan knows;
+/// - another cluster from the same restore, or the cluster whose backups were restored;
+/// - a cluster with the same id and another member list.
 ///
 /// Servers whose TLS handshake fails block a restored cluster if they hold a majority of the old
 /// addresses, and otherwise cause a warning.
@@ -156,8 +160,8 @@ public record ClusterCheck(
         : LaterCluster.of(lineage).findAmong(ahead, probe).map(ClusterCheck::leftBehind);
   }
 
-  /// Objects if a restored cluster without backups runs beside the serving cluster. A restore that
-  /// looks like a rehearsal causes only a warning.
+  /// Objects if a restored cluster without backups runs beside the serving cluster. If the serving
+  /// cluster was backed up or recovered after that restore, there is only a warning.
   private Result checkForUnsavedCluster(ClientProbe.Responder serving, Optional<Finding> doubt)
       throws IOException {
     long cluster = serving.clusterId();
@@ -219,8 +223,8 @@ public record ClusterCheck(
 
   /// Objects to starting a stopped cluster if a second cluster may be running in its place.
   ///
-  /// If the stopped cluster has backups, a restored cluster that does not respond counts as a
-  /// rehearsal.
+  /// An address that does not respond counts as a running member only if `fireweed restore` made
+  /// the stopped cluster, and no backup has ruled out a second cluster yet.
   Optional<Objection> findBeforeStart(long cluster, List<Peer> voters) throws IOException {
     Optional<RestoreRecord> restore = findNewRestore(cluster);
     if (restore.isPresent()) {

@@ -27,14 +27,17 @@ import java.util.stream.Stream;
 /// if its outage has ended in another way. `--plan` confirms that the operator still wants the
 /// plan.
 ///
-/// A plan looks forgotten in these cases:
+/// Until a member has joined its cluster, a plan looks forgotten in these cases. The first three
+/// apply only until a machine has reported its disk.
 ///
 /// - It has `--at`, and the cluster was still backed up 30 minutes after the plan was written.
 /// - It has `--lost` or `--without`, and the cluster was backed up more than a minute later.
-/// - It has one of those flags, and is dated in the future by more than the same margin.
-/// - No member has joined yet, and another cluster has since been backed up beyond the plan's
-///   backups, or for 30 minutes. Without `--at` and `--history`, the first backup of a recovered
-///   cluster counts too, from a minute before the plan.
+/// - It has one of those flags, and is dated in the future by more than those 30 minutes or that
+///   minute.
+/// - Another cluster has since been backed up beyond the plan's backups, or more than 30 minutes
+///   after the plan was written.
+/// - It replaces a recovered cluster whose first backup came after the plan, or up to a minute
+///   before it, and neither `--at` nor `--history` is given.
 public record ForgottenPlan(Node node, Plan plan) {
 
   private static final String AHEAD = "it was dated by a clock that is ahead of this machine's";
@@ -141,8 +144,9 @@ public record ForgottenPlan(Node node, Plan plan) {
     return !isInFuture || !generations.isReplaced(folder);
   }
 
-  /// Refuses a plan that was written before the first backup of the cluster that it replaces,
-  /// because it would restore the previous cluster's history.
+  /// Refuses a plan that was written before the first backup of the recovered cluster that it
+  /// replaces, because it would restore the older backups of that cluster's predecessor. `--plan`,
+  /// `--history` and `--at` turn this check off.
   public void requireNoFirstBackup() throws IOException {
     Opening opening = plan.opening();
     if (node.options().plan().isPresent()

@@ -27,10 +27,10 @@ import java.util.function.Consumer;
 /// Compares the newest backups of a cluster with older, encrypted backups from which a gap
 /// separates them.
 ///
-/// A cluster that was rolled back, and has compacted before its next backup, matches that backup.
-/// Only the keys of the newest restore point show what the cluster has lost, so that point is
-/// built, as in `doctor`. Building reads a full snapshot, so it happens only if backups before a
-/// gap exist, and only once for the same backups.
+/// A cluster that was rolled back, and has compacted before its next backup, matches its newest
+/// backups, and agents cannot decrypt the older ones. Only the keys of the newest restore point
+/// show what the cluster has lost, so that point is built, as in `doctor`. Building reads a full
+/// snapshot, so it happens only if backups before a gap exist, and only once for the same backups.
 public final class GapComparison {
   private final ScratchFolders folders;
   private final Progress progress;
@@ -60,8 +60,8 @@ public final class GapComparison {
     return found;
   }
 
-  /// Returns the ids of the backup folders that backup runs could not compare for lack of the
-  /// decryption key. The list is empty if this command lacks the key too.
+  /// Returns the ids of the histories before a gap that backup runs could not compare with the
+  /// cluster, for lack of the decryption key. The list is empty if this command lacks the key too.
   private static List<String> unopened(Catalog catalog, long cluster) throws IOException {
     List<String> ids = new ArrayList<>();
     if (catalog.repository().keys().hasIdentity()) {

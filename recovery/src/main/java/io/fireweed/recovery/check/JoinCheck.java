@@ -61,8 +61,9 @@ public record JoinCheck(Node node, ClientProbe.Responder serving) {
     return isListed(own.get().nodeId()) && node.directories().isInUse();
   }
 
-  /// Checks the directories that the operator has moved aside, for a member that keeps its id. A
-  /// directory that an earlier join has replaced was compared or given up then.
+  /// Refuses if a directory that the operator has moved aside has writes that the running cluster
+  /// lacks. This is for a member that keeps its id, so directories that an earlier `node join` has
+  /// replaced are not compared again.
   void requireOfNeighbours() throws IOException {
     Optional<WalMetadata> own = node.directories().findIdentity();
     List<MemberDir> others = new ArrayList<>();
@@ -218,8 +219,8 @@ public record JoinCheck(Node node, ClientProbe.Responder serving) {
     return leadsToServingCluster(other, identity) && !directories.isInUse(other);
   }
 
-  /// A directory that a Fireweed command has moved aside needs no check, because that command has
-  /// compared it.
+  /// Returns whether the operator has moved a directory aside, and its last write was at most a
+  /// week before the last backup. A Fireweed command that moves a directory compares it itself.
   private boolean isRecentlyMovedByHand(MemberDir other) throws IOException {
     return NearbyDirectories.findTag(other).isEmpty() && node.isRecent(other);
   }
@@ -232,7 +233,8 @@ public record JoinCheck(Node node, ClientProbe.Responder serving) {
     if (identity.get().clusterId() == serving.clusterId()) {
       return true;
     }
-    // A restore of an earlier point gives up the later writes on purpose.
+    // A directory of another cluster id counts only if the running cluster was restored from that
+    // cluster's newest backup. A restore of an earlier point drops later writes on purpose.
     Optional<RestoreRecord> restore = findRestore(identity.get().clusterId());
     return restore.isPresent() && restore.get().isOfNewestPoint();
   }
@@ -356,8 +358,8 @@ public record JoinCheck(Node node, ClientProbe.Responder serving) {
     requireNoLack(old, cluster, mayBeForced, restore.isPresent());
   }
 
-  /// If a restore kept the cluster id, only its revision bump shows that a directory dates from
-  /// before the restore, and the running cluster from after it.
+  /// Returns whether a restore's revision bump lies between a directory and the running cluster. If
+  /// the restore kept the cluster id, nothing else shows that the directory dates from before it.
   private boolean separatesFromCluster(RestoreRecord restore, long directoryRevision) {
     return directoryRevision < restore.startRevision()
         && restore.startRevision() <= servingRevision();
@@ -412,7 +414,8 @@ public record JoinCheck(Node node, ClientProbe.Responder serving) {
     };
   }
 
-  /// Refuses a directory of another cluster that has writes of its own.
+  /// Refuses the join if the data directory belongs to another cluster, and has writes that the
+  /// running cluster lacks. The directory of an abandoned cluster is accepted.
   private void requireNothingOwn(long cluster) throws IOException {
     Plan replacing = node.plans().replaced().get(cluster);
     if (replacing != null) {
@@ -449,8 +452,9 @@ public record JoinCheck(Node node, ClientProbe.Responder serving) {
     }
   }
 
-  /// Refuses a directory with writes that a recovery plan has not seen. A machine may have taken
-  /// part in the plan while this disk was absent.
+  /// Refuses a directory with writes that a recovery plan has not seen, as when the disk was absent
+  /// during the recovery. A machine that took no part in recovering the running cluster is not
+  /// refused.
   private void requireNothingUnreported(Plan plan) throws IOException {
     if (reportsLossesAfterJoin(plan)) {
       return;

@@ -46,17 +46,22 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /// Lists the writes that this machine has or knows of, and that the restore point of a recovery
-/// plan lacks.
+/// plan lacks. Each machine examines the backups that it can reach, and these directories on its
+/// own disks:
 ///
-/// A directory is compared with the restore point if its machine arrives late, if it lies beside
-/// the reported directory, if the disk reports do not cover all its new revisions, or if it may
-/// have other users. Only the directory's own machine reports the missing writes. That machine also
-/// reports a possible loss if the point can no longer be read. The directory of another member is
-/// ignored if it cannot be read, or if that member or a majority has reported an intact log.
+/// - Its old data directory is compared with the point, unless the machines' disk reports already
+///   show whether the point has its keys, etcd users and roles. A report that came after the point
+///   was chosen shows nothing.
+/// - Other directories of its member are compared with the point if they were written at most a
+///   week before the last backup. Older ones are judged only by their revision.
+/// - A directory of another member counts if its revision is beyond the point, unless that member
+///   or a majority of the voters has reported an intact log.
 ///
-/// However many logs are intact, these count as missing: a directory of another cluster, a backup
-/// that this machine remembers and the point lacks, and a disk that is beyond the backup from which
-/// `fireweed restore` made the cluster.
+/// If a comparison is needed and the point can no longer be read, a possible loss is listed.
+///
+/// Even with a majority of intact logs, writes count as missing if they are in a directory of
+/// another cluster, in a backup that this machine remembers, or on a disk that is beyond the backup
+/// from which `fireweed restore` made the cluster.
 public final class MissingWrites {
   private final Node node;
   private final Plan plan;
@@ -71,8 +76,8 @@ public final class MissingWrites {
     LATE
   }
 
-  /// Lists the writes that a recovered cluster lacks, on a machine that arrives after the recovery
-  /// plan has finished.
+  /// Lists the writes that a recovered cluster lacks, on a machine that joins only after the
+  /// recovery plan has finished.
   public static List<Advice> ofLate(Node node, Plan plan, Optional<MemberDir> place)
       throws IOException {
     Optional<MissingWrites> late = findLate(node, plan);
@@ -154,8 +159,8 @@ public final class MissingWrites {
   }
 
   /// Returns a note if this member's log ends with entries that a later leader did not have. Most
-  /// elections discard such entries, so they are no loss. But an election among members that run on
-  /// old copies looks the same.
+  /// elections discard such entries, so they are no loss. The note is for the case that members on
+  /// old copies elected that leader, which looks the same and does lose writes.
   public Optional<Advice> findReplacedEnd(Optional<MemberDir> place) throws IOException {
     Report own = plan.reports().get(memberName);
     Report source = plan.reports().get(verdict.source());
@@ -173,8 +178,8 @@ public final class MissingWrites {
             .and(new LeftoverDirectory(node, kept).howToSalvage()));
   }
 
-  /// A recovery plan that goes back in time gives up only the writes that its operator could know
-  /// of. A member whose machine took no part in the plan may have accepted more writes since.
+  /// Describes writes in an old directory that the operator could not know of when choosing `--at`.
+  /// A member whose machine took no part in the plan may have accepted them since.
   private Optional<Advice> findUnknownToPlan(MemberDir place) throws IOException {
     Optional<Long> cluster =
         old.findCluster(Optional.of(place)).filter(plan.opening().oldClusters()::contains);
@@ -241,9 +246,9 @@ public final class MissingWrites {
     return missing;
   }
 
-  /// Looks for missing writes in another member's directory, which may have been rescued to this
-  /// machine. Such a directory matters only if it is ahead of the restore point, because its own
-  /// machine may have reported the same writes.
+  /// Looks for missing writes in another member's directory, which may have been copied to this
+  /// machine. It counts only if its revision is beyond the restore point, and neither that member
+  /// nor a majority of the voters has reported an intact log.
   private Optional<Advice> findOfOtherMember(MemberDir other) throws IOException {
     if (NearbyDirectories.findTag(other).isPresent() || hasQuorumOfLogs()) {
       return Optional.empty();
@@ -355,8 +360,8 @@ public final class MissingWrites {
                     .formatted(revision, reached));
   }
 
-  /// An unreadable directory that arrives late counts as a possible loss, unless a majority of the
-  /// voters has reported intact logs.
+  /// Reports an unreadable directory as a possible loss if the restore point was chosen without
+  /// this machine's disk report, unless a majority of the voters has reported intact logs.
   private Optional<String> findUnread(MemberDir place) throws IOException {
     if (arrival != Arrival.LATE || hasQuorumOfLogs()) {
       return Optional.empty();
@@ -421,7 +426,8 @@ public final class MissingWrites {
     if (StoredSentences.hasLossOf(verdict, memberName)) {
       return false;
     }
-    // A db without its WAL, or a different WAL, may have appeared after this machine reported.
+    // A db without its WAL, or a different WAL, may have appeared since this machine's disk report,
+    // which then says nothing about the directory.
     if (own.trace().cluster() == 0 || isBehindWithUsers(own)) {
       return true;
     }
@@ -442,8 +448,9 @@ public final class MissingWrites {
         && own.trace().cluster() == old.findCluster(Optional.of(place)).orElse(0L);
   }
 
-  /// The report of a disk that is behind the backups offers the backups instead. Such a report may
-  /// be chosen as the source of the restore point, although the point may lack the disk's users.
+  /// Returns whether a disk is behind the backups, and its report lists etcd users or roles. Such a
+  /// report proposes the backups as the restore point, so even if it is chosen, the point may lack
+  /// the disk's users.
   private static boolean isBehindWithUsers(Report own) {
     boolean isBehind = own.whole().end().equals(LogPosition.START);
     return isBehind && !own.trace().traits().users().isEmpty();

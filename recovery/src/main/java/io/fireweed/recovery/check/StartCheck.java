@@ -64,17 +64,18 @@ import java.util.stream.Stream;
 ///   connections at most of its peer URLs.
 /// - A backup saw this member removed, at a later revision, or as the only member on another
 ///   machine.
-/// - Its WAL is behind the backups, and its voters could form a quorum without those added later.
-/// - It is a lone member that is behind the backups, or whose cluster had several members.
+/// - Its WAL is behind the backups, and its voters could form a quorum apart from a quorum of the
+///   voters that the last backup saw.
+/// - It lists only one voter, and is behind the backups or belongs to a cluster that had several.
 /// - It belongs to another cluster than the backups, has a db from before the recovery, or was
 ///   restored before later backups or from another history than `--history` names.
 /// - It was built by a plan with `--at` that was cancelled before any member had joined.
-/// - It was restored by hand, and this machine's spool or a member of an earlier restore has later
-///   writes.
+/// - `fireweed restore` wrote it, and this machine's spool or a member of an earlier restore has
+///   later writes.
 ///
-/// A directory that was restored by hand and has no backups yet is also refused while an earlier
-/// cluster has a quorum or later keys, or is unreachable and still backed up. The same holds while
-/// the cluster of a plan or of another restore accepts connections or is unreachable.
+/// A directory from `fireweed restore` whose cluster has no backups yet is also refused while an
+/// earlier cluster has a quorum or later keys, or is unreachable and still backed up. The same
+/// holds while the cluster of a plan or of another restore accepts connections or is unreachable.
 ///
 /// Some conflicts show only once the cluster has a quorum. If this member has completed that
 /// quorum, `node start` stops it again.
@@ -220,9 +221,10 @@ public final class StartCheck {
     }
   }
 
-  /// Refuses to start if the TLS handshake fails with a minority of the servers, which may have
-  /// been started with `--force-new-cluster`. If it fails with a majority, those servers are the
-  /// cluster itself, whose certificates are being replaced.
+  /// Refuses to start if the TLS handshake fails at some configured endpoints, but at fewer than
+  /// half as many as there are voters. Those servers may run with `--force-new-cluster`, and cannot
+  /// be compared. Half or more are taken to be the cluster itself, whose certificates are being
+  /// replaced.
   private void requireNoTlsMinority(ClientProbe probe, List<Peer> voters) {
     List<Endpoint> running =
         probe.tlsFailures().stream()
@@ -254,9 +256,10 @@ public final class StartCheck {
   }
 
   /// Refuses to start a freshly restored member while a member from an earlier restore has later
-  /// writes. A repeated restore yields the same ids, so its members would outvote that survivor. A
-  /// restored member that has never run has one log entry for each voter, and has not published its
-  /// client URLs.
+  /// writes. A repeated restore yields the same ids, so its members would outvote that survivor.
+  ///
+  /// A restored member that has never run has one log entry for each voter, and has not published
+  /// its client URLs.
   private void requireNotRestoredAgain(ClientProbe probe, List<Peer> voters) throws IOException {
     // After a power cut the other members are starting too, so their silence causes a warning only
     // if this directory was restored and has not run yet.
@@ -340,8 +343,8 @@ public final class StartCheck {
     }
   }
 
-  /// The probe includes the addresses that members had earlier. A member started with
-  /// `--force-new-cluster` makes the other members exit, wherever they run.
+  /// Probes the members at their current and former addresses. A member started with
+  /// `--force-new-cluster` makes the other members exit, so they must be found wherever they run.
   private ClientProbe probeAllKnownAddresses(long cluster) throws IOException {
     FormerAddresses former = ClusterCheck.of(node).former();
     Stream<Head> heads =
@@ -352,8 +355,8 @@ public final class StartCheck {
         urls -> node.probeClients(urls, ClientProbe.Wait.BRIEFLY));
   }
 
-  /// Refuses to start a member of a cluster that a restored cluster has replaced. The start guard
-  /// misses this case, because it reads only recovery plans, and `fireweed restore` writes no plan.
+  /// Refuses to start a member of a cluster that a restored cluster has replaced. The guard misses
+  /// this case, because it reads only recovery plans, and `fireweed restore` writes no plan.
   private void requireNotReplaced(long cluster) throws IOException {
     Catalog catalog = node.backups().catalog();
     OtherRepository other = node.backups().other();
@@ -390,8 +393,8 @@ public final class StartCheck {
         && folders.stream().anyMatch(folder -> folder.id().startsWith(named.get()));
   }
 
-  /// Returns the backup folders of a cluster if another cluster has replaced all of them, and
-  /// otherwise an empty list.
+  /// Returns the histories of a cluster if another cluster has replaced all of them, and otherwise
+  /// an empty list.
   private static List<Folder> replaced(Catalog catalog, List<Plan> plans, long cluster)
       throws IOException {
     List<Folder> own = foldersOf(catalog, cluster);
@@ -442,9 +445,9 @@ public final class StartCheck {
     }
   }
 
-  /// Objects to a db from before the cluster's recovery, and to a lone member that is behind the
-  /// backups. A member of a larger cluster may be behind, and a member that has just joined has an
-  /// empty db.
+  /// Objects to a db from before the cluster's recovery, and to a cluster's only voter if it is
+  /// behind the backups. A member of a larger cluster may be behind, and a member that has just
+  /// joined has an empty db.
   private Optional<String> findTooLow(long cluster) throws IOException {
     Optional<Roster> db = node.directories().findRoster().filter(own -> own.revision() > 1);
     if (db.isEmpty()) {
@@ -558,9 +561,10 @@ public final class StartCheck {
     }
   }
 
-  /// A log that is behind the backups is harmless if every quorum of its voters overlaps every
-  /// quorum of the later voters. Otherwise the member must not run at all: each start adds log
-  /// entries, until the log's index no longer shows that it is behind.
+  /// Refuses a directory whose log is behind the backups, if it has only one voter, or if its
+  /// voters could form a quorum apart from a quorum of the voters that the last backup saw. Such a
+  /// member must not run even once: each start adds log entries, until the index no longer shows
+  /// that it is behind.
   private void requireNoQuorumOfItsOwn(long cluster, List<Peer> voters) throws IOException {
     Optional<Head> last =
         BackupLineage.of(node).heads(cluster).stream()

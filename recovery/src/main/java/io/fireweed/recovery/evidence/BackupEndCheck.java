@@ -64,7 +64,8 @@ record BackupEndCheck(
     if (head.isPresent()) {
       return findMismatchAt(head.get(), generation);
     }
-    // A generation has no status file once every machine has moved on to another backup history.
+    // The backups have no status file to compare, because each of their machines has begun another
+    // history. If there are other backups to choose from, the cluster is refused.
     if (candidates.size() > 1) {
       return Optional.of("they went on with another history than " + generation.id());
     }
@@ -119,8 +120,9 @@ record BackupEndCheck(
         .anyMatch(source -> source.findLaterWrites().isPresent());
   }
 
-  /// Objects if the running cluster matches a different generation of backups than the chosen
-  /// generation, whose last revision the cluster has compacted.
+  /// Objects if the running cluster matches the backups of another cluster generation than the
+  /// chosen one. This is the fallback when the cluster has compacted the chosen backups' last
+  /// revision.
   private Optional<String> findRival(ClusterGeneration chosen) throws IOException {
     for (ClusterGeneration other : candidates) {
       boolean isSeparate =
@@ -172,9 +174,9 @@ record BackupEndCheck(
     return Optional.empty();
   }
 
-  /// Objects if the cluster has shrunk to one voter and has compacted the last backed-up revision.
-  /// A member started with `--force-new-cluster` may have lacked the last backed-up writes, and
-  /// only the compacted revisions could show whether it had them.
+  /// Objects if the cluster has shrunk to one voter since the last backup, and has compacted the
+  /// last backed-up revision. A member started with `--force-new-cluster` may have lacked the last
+  /// backed-up writes, and only the compacted revisions could show whether it had them.
   Optional<String> findForcedAndCompacted() {
     Optional<Head> last =
         candidates.stream()

@@ -138,8 +138,9 @@ public record BackupLineage(
     return heads.stream().filter(head -> head.clusterId() == cluster).toList();
   }
 
-  /// The other repository's status files are ignored if that repository has missed the restore of
-  /// the cluster, because they may describe an earlier cluster with the same id.
+  /// Returns a cluster's status files from the other configured repository. There are none with
+  /// `--history`, or if only this repository has recorded the cluster's restore: the files may then
+  /// describe an earlier cluster with the same id.
   private List<Head> headsInOtherRepository(long cluster) throws IOException {
     boolean isRestored = hasRestoreOf(catalog, cluster);
     if (history.isPresent()) {
@@ -318,8 +319,8 @@ public record BackupLineage(
     return origin().findBelowStart(cluster, revision);
   }
 
-  /// Describes the backups of a cluster that go beyond a revision. A lone member must not start
-  /// below them, because it would serve clients at once.
+  /// Describes the backups of a cluster that go beyond a revision. The only voter of a cluster must
+  /// not start behind its backups, because it would serve the old data at once.
   public Optional<String> findSavedBeyond(long cluster, long revision) throws IOException {
     List<ClusterGeneration> generations =
         history.isPresent() ? List.of() : choice().candidates(cluster, revision);

@@ -25,7 +25,8 @@ public record EarlierReports(Node node, Plan plan) {
   public static final String SAVED = "saved";
 
   /// Returns a machine's disk report, extended by the writes of an earlier plan's report if the
-  /// earlier report reaches a higher revision.
+  /// earlier report reaches a higher revision. If those writes cannot be reused, the machine's own
+  /// are reported as missing.
   ///
   /// A machine without an intact log also considers the earlier reports of machines that the
   /// current plan leaves out.

@@ -30,7 +30,7 @@ import java.util.stream.Stream;
 /// @param history the backup history that the operator has chosen with `--history`
 record GenerationChoice(Catalog catalog, List<Plan> plans, Optional<String> history) {
   /// Returns the generations of backups that a cluster may have to continue. If the cluster was
-  /// restored, the generations that its restore has left behind are excluded.
+  /// restored, the generations of other clusters that it replaces are excluded.
   List<ClusterGeneration> candidates(long cluster, long revision) throws IOException {
     Optional<Plan> maker = Plans.findMaker(plans, cluster);
     List<RestoreRecord> restores = RestoreGraph.of(catalog).into(cluster, revision);
@@ -55,8 +55,8 @@ record GenerationChoice(Catalog catalog, List<Plan> plans, Optional<String> hist
     return cluster.isPresent() && plan.get().opening().oldClusters().contains(cluster.get());
   }
 
-  /// A restore leaves behind the backup folders that it saw. The first backup of the restored
-  /// cluster also leaves behind any cluster that has started empty in the meantime.
+  /// Returns whether a restored cluster's first backup will replace a history: either a restore saw
+  /// the history, or the history's cluster was not itself restored, as when members started empty.
   private static boolean isLeftBehindBy(List<RestoreRecord> restores, Folder folder) {
     if (restores.stream().anyMatch(restore -> restore.saw().contains(folder.id()))) {
       return true;
@@ -98,8 +98,8 @@ record GenerationChoice(Catalog catalog, List<Plan> plans, Optional<String> hist
     return source.isPresent() && hasFolder(earlier, source.get());
   }
 
-  /// Returns the generation of backups that `--history` names, without the folders whose temporary
-  /// increments contradict the named history.
+  /// Returns the generation of backups that `--history` names, without the histories whose
+  /// temporary increments contradict the named history.
   ClusterGeneration named(ClusterGenerations generations) throws IOException {
     ClusterGeneration generation = generations.choose(new Moment.Latest(), history);
     String start = history.orElseThrow().strip().toLowerCase(Locale.ROOT);

@@ -17,11 +17,11 @@ import java.util.Set;
 
 /// Finds writes in an old data directory that a running cluster or a restore point lacks.
 ///
-/// If a member was down for long, compactions leave nothing to compare. That is normal, unless the
-/// later cluster may have been started with `--force-new-cluster`.
+/// If a member was down for long, compactions leave nothing to compare. That counts as no loss,
+/// unless the later cluster may have been started with `--force-new-cluster`.
 ///
-/// After a possible forced start, writes count as missing unless they are shown to be present. This
-/// applies to a damaged directory, to the uncommitted end of the directory's log, and to the
+/// If that flag may have been used, writes count as missing unless they are shown to be present.
+/// This applies to a damaged directory, to the uncommitted end of the directory's log, and to the
 /// directory's users if the cluster has changed users since.
 public record LeftoverDirectory(Node node, MemberDir place) {
   /// The reason why a cluster or restore point may lack writes of an old data directory.

@@ -76,8 +76,8 @@ public record LocalBackups(Node node, Plan plan) {
         .and(lack.advice().isEmpty() ? Advice.NONE : Advice.of(". Or, ").and(lack.advice()));
   }
 
-  /// Later writes in the standby are reported only if the work directory does not show missing
-  /// writes already.
+  /// Finds writes in the standby db beyond a restore point's revision. Nothing is found if the work
+  /// directory already shows missing writes, or if the standby is a whole revision bump ahead.
   private Optional<Lack> findInStandby(long revision) throws IOException {
     Optional<StandbyPoint> standby =
         node.backups()

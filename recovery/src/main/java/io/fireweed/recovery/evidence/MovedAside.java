@@ -26,14 +26,14 @@ import java.util.Optional;
 /// the cluster is down, nothing else would show that the data directory is an old copy.
 ///
 /// A moved directory is compared until the backups have gone on for a week after its last write. In
-/// a recovery, a moved directory with a higher revision counts at any age.
+/// a recovery, [OldDirectory] also considers older directories of the cluster that is replaced.
 public record MovedAside(Node node) {
   /// The suffix of the file in the work directory that holds the id of the member which `node join`
   /// has created.
   private static final String JOINED = ".joined";
 
-  /// Records that `node join` has compared this member's earlier directories or has given them up,
-  /// so that `node start` need not compare them again.
+  /// Records that `node join` has compared this member's earlier directories with the cluster, or
+  /// was told to ignore them, so that `node start` need not compare them again.
   public void noteJoined(long member) {
     try {
       node.files().write(JOINED, Bytes.ofUtf8(Long.toHexString(member)));
@@ -66,8 +66,8 @@ public record MovedAside(Node node) {
     return node.files().find(JOINED).equals(Optional.of(Bytes.ofUtf8(Long.toHexString(member))));
   }
 
-  /// Refuses to start a stopped member if a nearby directory of the same member has writes that the
-  /// data directory lacks.
+  /// Refuses to start a stopped member if a directory of the same member that the operator has
+  /// moved aside, or a db file near the data directory, has writes that the data directory lacks.
   ///
   /// @param overruling the hint that tells the operator how to start the member anyway
   public void requireNoneNewer(Advice overruling) throws IOException {
@@ -180,8 +180,9 @@ public record MovedAside(Node node) {
         .map(Revisions::savedBy);
   }
 
-  /// Finds the member id and cluster id of a directory that the operator has moved aside. Old
-  /// directories and directories in use are ignored.
+  /// Finds the member id and cluster id of a directory that the operator has moved aside. A
+  /// directory is ignored if it is in use, or if the backups have gone on for a week since its last
+  /// write.
   private Optional<WalMetadata> findIdentityIfMoved(MemberDir other) throws IOException {
     boolean isMovedByCommand = NearbyDirectories.findTag(other).isPresent();
     if (isMovedByCommand || !node.isRecent(other) || node.directories().isInUse(other)) {

@@ -36,8 +36,9 @@ import java.util.Optional;
 /// to ignore another directory that has more writes.
 ///
 /// A directory that `node join` or an unsuccessful plan has moved aside is used if it is ahead of
-/// the data directory. If any other directory of this member is ahead of the data directory, the
-/// recovery is refused. These places are searched:
+/// the data directory. If any other directory of this member is ahead of both the data directory
+/// and the backups, the recovery is refused until the operator passes `--directory`. These places
+/// are searched:
 ///
 /// - a renamed folder `member`, and a parent or log with a suffix, such as `etcd.bak/default` or
 ///   `wal.lost`;
@@ -50,8 +51,8 @@ public final class OldDirectory {
   private final Plan plan;
   private final String memberName;
 
-  /// The revisions of stopped directories are cached, because reading them takes a replay of the
-  /// WAL.
+  /// The revisions of directories on which no member runs are cached, because reading them takes a
+  /// replay of the WAL.
   private final Map<Stopped, Optional<Revisions>> extents;
 
   private final Map<Stopped, Boolean> changedUsers;
@@ -160,8 +161,8 @@ public final class OldDirectory {
         && !hasChangedUsers(earlier, built);
   }
 
-  /// Users and roles need a comparison of their own, because changing them does not raise the
-  /// revision.
+  /// Returns whether users or roles were changed in a directory since an earlier plan built it. The
+  /// revision does not show such changes.
   private boolean hasChangedUsers(Plan earlier, MemberDir built) throws IOException {
     Stopped stopped = new Stopped(built, earlier.findClusterId(), node.directories().logEnd(built));
     if (!changedUsers.containsKey(stopped)) {
@@ -172,9 +173,9 @@ public final class OldDirectory {
     return changedUsers.getOrDefault(stopped, false);
   }
 
-  /// Refuses the directory of a recovered cluster without backups, if the replaced cluster was
-  /// backed up after that recovery. The recovered cluster has the higher revisions, but may not
-  /// have the later writes.
+  /// Unless `--at` or `--directory` is given, refuses the directory of a recovered cluster without
+  /// backups, if the replaced cluster was backed up after that recovery. The recovered cluster has
+  /// the higher revisions, but may not have the later writes.
   public void requireNotOutlived() throws IOException {
     Optional<Plan> maker = node.findUnsaved();
     if (maker.isEmpty() || !mustAskOperator()) {
@@ -209,7 +210,8 @@ public final class OldDirectory {
     return isBeingRestored ? Optional.empty() : maker;
   }
 
-  /// Refuses to recover from the directory of a cluster that the operator has abandoned.
+  /// Refuses to recover from the directory of a cluster that the operator has abandoned, unless
+  /// `--at` or `--directory` is given.
   public void requireNotGivenUp() throws IOException {
     Optional<Plan> maker = findGivenUp(find());
     if (maker.isPresent() && mustAskOperator()) {
@@ -279,7 +281,7 @@ public final class OldDirectory {
   }
 
   /// Refuses to report an empty data directory if a nearby directory or WAL of this member may have
-  /// more writes than the backups.
+  /// more writes than the backups. `--at` and `--directory` turn this check off.
   public void requireNoneElsewhere(long savedRevision) throws IOException {
     if (findCluster(find()).isEmpty()) {
       for (MemberDir other : neighbours()) {
@@ -430,10 +432,11 @@ public final class OldDirectory {
     return identity.get().nodeId() == oldVoter.id() && isOldCluster(identity.get().clusterId());
   }
 
-  /// {@return whether a Fireweed command has set a directory aside for a known reason}
+  /// {@return whether `node join` or a recovery plan has set a directory aside}
   ///
-  /// The reason is unknown if the repository knows neither the plan nor the cluster, and the
-  /// directory is ahead of both the backups and the data directory.
+  /// The result is false if the plan and the directory's cluster are both unknown, and the
+  /// directory is ahead of the backups and the data directory. The operator must then decide about
+  /// its writes.
   private boolean isPutAside(MemberDir other) throws IOException {
     Optional<String> tag = NearbyDirectories.findTag(other);
     if (tag.isEmpty()) {
@@ -492,9 +495,9 @@ public final class OldDirectory {
     if (tag.isEmpty() || tag.get().equals(Directories.JOIN_TAG)) {
       return false;
     }
-    // The repository does not know the plan that set this directory aside. A recent directory still
-    // matters, because the repository may be an old copy, or the plan may be in a second
-    // repository.
+    // The repository does not know the plan that set this directory aside. The repository may be an
+    // old copy, or the plan may be in the other repository. So the directory still matters until
+    // the backups have gone on for a week after its last write.
     return !node.isRecent(other) || hasReportedUnknownCluster();
   }
 
@@ -570,7 +573,8 @@ public final class OldDirectory {
     return reached.isBeyond(Revisions.atStartOf(cluster, node.backups().catalog()));
   }
 
-  /// Refuses to ignore the directory of an unknown cluster that is ahead of the backups.
+  /// Refuses the recovery if the directory is ahead of the backups and belongs to a cluster that
+  /// the plan does not replace, unless `--at` or `--directory` is given.
   private void requireNoUnknownClusterAhead(Optional<MemberDir> place, long savedRevision)
       throws IOException {
     Optional<Long> unknown = findCluster(place).filter(id -> !isOldCluster(id));
@@ -635,8 +639,9 @@ public final class OldDirectory {
         && node.options().directory() != NodeOptions.Directory.IGNORE;
   }
 
-  /// A doubtful directory stops a recovery only if the newest writes are wanted, and the operator
-  /// has not decided with `--directory`.
+  /// Returns whether to refuse the recovery when it is unclear if a directory's writes belong in
+  /// the restore point. With `--at` no disk is used, and with `--directory` the operator has
+  /// decided.
   private boolean mustAskOperator() {
     return isWanted() && node.options().directory() == NodeOptions.Directory.ASK;
   }

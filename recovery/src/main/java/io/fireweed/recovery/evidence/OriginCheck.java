@@ -105,8 +105,8 @@ record OriginCheck(Catalog catalog, List<Plan> plans, Optional<String> history) 
     return Predecessor.of(catalog, restore).stream().anyMatch(Predecessor::hasLaterUsers);
   }
 
-  /// Returns whether a recovery plan with `--at` was cancelled before its cluster had a member or a
-  /// backup.
+  /// Returns whether a recovery plan with `--at` was cancelled before any member had joined its
+  /// cluster, and that cluster has no backup.
   private boolean isWithdrawnRewind(Plan plan, long cluster) {
     if (plan.opening().at().isEmpty() || BackupLineage.isSaved(catalog, cluster)) {
       return false;

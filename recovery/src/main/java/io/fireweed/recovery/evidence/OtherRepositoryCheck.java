@@ -116,8 +116,9 @@ public record OtherRepositoryCheck(
     return restored.contains(cluster) && isOfSameBump(folder.lastRevision(), revision);
   }
 
-  /// A repository that lacks the record of a cluster's restore cannot judge that cluster, because
-  /// its backups of the earlier cluster would wrongly reject the restored cluster.
+  /// Returns whether the other repository has backups of other cluster ids, but no record of the
+  /// restore that created this cluster. Comparing with those backups would wrongly reject the
+  /// cluster.
   private boolean hasMissedRestore(Catalog catalog, long cluster) throws IOException {
     if (!restored.contains(cluster) || BackupLineage.hasRestoreOf(catalog, cluster)) {
       return false;

@@ -23,8 +23,8 @@ import java.util.Set;
 ///
 /// Writes count as lost if no backup history has the directory's last key changes and some history
 /// has different changes at that revision. They also count as lost if the directory is ahead of all
-/// backups and plans. Unless a restore went back in time, a key version in the restore point that
-/// the directory should have had, but never had, shows a loss too.
+/// backups and plans. Unless a restore went back in time, they count as lost too if the restore
+/// point has a key version from the directory's time that the directory never had.
 public record PreRestoreDirectory(Catalog catalog, List<Plan> plans) {
   /// Compares a directory from before a restore with a later restore point. The result is
   /// `CONTAINED` unless the directory has writes that no backup or plan knew of.

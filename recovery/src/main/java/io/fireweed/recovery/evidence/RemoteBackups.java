@@ -53,8 +53,8 @@ public final class RemoteBackups {
   public Map<Source, Policy.Check> checksOf(Plan plan, Verdict verdict) throws IOException {
     long revision = verdict.reachedRevision();
     Set<Long> ignored = ignoredClusters(plan);
-    // The checks are skipped if the plan's own repository is ahead of the restore point, because
-    // that loss is either intended or reported already.
+    // Later backups are not looked for elsewhere if the plan has `--at`, or if its own repository
+    // is ahead of the restore point, because that loss is either intended or reported already.
     boolean isNewest = plan.opening().at().isEmpty() && !hasBackupsBeyond(revision, ignored);
     return Map.of(
         Source.OTHER_REPOSITORY,

@@ -26,8 +26,9 @@ import java.util.stream.Stream;
 
 /// Detects old members that have run again after their machines reported them stopped.
 ///
-/// A report never expires, so that machines can arrive hours apart, and the guard keeps the member
-/// down. Without a guard, only the member's answer or a new backup shows that it has started.
+/// A disk report never expires, so that machines can run `node recover` hours apart. Meanwhile the
+/// guard keeps the old member down. Without a guard, only the member's answer or a new backup shows
+/// that it has started.
 ///
 /// The recovery plan is refused if a reported member answers with later revisions, if a backup has
 /// read from the old cluster after a report, or if the backups have passed the plan's restore
@@ -60,7 +61,8 @@ public record RestartedMembers(Node node, Plan plan) {
         .toList();
   }
 
-  /// Refuses a recovery plan if old members have run again since their machines reported.
+  /// Refuses a recovery plan if old members have run again since their machines reported them
+  /// stopped, unless a member has already joined the new cluster.
   ///
   /// @param probe the current answers of the old members
   public void requireNone(ClientProbe probe) throws IOException {
@@ -148,8 +150,9 @@ public record RestartedMembers(Node node, Plan plan) {
     return head.reached().isAfter(report.time(TIME).plus(GracePeriods.LATE_BACKUP_WHILE_FENCING));
   }
 
-  /// If a majority has reported intact logs, a backed-up write that all those logs lack was
-  /// committed after the reports. This evidence does not depend on any clock.
+  /// Finds a backed-up revision beyond all reported intact logs. If those logs are a majority, the
+  /// old cluster must have committed it after the disk reports. This evidence does not depend on
+  /// any clock.
   private Optional<String> findBackupBeyondLogs() throws IOException {
     List<Report> whole =
         plan.reports().values().stream().filter(report -> report.witness().isPresent()).toList();

@@ -115,8 +115,8 @@ public record StandbyCheck(Machine machine, BackupLineage lineage, Consumer<Stri
     }
   }
 
-  /// Returns whether the standby is ahead of the backups from which a cluster was restored.
-  /// [BackupLineage] checks the writes that the repository has as well.
+  /// Returns whether the standby is ahead of the backups from which a cluster was restored. If it
+  /// is not, the backups have the standby's writes too, and [BackupLineage] checks for them.
   private boolean isAhead(StandbyPoint point, RestoreRecord restore) {
     List<Folder> origins = lineage.catalog().origins(restore);
     return origins.stream().anyMatch(folder -> folder.id().equals(point.history()))

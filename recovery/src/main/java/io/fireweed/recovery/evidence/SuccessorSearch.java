@@ -48,11 +48,12 @@ import java.util.stream.Stream;
 /// Looks for signs that a newer cluster has succeeded the cluster whose backups a recovery is about
 /// to restore.
 ///
-/// A machine that opens a plan by itself refuses on such a sign. An operator who writes the plan
-/// overrules the sign, and only gets a warning.
+/// On such a sign, `node recover` refuses to open a plan. An operator who writes the plan with
+/// `fireweed recover` only gets a warning.
 ///
-/// A plan for a history that a restore has replaced counts the voters of the later plans. No plan
-/// is written for the backups of an abandoned cluster, unless `--history` names them.
+/// If a plan restores a history that was already replaced, the voters of the later plans count as
+/// old voters too. No plan is written for the backups of an abandoned cluster, unless `--history`
+/// names them.
 ///
 /// Before any member has joined a plan's cluster, the plan is refused if another cluster was
 /// restored from either repository since the plan was opened. After members have joined, the plan
@@ -407,7 +408,8 @@ public record SuccessorSearch(BackupView backups, Plans plans) {
     return later;
   }
 
-  /// Refuses a recovery plan if another cluster was restored since the plan was opened.
+  /// Refuses a recovery plan if another cluster was restored since the plan was opened. Once a
+  /// member has joined the plan's cluster, the other cluster counts only if it has backups.
   public void requireNotOvertaken(Plan plan, Instant now) throws IOException {
     Optional<Long> later = findRestoredSince(plan, now);
     if (later.isEmpty()) {

@@ -134,8 +134,8 @@ public record UnsavedClusters(
     return all;
   }
 
-  /// Only the last recovery plan that created a cluster matters, because each plan has dealt with
-  /// the clusters of the plans before it.
+  /// Finds the cluster of the last recovery plan that created one. Earlier plans do not matter,
+  /// because each plan has checked that their clusters are down.
   private Optional<Made> findOfLastPlan() throws IOException {
     for (Plan plan : SavedPlans.inOrder(List.of(plans.all(), other.plans())).reversed()) {
       if (plan.hasReplaced()) {

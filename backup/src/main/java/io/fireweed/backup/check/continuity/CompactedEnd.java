@@ -24,8 +24,8 @@ import java.util.stream.Stream;
 /// revision. Only the old rows and keys that survived the compaction can be compared.
 ///
 /// @param stored the backups in the repository; empty if the repository is unreachable
-/// @param kept this machine's local head of the backups, whose ledger can be read without a
-///     decryption key
+/// @param kept this machine's local head of the backups, beside which checksums of the saved rows
+///     can be read without a decryption key
 public record CompactedEnd(Optional<Stored> stored, Optional<KeptHead> kept) {
   /// The backups in the repository with which the cluster is compared.
   ///
@@ -71,8 +71,8 @@ public record CompactedEnd(Optional<Stored> stored, Optional<KeptHead> kept) {
       return Workspace.readLedger(disk, kept.folder(), saved, head.position().link())
           && !taken.goesOnFrom(saved, head.revision());
     } catch (AccessDeniedException hidden) {
-      // The systemd unit of an etcd client normally runs as a user who cannot read the work
-      // directory, so denied access is not reported.
+      // `node wait` often runs as a user who cannot read the work directory. The comparison with
+      // the local checksums of the saved rows is then skipped without a warning.
       return false;
     } catch (IOException failure) {
       unreadable.accept(FailureText.of(failure));

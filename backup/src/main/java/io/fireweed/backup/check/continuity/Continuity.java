@@ -92,7 +92,8 @@ public record Continuity(Keys keys, LinearizableRead now) {
   }
 
   /// {@return whether the member's key count, or its first keys and their mod revisions, differ
-  /// from the saved rows} This check is used when a compaction has made the recorded hash useless.
+  /// from the saved rows} This check is used when a compaction has made the HashKV recorded at the
+  /// last backup incomparable.
   public boolean listsDifferently(Head head, Workspace workspace) throws IOException {
     if (head.findFingerprint().isEmpty() || hasComparableFingerprint(head)) {
       return false;
@@ -112,8 +113,8 @@ public record Continuity(Keys keys, LinearizableRead now) {
     }
   }
 
-  /// {@return whether a compaction has made the recorded hash useless, while a snapshot of this
-  /// small db can still be compared with the last backup}
+  /// {@return whether a compaction has made the HashKV recorded at the last backup incomparable,
+  /// while a snapshot of this small db can still be compared with the last backup}
   public boolean needsSnapshot(Head head) {
     return head.findLiving().isPresent()
         && now.member().isSmall()
@@ -138,14 +139,15 @@ public record Continuity(Keys keys, LinearizableRead now) {
   }
 
   /// {@return whether the revisions just before the last saved revision differ between the member
-  /// and the backup} The member is asked for them only if no hash covers them.
+  /// and the backup} The result is false without a comparison if the db is small and the HashKV
+  /// from the last backup is still comparable, since that hash covers them.
   public boolean hasOtherRecentRevisions(Head head) throws IOException {
     return !(hasComparableFingerprint(head) && now.member().isSmall())
         && new RecentRevisions(keys, head).differAt(now);
   }
 
-  /// {@return a digest of all keys at a revision; empty if a second member reports a different
-  /// hash}
+  /// {@return a digest of all keys at a revision; empty if the db is large or has no keys, or if a
+  /// second member reports a different hash}
   ///
   /// Recording the digest of a damaged member would later make the healthy members look like
   /// another cluster.
@@ -182,7 +184,8 @@ public record Continuity(Keys keys, LinearizableRead now) {
         .compareRows(head.position());
   }
 
-  /// Compares the cluster with the last backup of a history, by counters, hashes, members and rows.
+  /// Compares the cluster with the last backup of a history, by revision, raft index, hashes,
+  /// members and rows.
   ///
   /// @param taken a snapshot of the cluster, which spares the member a watch of old revisions
   public Agreement compareWith(Head head, OpenedSnapshot taken) throws IOException {

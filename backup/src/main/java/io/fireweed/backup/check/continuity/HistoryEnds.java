@@ -18,7 +18,8 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 
-/// Finds the last saved state of each history in a catalog, even if its head was replaced.
+/// Finds the last saved state of each history in a catalog, even if a later history of its machine
+/// has overwritten its head.
 ///
 /// For a history without a head, the copy in the work directory is used, and otherwise the newest
 /// object that can be decrypted.
@@ -26,7 +27,7 @@ public record HistoryEnds(Catalog catalog, Workspace workspace) {
   private static final String ENDED = "ended-";
 
   /// Keeps the last head of an ended history in the work directory. Unlike the backups, a head can
-  /// be read without a decryption key, and it also records counters and members.
+  /// be read without a decryption key, and it also records the raft index and the members.
   public void keep(Head last) throws IOException {
     workspace.keep(
         ENDED + last.history(), last.label(last.written(), "").encode(catalog.repository().keys()));

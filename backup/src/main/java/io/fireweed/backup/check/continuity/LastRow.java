@@ -49,8 +49,8 @@ public final class LastRow {
     };
   }
 
-  /// Writes the remembered row to the work directory, if the row belongs to the last saved revision
-  /// and that revision is large.
+  /// Writes the last row that was read to the work directory, if it belongs to the last saved
+  /// revision and that revision has more than [#MANY_ROWS] rows.
   public void keep(Head head) throws IOException {
     if (revision == head.revision() && rowCount > MANY_ROWS) {
       Row row = last.orElseThrow();

@@ -67,7 +67,8 @@ public record SavedUsers(Optional<Stored> stored, Optional<Path> work) {
     try {
       return work.isEmpty() ? Optional.empty() : KeptUsers.find(work.get(), head.base());
     } catch (AccessDeniedException hidden) {
-      // The systemd unit of an etcd client may run as a user who cannot read the work directory.
+      // `node wait` often runs as a user who cannot read the work directory. The local copy of the
+      // etcd users then counts as missing, and the stored full snapshot is read if needed.
       return Optional.empty();
     }
   }

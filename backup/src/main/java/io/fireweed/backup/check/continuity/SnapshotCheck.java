@@ -79,7 +79,8 @@ public final class SnapshotCheck {
     return answer;
   }
 
-  /// {@return whether comparing the users needs a snapshot, and the db is small enough for one}
+  /// {@return whether comparing the cluster's users and roles with the backups needs a snapshot,
+  /// and the db is small enough for one}
   private boolean needsUsers(LinearizableRead now, Head head) throws IOException {
     if (head.findBaseUsers().filter(users -> users.areBeyond(0)).isEmpty()) {
       return false;

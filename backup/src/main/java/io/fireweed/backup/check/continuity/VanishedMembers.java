@@ -17,12 +17,13 @@ import java.util.Set;
 /// members may still serve elsewhere. Only a snapshot can decide this, because a db records every
 /// removed id.
 public record VanishedMembers(List<MemberId> ids) {
-  /// The file in the [Workspace] that counts the snapshots which were tried to explain vanished
-  /// members.
+  /// The file in the [Workspace] that counts the snapshots which were tried in order to check that
+  /// members which are no longer listed were properly removed.
   private static final String TRIES = "vanished";
 
-  /// {@return the members that have vanished since the last backup} The usual removal of one member
-  /// out of several is ignored, because it is not worth a snapshot.
+  /// {@return the members of the last backup that the cluster no longer lists} The result is empty
+  /// if a member was added, or if just one was removed and several are left. Such ordinary changes
+  /// are not worth a snapshot.
   public static VanishedMembers since(Head head, List<Member> listed) {
     Set<Long> before = head.members().listed().keySet();
     List<Long> left = listed.stream().map(Member::getID).toList();
@@ -40,8 +41,8 @@ public record VanishedMembers(List<MemberId> ids) {
     return !ids.isEmpty();
   }
 
-  /// Counts an attempt to explain these vanished members by a snapshot. Returns false once the
-  /// attempts are used up.
+  /// Counts an attempt to check in a snapshot that the members which are no longer listed were
+  /// properly removed. Returns false once the attempts are used up.
   public boolean countTry(Workspace workspace) throws IOException {
     Bytes key = Bytes.ofUtf8(ids.toString());
     long tries =

@@ -28,8 +28,8 @@ import java.util.Set;
 public final class ConflictingHistories {
   private ConflictingHistories() {}
 
-  /// {@return the histories that a new history contradicts, except for those that its restore has
-  /// replaced}
+  /// {@return the histories that a new history contradicts, except for those that were replaced by
+  /// the restore which created its cluster}
   public static List<String> of(HistoryRecord record) {
     return record.contradicts().keySet().stream()
         .filter(history -> !record.replaces().containsKey(history))

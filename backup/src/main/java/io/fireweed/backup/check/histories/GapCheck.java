@@ -116,8 +116,8 @@ public record GapCheck(RunState run, ObservedCluster observed, OpenedSnapshot ta
     }
   }
 
-  /// {@return the revision at which a history ends for this comparison} The history's ticks count
-  /// only if the cluster has compacted some of their revisions.
+  /// {@return the revision at which a history ends when it is compared with a cluster after a gap}
+  /// The history's ticks count only if the cluster has compacted some of their revisions.
   private long endOf(Folder folder) {
     Optional<TickRun> ticks = TickRun.findAfter(List.of(folder), folder.savedRevision());
     if (ticks.isPresent() && HistoryEnds.hasCompactedTicks(folder, taken)) {
@@ -134,9 +134,9 @@ public record GapCheck(RunState run, ObservedCluster observed, OpenedSnapshot ta
     }
   }
 
-  /// {@return the histories of this cluster that end inside the gap} This machine's own history
-  /// counts only if it has ticks in the gap, or if the cluster could not be compared with a ledger
-  /// that this machine wrote.
+  /// {@return the histories of this cluster that end inside the gap in this machine's backups} This
+  /// machine's own history counts only if it has ticks in the gap, or if the cluster could not be
+  /// compared with row checksums that this machine itself wrote.
   private List<Folder> endingInside(Catalog catalog, Head head) throws IOException {
     ClusterGenerations generations = new ClusterGenerations(catalog);
     boolean isOwnUncompared = run.writer().isHeadAdopted() || !hasLedger(head);

@@ -35,12 +35,9 @@ import java.util.Set;
 /// of the restore's revision bump. For a restore without a bump, the cluster must have the last
 /// restored rows.
 ///
-/// The old cluster may have saved more writes between the restore and this first backup. This
-/// concerns the restored history, and histories that earlier restores have made. Only a machine of
-/// the old cluster can then mark the history as replaced, with the work directory that saved its
-/// last revision. That run reports the later writes as a problem once, and monitoring shows them
-/// for a day. Any other history that has grown since the restore is also replaced only by one of
-/// its own machines, but without an alarm.
+/// A history that has grown since the restore is marked as replaced only by a machine that backed
+/// up its cluster and still has its work directory. If it is the restored history, or stems from an
+/// earlier restore, that run also reports the later writes as a problem once.
 ///
 /// If this machine's previous history was removed from the repository, the new history inherits its
 /// conflicts. It does not if the cluster contradicts the removed head, or has the last rows of a
@@ -172,8 +169,8 @@ public final class HistoryRelations {
   }
 
   /// {@return whether the cluster may have the rows that a restore wrote} The restored revision is
-  /// compared. If it is compacted, this machine's ledger is compared, provided that the ledger ends
-  /// at that revision.
+  /// compared. If it is compacted, this machine's checksums of the saved rows are compared,
+  /// provided that they end at that revision.
   private boolean hasRowsOf(RestoreRecord restore, Optional<Head> parent) throws IOException {
     Agreement restoredRevision =
         taken.tip(continuity.keys(), restore.revision()).compareRows(restore.last());
@@ -367,7 +364,8 @@ public final class HistoryRelations {
   }
 
   /// Reports writes that the old cluster saved after the restore, unless another history has
-  /// reported them. A history does not count if its first run was killed before writing the head.
+  /// reported them. A report does not count if the run that made it was killed before writing its
+  /// first head.
   private void reportLaterWrites(Predecessor old) {
     Folder furthest = old.furthest();
     boolean isReported =

@@ -17,8 +17,8 @@ import java.util.Optional;
 /// encrypted repository.
 ///
 /// No other run compares these writes, and `fireweed points` can do so only while they are recent.
-/// So the digests in each inactive machine's head are compared once with this machine's ledger,
-/// which costs the member nothing.
+/// So the digests in each inactive machine's head are compared once with this machine's checksums
+/// of the saved rows, which costs the member nothing.
 ///
 /// A machine counts as inactive when it has missed three runs.
 record InactiveMachines(RunState run) {
@@ -65,8 +65,8 @@ record InactiveMachines(RunState run) {
     return Optional.empty();
   }
 
-  /// Compares another machine's last saved writes with this machine's ledger. The result is unknown
-  /// if the ledger is lost.
+  /// Compares another machine's last saved writes with this machine's ledger of saved rows. The
+  /// result is unknown if the ledger is lost.
   private Agreement compareWithLedger(LastWrites written, Head own) throws IOException {
     try (RowLedger saved = new RowLedger()) {
       return run.workspace().loadLedger(saved, own.position().link())

@@ -14,7 +14,7 @@ final class LegacyAlarmTexts {
   private LegacyAlarmTexts() {}
 
   /// {@return whether an earlier release left an alarm in the head, saying that the cluster
-  /// contradicts the backups in the second repository}
+  /// contradicts the backups in the other configured repository}
   static boolean isContradictedBy(Head other, Head own) {
     String start =
         "expected the cluster of history "

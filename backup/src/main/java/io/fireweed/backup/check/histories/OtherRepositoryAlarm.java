@@ -12,11 +12,12 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/// Raises an alarm in one repository if the cluster contradicts what this machine has saved to its
-/// second repository. The alarm is needed in both, because only one repository may be left at the
-/// time of a restore.
+/// Raises an alarm in one repository if the cluster contradicts what this machine has saved to the
+/// other configured repository. The alarm is needed in both, because only one repository may be
+/// left at the time of a restore.
 public record OtherRepositoryAlarm(RunState run) {
-  /// The note in the head that names the contradicted history and its last revision.
+  /// The key of the head's note that names the other repository's history which the cluster
+  /// contradicts, and that history's last revision.
   private static final String CONTRADICTED = "contradicted";
 
   public void check() {
@@ -25,8 +26,8 @@ public record OtherRepositoryAlarm(RunState run) {
       raise(List.of(), List.of());
       return;
     }
-    // If the work directory has lost the second repository's head, nothing is compared, and an
-    // existing alarm stays.
+    // If the work directory has lost the other configured repository's head, nothing is compared,
+    // and an existing alarm stays.
     KeptHead.allOf(
             run.job().workDir(),
             run.job().cluster().name(),
@@ -63,8 +64,8 @@ public record OtherRepositoryAlarm(RunState run) {
     return List.of(head.history() + " " + head.revision());
   }
 
-  /// {@return whether a backup to the second repository found histories that the cluster
-  /// contradicts} The conflict is ignored if the second repository may merely lack the record of a
+  /// {@return whether a backup to the other configured repository found histories that the cluster
+  /// contradicts} The conflict is ignored if the other repository may merely lack the record of a
   /// restore.
   private boolean hasRivals(Head other) {
     return other.clusterId() == run.writer().head().clusterId()
@@ -72,8 +73,8 @@ public record OtherRepositoryAlarm(RunState run) {
         && (other.hasCertainRivals() || findRestored().isEmpty());
   }
 
-  /// {@return whether the cluster contradicts the last head that this machine wrote to the second
-  /// repository} This works even while the second repository is unavailable.
+  /// {@return whether the cluster contradicts the last head that this machine wrote to the other
+  /// configured repository} This works even while the other repository is unavailable.
   private boolean contradicts(Head other) {
     Head own = run.writer().head();
     boolean wasContradicted =
@@ -92,8 +93,8 @@ public record OtherRepositoryAlarm(RunState run) {
   }
 
   /// {@return whether the operator has run `fireweed accept` for this cluster since the given time}
-  /// The next backup to the second repository then shows whether the cluster was accepted there
-  /// too.
+  /// The next backup to the other configured repository then shows whether the cluster was accepted
+  /// there too.
   private boolean isAcceptedSince(Instant time) {
     try {
       return new Acceptances(run.job().repository(), run.job().cluster().name())

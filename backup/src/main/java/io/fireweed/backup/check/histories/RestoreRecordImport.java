@@ -24,7 +24,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Copies the record of a restore from the cluster's second repository. Without the record, the
+/// Copies the record of a restore from the cluster's other repository. Without the record, the
 /// restored cluster would look unrelated to the backups in this repository.
 ///
 /// If several clusters have had the old id, and no rows show which of them was restored, nothing is
@@ -32,8 +32,8 @@ import java.util.stream.Stream;
 public final class RestoreRecordImport {
   private RestoreRecordImport() {}
 
-  /// Copies the record of the restore that created a cluster, if only the second repository has it.
-  /// Returns the up-to-date catalog.
+  /// Copies the record of the restore that created a cluster, if only the other configured
+  /// repository has it. Returns the up-to-date catalog.
   public static Catalog adopt(RunState run, Catalog own, long clusterId, OpenedSnapshot taken)
       throws IOException {
     Collection<RestoreRecord> recorded = own.restores().values();
@@ -71,8 +71,8 @@ public final class RestoreRecordImport {
       return own;
     }
     RestoreRecord restore = made.get().record();
-    // The two repositories use different history ids, so the histories that the operator could
-    // choose from are worked out anew. They exclude histories that began after the restore, and a
+    // The two repositories use different history ids, so the record's list of the histories that
+    // the restore saw is worked out anew. It excludes histories that began after the restore, and a
     // later cluster that only this repository has.
     Catalog dated = own.reaching(new Moment.AtTime(restore.time()));
     List<Folder> seen =
@@ -161,8 +161,8 @@ public final class RestoreRecordImport {
         .orElse(Agreement.UNKNOWN);
   }
 
-  /// {@return whether a history ends before the restored revision, and the cluster has the
-  /// history's last rows}
+  /// {@return whether a history has writes but ends before the revision of a restore point (without
+  /// the bump), and the cluster has the history's last rows}
   private static boolean endsBefore(
       RestoreRecord restore, HistoryEnds ends, Folder folder, OpenedSnapshot taken)
       throws IOException {
@@ -174,10 +174,10 @@ public final class RestoreRecordImport {
         };
   }
 
-  /// {@return the revision up to which the operator gave up each history by restoring} Two
-  /// repositories seldom end at the same revision, so the revisions are those that this repository
-  /// had at the time. If the newest point was restored, no writes of the source cluster were given
-  /// up, and its histories are left out.
+  /// {@return for each history, the revision up to which the restore knowingly left its writes
+  /// behind} That is where the history ended in this repository at the time of the restore. If the
+  /// newest point was restored, the source cluster's histories are left out, since none of their
+  /// writes were meant to be lost.
   private static Map<String, Long> ends(
       RestoreRecord restore, List<Folder> seen, List<Folder> origins) {
     return seen.stream()

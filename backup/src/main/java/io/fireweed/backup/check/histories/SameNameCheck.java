@@ -59,8 +59,8 @@ public final class SameNameCheck {
   /// unnoticed.
   private static final int PAUSE_RUNS = 3;
 
-  /// How long the check waits for the second repository. The wait is short, because the head is
-  /// written only after the check.
+  /// How long the search for clusters of the same name waits for the other configured repository.
+  /// The wait is short, because the head is written only after the check.
   static final Duration PATIENCE = Duration.ofSeconds(2);
 
   private final RunState run;
@@ -78,8 +78,8 @@ public final class SameNameCheck {
     this.earlier = run.writer().findHead();
     this.pending = run.workspace().find(NameConflict.PENDING).orElse(Bytes.EMPTY);
     this.lastConflict = NameConflict.find(run.workspace());
-    // The check is marked as due until this run ends, because a killed run may leave objects that
-    // its head does not name.
+    // The search for clusters of the same name is marked as due until this run ends, because a
+    // killed run may leave objects that its head does not name.
     if (pending.isEmpty()) {
       requestCheck(run);
     }
@@ -157,7 +157,8 @@ public final class SameNameCheck {
   }
 
   /// {@return whether the cluster is idle at a lower revision than an agent claims to have stored}
-  /// A cluster with new writes needs no such check, because readers can compare its rows.
+  /// That agent may be backing up a clone. If this cluster has new writes, the two backups differ
+  /// at the same revisions, which reveals the clone anyway.
   private boolean isClaimedBeyond(Head last) throws IOException {
     Head head = run.writer().head();
     return head.seenRevision() == last.seenRevision()
@@ -283,9 +284,9 @@ public final class SameNameCheck {
   private Optional<NameConflict> findSecondCluster() throws IOException {
     Head head = run.writer().head();
     List<Folder> others = new ClusterGenerations(catalog()).contradicting(head);
-    // The head lists the restored histories that certainly began before this run read the old
-    // cluster, whatever the clocks say. These are histories that an earlier run has reported, and
-    // histories dated in the future.
+    // The head lists the histories of restored clusters that certainly began before this run found
+    // the old cluster still serving, since wrong clocks could hide that order. These are the
+    // histories that an earlier run has reported, and those dated in the future.
     List<String> beside =
         others.stream()
             .flatMap(folder -> folder.record().stream())

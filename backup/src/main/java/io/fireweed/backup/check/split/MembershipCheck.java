@@ -23,8 +23,8 @@ import java.util.stream.Stream;
 /// Compares the current member list with the lists that earlier runs have seen.
 ///
 /// If a removed member serves again while a member that had stayed is silent, the silent member
-/// counts as the other side of a split. The recorded lists of current and removed members then stay
-/// unchanged.
+/// counts as the other side of a split: it may have removed the others by `--force-new-cluster`.
+/// The recorded lists of current and removed members then stay unchanged.
 ///
 /// @param seen the member lists to record in the next head
 /// @param forced the silent members that had removed some of the members which serve now

@@ -295,8 +295,8 @@ public final class SplitCheck {
     Set<Long> others = hasChangedSides ? earlier.side() : earlier.apart();
     if (goesOn || earlier.isSplit()) {
       reportStillSilent(others);
-      // A member of the other side raises no alarm once the saved side no longer lists it. It is
-      // still remembered, because it may return with a quorum of its own.
+      // A member on the other side of a split raises no alarm once the backed-up side no longer
+      // lists it. It is still remembered, because it may return with a quorum of its own.
       others.stream().filter(id -> !agreeing.contains(id)).forEach(apart::add);
     }
   }

@@ -74,8 +74,8 @@ public final class ExtractClaim {
   /// {@return whether a db has the rows of an extracted snapshot, followed by a larger revision
   /// bump than the extract had}
   ///
-  /// An extract that a cluster has already claimed matches with any bump. Otherwise a second
-  /// restore of its file could claim an older extract of the same point.
+  /// An extract whose record already has a cluster id matches with any bump. Otherwise a second
+  /// restore of its file could be mistaken for a restore of an older extract of the same point.
   static boolean hasFurtherBump(RestoreRecord extract, Keys keys, ReadTx db) {
     return !extract.exported().isEmpty()
         && findBump(extract.revision(), db)
@@ -99,8 +99,8 @@ public final class ExtractClaim {
   }
 
   /// {@return the target of the last revision bump that directly follows a revision} Of several
-  /// bumps in a row only the last is reliable, because a member removes the earlier marks when it
-  /// starts and compacts.
+  /// bumps in a row only the last is reliable, because a member removes the empty rows that mark
+  /// the earlier bumps when it starts and compacts.
   private static Optional<Long> findBump(long revision, ReadTx db) {
     Optional<Long> bump = Optional.empty();
     Cursor rows = db.requireBucket(EtcdBucket.KEY.bytes()).cursor();

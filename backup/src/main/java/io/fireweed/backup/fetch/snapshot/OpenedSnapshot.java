@@ -49,8 +49,8 @@ public final class OpenedSnapshot implements AutoCloseable {
   private final RowLedger ledger = new RowLedger();
   private boolean isLedgerFilled;
 
-  /// The failure that interrupted reading the snapshot's rows into the ledger. An incomplete ledger
-  /// must not be used.
+  /// The failure that interrupted reading the snapshot's rows into the ledger of row checksums. An
+  /// incomplete ledger must not be used.
   private Optional<RuntimeException> ledgerFailure = Optional.empty();
 
   /// Opens a downloaded snapshot, which must be undamaged.

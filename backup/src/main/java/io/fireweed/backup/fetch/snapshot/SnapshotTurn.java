@@ -14,8 +14,8 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// A machine's turn to take a snapshot or to ask for a hash scan, so that a cluster serves one
-/// machine at a time.
+/// A machine's turn to take a snapshot or to ask for a HashKV, so that a cluster serves one machine
+/// at a time.
 ///
 /// A turn is an empty object `turn-<end in milliseconds>-<owner>` in the store. Turns affect only
 /// the cluster's load, never what is saved. So the store needs no locks, and no machine waits long.
@@ -23,8 +23,8 @@ public final class SnapshotTurn implements AutoCloseable {
   private static final Pattern NAME = Pattern.compile(".*/turn-(\\d{1,18})-([0-9a-f]+)");
   private static final Duration PAUSE = Duration.ofMillis(250);
 
-  /// A machine waits for at most this many turns of other machines, and then takes its snapshot
-  /// anyway.
+  /// A machine waits for at most this many times the expected duration of a snapshot while other
+  /// machines take theirs, and then takes its snapshot anyway.
   private static final int MAX_TURNS_AHEAD = 4;
 
   private final ObjectStore store;
@@ -46,8 +46,8 @@ public final class SnapshotTurn implements AutoCloseable {
     this.clock = clock;
   }
 
-  /// Tries to claim the turn to take a snapshot or a scan, without waiting. Returns whether this
-  /// machine has the turn.
+  /// Tries to claim the turn to ask the cluster for a snapshot or a HashKV, without waiting.
+  /// Returns whether this machine has the turn.
   public boolean tryToTake() throws IOException {
     if (claim.isEmpty()) {
       if (!rivals().isEmpty()) {
@@ -64,15 +64,16 @@ public final class SnapshotTurn implements AutoCloseable {
     }
     String own = claim.get();
     List<String> rivals = rivals();
-    // If two machines claim the turn at once, the machine with the later claim withdraws, and the
-    // other waits until it has.
+    // If two machines claim the turn for a snapshot at once, the machine with the later claim
+    // withdraws, and the other waits until it has.
     if (rivals.stream().anyMatch(rival -> rival.compareTo(own) < 0)) {
       close();
     }
     return rivals.isEmpty();
   }
 
-  /// {@return whether another machine currently has the turn to take a snapshot or a scan}
+  /// {@return whether another machine currently has the turn to ask the cluster for a snapshot or a
+  /// HashKV}
   public boolean isTaken() throws IOException {
     return !rivals().isEmpty();
   }
@@ -104,8 +105,8 @@ public final class SnapshotTurn implements AutoCloseable {
     try {
       store.delete(name);
     } catch (Fault | IOException kept) {
-      // The credentials may forbid deletions. The claim of the turn then expires at the time in its
-      // name.
+      // The store's credentials may forbid deletions. The object that reserves this machine's turn
+      // then stays, and other machines ignore it after the time in its name.
     }
   }
 

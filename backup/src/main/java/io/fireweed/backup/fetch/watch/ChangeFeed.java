@@ -50,16 +50,16 @@ public final class ChangeFeed implements AutoCloseable {
   /// The pause between two reads from the watch, so that its responses are handled in batches.
   private static final Duration GATHER = Duration.ofMillis(40);
 
-  /// The watch counts as stuck if it delivers nothing while more than this many reads in a row show
-  /// a newer revision.
+  /// The watch counts as stuck if it delivers nothing while more than this many linearizable reads
+  /// in a row show a newer revision.
   private static final int MAX_STUCK_READS = 10;
 
   /// The number of linearizable reads whose times are remembered, which is enough for an hour.
   private static final int MAX_READS = 3600;
 
-  /// For revisions that are already saved, only this many read times (five minutes) are remembered.
-  /// They are needed only while backups go to the spool, and an hour of them takes 0.4 MB for each
-  /// cluster.
+  /// For revisions that are already saved, the times of only this many linearizable reads (five
+  /// minutes) are remembered. They are needed only while backups go to the spool, and an hour of
+  /// them takes 0.4 MB for each cluster.
   private static final int MAX_SAVED_READS = 300;
 
   private final AnsweringMember member;
@@ -79,7 +79,7 @@ public final class ChangeFeed implements AutoCloseable {
   /// current revision.
   private final NavigableMap<Long, Read> reads = new ConcurrentSkipListMap<>();
 
-  /// When a read began, by the machine's clock and by [System#nanoTime].
+  /// When a linearizable read began, by the machine's clock and by [System#nanoTime].
   private record Read(Instant time, long nanos) {}
 
   private ChangeFeed(
@@ -166,8 +166,8 @@ public final class ChangeFeed implements AutoCloseable {
     }
   }
 
-  /// Appends the events of watch responses to the journal. If a response cancels the watch, the
-  /// events before it are still appended.
+  /// Appends the events of watch responses to the [Journal] that buffers them. If a response
+  /// cancels the watch, the events before it are still appended.
   private void take(List<WatchResponse> responses) throws IOException {
     List<Row> rows = new ArrayList<>();
     long revision = journal.newest();
@@ -299,14 +299,16 @@ public final class ChangeFeed implements AutoCloseable {
 
   private static long nanosBetween(Read read, Instant seen) {
     Duration distance = Duration.between(read.time(), seen);
-    // An event cannot be dated further from the last read unless the system clock was changed.
+    // An event's arrival time is ignored unless it lies shortly after the last linearizable read.
+    // Reads come every second, so a larger distance means that the system clock was changed.
     if (!distance.isPositive() || distance.compareTo(READ_EVERY.plus(READ_LIMIT)) > 0) {
       return 0;
     }
     return Math.min(distance.toNanos(), System.nanoTime() - read.nanos());
   }
 
-  /// Frees the buffered rows and most read times of revisions that are now saved.
+  /// Frees the buffered rows of revisions that are now saved, and the times of all but the last
+  /// [#MAX_SAVED_READS] linearizable reads that returned such revisions.
   void release(long saved) throws IOException {
     journal.release(saved);
     NavigableMap<Long, Read> old = reads.headMap(saved, false);
@@ -361,7 +363,7 @@ public final class ChangeFeed implements AutoCloseable {
     return true;
   }
 
-  /// Ends the watch. The revisions that it has delivered can still be read from the journal.
+  /// Ends the watch. The revisions that it has delivered can still be read from its [Journal].
   @Override
   public void close() {
     boolean _ = end();

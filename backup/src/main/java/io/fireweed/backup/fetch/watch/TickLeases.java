@@ -23,9 +23,9 @@ import java.util.function.LongUnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Looks up the granted TTLs of the leases that the keys in a tick use. A tick waits only briefly,
-/// so a late answer goes into the next tick. A restore guesses a missing TTL, and reports that it
-/// did.
+/// Looks up the granted TTLs of the leases that the keys in a tick use. A tick waits only briefly
+/// for the member, so a late answer goes into the next tick. A restore guesses a missing TTL, and
+/// reports that it did.
 public final class TickLeases implements Anchor.LeaseTimes {
   private static final int MAX_CALLS = 256;
   private static final int CALLS_AT_ONCE = 8;

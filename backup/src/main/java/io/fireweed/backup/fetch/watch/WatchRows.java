@@ -62,10 +62,10 @@ public final class WatchRows implements RowSource, AutoCloseable {
     void at(long revision) throws IOException;
   }
 
-  /// Prepares a watch over the revisions from the last saved revision on.
+  /// Prepares a watch that can deliver the last saved revision again, and all later revisions.
   ///
-  /// @param saved the last saved revision, which can be read again as far as a compaction has left
-  ///     its rows
+  /// @param saved the last saved revision; if the member has compacted exactly there, the watch may
+  ///     omit that revision's deletions
   public WatchRows(LinearizableRead now, Position saved) {
     this(now, saved, _ -> {});
   }

@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// The current users, encryption recipients and etcd release. A change of any of them causes no
-/// watch event, and needs a new full snapshot (base).
+/// The cluster's current users and roles, encryption recipients and etcd release. A change of any
+/// of them causes no watch event, and needs a new full snapshot (base).
 ///
 /// A run that finds changed users writes a segment that says so, even without rows, and then takes
 /// a base. It also takes a base if the head has no digest of the users. With etcd 3.4, a new
@@ -69,8 +69,9 @@ public record BaseFreshness(
   /// {@return the text that describes the current users and roles, for comparison with the last
   /// full snapshot}
   ///
-  /// Readers compare this text among machines and releases. So the digest of the users, or the auth
-  /// revision from the metrics, is appended only if nothing else would show a change.
+  /// The text must stay comparable with what other machines and earlier Fireweed releases write. So
+  /// the digest of the users, or the auth revision from the metrics, is appended only if nothing
+  /// else would show a change.
   public String accountsSeen(Head head) {
     if (!head.accounts().equals(accounts)) {
       return accounts;

@@ -95,8 +95,8 @@ public final class HistoryWriter {
   /// This machine's last head, if its history is gone from the repository.
   private Optional<Head> removed = Optional.empty();
 
-  /// The head from the store that this run continues, because the history of the machine's own head
-  /// was removed from the repository.
+  /// The store's copy of this machine's head, if the run falls back on it because the work
+  /// directory's copy names a history that is gone from the repository.
   private Optional<Head> standIn = Optional.empty();
 
   /// The segments that wait until the base which they need has been uploaded.
@@ -175,8 +175,8 @@ public final class HistoryWriter {
     this.clock = clock;
   }
 
-  /// Loads the head that this machine wrote last, or the store's head if the store's is more
-  /// advanced.
+  /// Loads the head that this machine wrote last, from the work directory. The store's copy is used
+  /// instead if it is further in the same history, or if the local copy or its history is gone.
   ///
   /// @return whether the work directory is behind the store, as after a rollback of this machine
   public boolean resume(Consumer<String> notes) throws IOException {
@@ -349,8 +349,8 @@ public final class HistoryWriter {
     }
   }
 
-  /// {@return whether the writer has seen heads of several histories, which happens when a clone of
-  /// this machine writes too}
+  /// {@return whether the writer has seen heads of several histories, which happens when a new
+  /// history begins, or when a clone of this machine writes too}
   public boolean hasMetOtherHead() {
     return knownHistories.size() > 1;
   }
@@ -588,9 +588,9 @@ public final class HistoryWriter {
                               before.stream().map(last -> last.newest().text()).toList()));
       Callable<StoredObject> upload = () -> upload(path, record, packed);
       if (record.isEmpty() && isOldBaseUsable(start, after)) {
-        // Segments can still be restored from the old base while the new base is uploaded. The next
-        // segment gets the same serial number as the new base, so that no number is missing if the
-        // upload fails.
+        // New segments need not wait for the upload, because they can be restored with the old
+        // base. The next segment gets the same serial number as the new base, so that no number is
+        // missing if the upload fails.
         stored.add(slow.await(upload));
         change(
             last ->
@@ -690,8 +690,8 @@ public final class HistoryWriter {
             .filter(name -> name.from() < revision && revision <= name.to())
             .findFirst();
     if (segment.isPresent()) {
-      // The proof is dated like the backup that it confirms, so that a late proof does not make the
-      // restore point look newer.
+      // The hash check is dated like the segment that it confirms, so that a late check does not
+      // make the restore point look newer.
       Instant time = segment.get().time().orElseGet(() -> head().base().timeOrEpoch());
       ObjectName name =
           put(

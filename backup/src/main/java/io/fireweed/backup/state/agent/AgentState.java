@@ -30,9 +30,7 @@ public final class AgentState {
   /// An open watch, together with the saved state that its revisions directly follow.
   public record Joined(ChangeFeed feed, Anchor anchor) {}
 
-  /// Creates the state of an agent that has no watch yet.
-  ///
-  /// @param directory where the revisions that the watch delivers are buffered
+  /// @param directory where the agent's watch will buffer the revisions that it delivers
   public AgentState(
       SharedWatch watch,
       Path directory,
@@ -123,7 +121,8 @@ public final class AgentState {
     return joined;
   }
 
-  /// Gives up the watch, whose revisions cannot be saved for now.
+  /// Stops using the watch for this repository, so that revisions which cannot be saved for now are
+  /// no longer buffered.
   public void leave() throws IOException {
     joined = Optional.empty();
     watch.leave(this);

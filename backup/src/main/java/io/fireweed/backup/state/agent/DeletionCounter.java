@@ -26,7 +26,8 @@ import java.util.TreeMap;
 public final class DeletionCounter {
   private static final Duration WINDOW = Duration.ofMinutes(1);
 
-  /// Further mass deletions within this time after a reported one count as the same accident.
+  /// Further mass deletions within this time after a reported one under the same prefix are not
+  /// reported, since they are probably the same accident.
   private static final Duration QUIET = Duration.ofMinutes(10);
 
   /// One counter of deletions for each configured key prefix, with the longest prefix first.
@@ -85,7 +86,7 @@ public final class DeletionCounter {
     }
   }
 
-  /// Looks for mass deletions among the counted rows, once these rows are saved.
+  /// Looks for mass deletions among the rows passed to [#note], once these rows are saved.
   ///
   /// @param times when some revisions were written; the times of the others are interpolated
   public void detectBursts(
@@ -162,8 +163,9 @@ public final class DeletionCounter {
     return Optional.empty();
   }
 
-  /// Removes the deletions of leased keys from the counts. If the ledger is lost, all deletions
-  /// count, since a false alarm only pins a restore point needlessly.
+  /// Removes the deletions of leased keys from the counts. If the ledger of saved rows, which knows
+  /// the leases, is lost, all deletions count, since a false alarm only pins a restore point
+  /// needlessly.
   private void dropLeased(Workspace workspace, Head head) throws IOException {
     long first =
         counters.stream()

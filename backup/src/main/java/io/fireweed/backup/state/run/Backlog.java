@@ -25,8 +25,8 @@ public record Backlog(Workspace workspace, LinearizableRead now) {
   private static final long MAX_WATCHED_BYTES = 256L << 20;
   private static final int DB_BYTES_A_WATCHED_BYTE = 8;
 
-  /// Sending this many bytes of a snapshot costs a member about as much as one call, or as one
-  /// small event in a fragmented watch response.
+  /// Sending this many bytes of a snapshot costs a member about as much as one request for a
+  /// lease's TTL, or as one small event in a fragmented watch response.
   private static final long DB_BYTES_A_CALL = 32 << 10;
 
   private static final int MANY_LEASES = 2_000;

@@ -43,11 +43,12 @@ import java.util.TreeMap;
 /// The state of the cluster as one attempt read it, and the decision whether the cluster continues
 /// the saved history.
 ///
-/// The HashKV of a large db is compared with the ledger only in a new raft term, or if the last
-/// successful run ended 1.5 times `backup.every` ago. A mismatch then begins a new history, even if
-/// its cause is a member that has delivered damaged rows since the last hash check. At other times
-/// only the next hash check finds a difference, and causes a snapshot. The snapshot contradicts the
-/// history if it differs in rows that an earlier hash check had confirmed.
+/// The HashKV of a large db is compared with the saved rows only in a new raft term, or if the last
+/// successful run ended at least 1.5 times `backup.every` ago. A mismatch at most members then
+/// begins a new history, even if the saved rows are the damaged side.
+///
+/// At other times only the next hash check finds a difference, and causes a snapshot. The snapshot
+/// contradicts the history if it differs in rows that an earlier hash check had confirmed.
 public final class ObservedCluster {
   private static final String SURROUNDINGS = "surroundings";
   private static final String TERM = "term";
@@ -255,8 +256,8 @@ public final class ObservedCluster {
   }
 
   /// {@return whether a late run or an election suggests that the members were stopped since the
-  /// previous run} Data directories can be swapped only then. A large db is hashed only in this
-  /// case, because a hash in every run would harm its member.
+  /// previous run} Data directories can be swapped only then. Only in this case is a large db
+  /// hashed to recognize the cluster, because a hash in every run would harm its member.
   private boolean mayHaveBeenDown() throws IOException {
     return hasPassed(
             run.job().schedule().every().multipliedBy(3).dividedBy(2).plus(writer.head().run()),
@@ -269,9 +270,12 @@ public final class ObservedCluster {
     return isNewTerm;
   }
 
-  /// {@return whether the member's hash differs from the ledger of saved rows} The comparison is
-  /// skipped if a new full snapshot follows anyway. It is also skipped while a first snapshot is
-  /// uploaded, because loading the incomplete ledger would discard it.
+  /// {@return whether the member's HashKV differs from the ledger, which holds checksums of the
+  /// saved rows}
+  ///
+  /// The result is false without a comparison if a new base is requested, or if this run has taken
+  /// a snapshot. Until a new base is uploaded, the ledger may not reach the head, and loading such
+  /// a ledger deletes its files.
   private boolean hashesUnlikeLedger(Head head) throws IOException {
     try {
       return head.findBaseWanted().isEmpty()
@@ -290,14 +294,15 @@ public final class ObservedCluster {
 
   /// {@return whether the last saved revision has a confirmed digest of its keys, and the member
   /// can still hash that revision} etcd gives no hash at its compact revision once it has newer
-  /// writes, and a list of keys is compared instead.
+  /// writes, so the caller then compares a list of keys.
   private boolean hasHashedRows() {
     return writer.head().findLiving().isPresent()
         && now.compactRevision() < writer.head().revision();
   }
 
-  /// {@return the reason for a snapshot that checks whether vanished members were properly removed}
-  /// The backup goes on without this check if disk space is short or the snapshot keeps failing.
+  /// {@return the reason for a snapshot that checks whether the members that are no longer listed
+  /// were properly removed} The backup goes on without this check if disk space is short or the
+  /// snapshot keeps failing.
   public Optional<String> findReasonToCheckRemovals() throws IOException {
     return vanished().areAny() && hasRoomForSnapshot() && vanished().countTry(run.workspace())
         ? Optional.of("the members " + vanished().ids() + " were no longer listed")
@@ -380,8 +385,8 @@ public final class ObservedCluster {
     newHistoryCause = Optional.of(cause);
   }
 
-  /// Removes this attempt's observations from the head, after the cluster has turned out not to be
-  /// the saved cluster.
+  /// Removes the revision, raft index and users that this attempt saw from the head, after the
+  /// cluster has turned out not to be the saved cluster.
   public void revertObservation() throws IOException {
     Head first = firstHead.orElseThrow();
     writer.change(head -> head.unseeing(first));

@@ -168,8 +168,8 @@ public final class RunState {
   }
 
   /// Throws a [MemberFailure] for a member whose data is not as expected, so that another member is
-  /// tried. Once most members have differed, the cluster itself has changed, and the method returns
-  /// normally.
+  /// tried. Once most answering voters have differed, the cluster itself has changed, and the
+  /// method returns normally.
   public void distrust(LiveCluster cluster, AnsweringMember member, String why) {
     Finding finding = new Finding(Code.MEMBERS_DIFFER, why, BackupHints.compareMembers(cluster));
     doubts.put(member.id(), finding);
