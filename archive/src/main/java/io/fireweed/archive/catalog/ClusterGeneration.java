@@ -39,6 +39,19 @@ public record ClusterGeneration(List<Folder> folders, long knownRevision) {
         && Stream.concat(data(), ticks()).noneMatch(name -> name.isAfter(time));
   }
 
+  /// {@return when the last revision of an object was known to exist} For a segment without a time,
+  /// that is the time of the first backup that has its revisions, or else the end of the backups.
+  public Instant timeOf(ObjectName name) {
+    return name.time().or(() -> findFirstTimeWith(name.to())).orElseGet(this::reached);
+  }
+
+  private Optional<Instant> findFirstTimeWith(long revision) {
+    return data()
+        .filter(name -> name.to() >= revision)
+        .flatMap(name -> name.time().stream())
+        .min(Comparator.naturalOrder());
+  }
+
   public Stream<ObjectName> ticks() {
     return folders.stream().flatMap(folder -> folder.all(ObjectKind.TICK).stream());
   }

@@ -87,16 +87,17 @@ public record UnusedReport(Plan plan, String seat, Report report) {
     return findParting(catalog, generation).isPresent();
   }
 
-  /// {@return whether they have within their last day} Nothing mends that, so it is no alarm for
-  /// ever.
+  /// {@return whether the backups have saved other writes in place of the reported ones within
+  /// their last day} Nothing can mend that loss, so the alarm must end some time.
   public boolean wasLatelyPassed(Catalog catalog, ClusterGeneration generation) throws IOException {
-    return !isForced()
-        && isFor(generation)
-        && findParting(catalog, generation)
-            .filter(
-                name ->
-                    generation.reached().isBefore(name.timeOrEpoch().plus(GracePeriods.SETTLED)))
-            .isPresent();
+    if (isForced() || !isFor(generation)) {
+      return false;
+    }
+    Optional<ObjectName> parting = findParting(catalog, generation);
+    return parting.isPresent()
+        && generation
+            .reached()
+            .isBefore(generation.timeOf(parting.get()).plus(GracePeriods.SETTLED));
   }
 
   public String toldPassed() {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fireweed.fixtures.GateSample;
 import io.fireweed.fixtures.Slow;
 import io.fireweed.format.fault.Code;
+import io.fireweed.format.wire.Bytes;
 import io.fireweed.it.node.site.Box;
 import io.fireweed.it.node.site.Call;
 import io.fireweed.it.node.site.Scenarios;
@@ -127,8 +128,10 @@ class UnreadEvidenceIT extends Scenarios {
     m1.node("wait").ends(0);
   }
 
-  @Test
-  void writesThatACancelledPlanKnowsAreMissedAfterACompaction() throws IOException {
+  /// With 70 MB, the backup takes two segments, and the first has no time in its name.
+  @ParameterizedTest
+  @ValueSource(ints = {0, 70})
+  void writesThatACancelledPlanKnowsAreMissedAfterACompaction(int megabytes) throws IOException {
     site.begin();
     site.backup(m2);
     List<Path> images = copiesOfTheOthers();
@@ -144,6 +147,9 @@ class UnreadEvidenceIT extends Scenarios {
     m1.wipe();
     startOldCopies(images);
     List.of("one", "two").forEach(site::write);
+    for (int i = 0; i < megabytes; i++) {
+      m2.ask(client -> client.put(Bytes.ofUtf8("large"), Bytes.of(new byte[1 << 20])));
+    }
     m2.fireweed("backup").exitCode();
     m2.compact();
 
