@@ -23,7 +23,8 @@ public final class StoredAdvice {
               .concat("|(?<= )REPO@(?:latest|proven)\\b")
               .replace("WORD", WORD));
   private static final Pattern ELSEWHERE =
-      Pattern.compile("\\b(?:on (?:each|every|its|the others)|there|that machine)\\b[^;.\n]*+\\z");
+      Pattern.compile(
+          "\\b(?:[Oo]n (?:each|every|its|their machines|the others|the other machines)|there|that machine)\\b[^;.\n]*+\\z");
 
   private StoredAdvice() {}
 

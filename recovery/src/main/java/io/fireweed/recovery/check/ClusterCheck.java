@@ -386,7 +386,7 @@ public record ClusterCheck(
         found,
         Advice.of(
                 "stop that member, and keep its data directory. On its machine, this then tells how to get those writes: ")
-            .run("fireweed node join"));
+            .runAnywhere("fireweed node join"));
   }
 
   /// {@return an objection if a listed member does not respond, and a backup saw it diverge}
@@ -412,7 +412,7 @@ public record ClusterCheck(
                     .formatted(HashAgreement.nameOf(member)),
                 Advice.of(
                         "for those writes, stop these members, start that one, and then on their machines: ")
-                    .run("fireweed node join")
+                    .runAnywhere("fireweed node join")
                     .and(". To go on, and lose them: ")
                     .run("etcdctl member remove " + Long.toHexString(id))));
       }

@@ -360,7 +360,7 @@ public final class Readiness {
                 Code.MEMBER_NOT_READY,
                 "no answer from " + String.join(", ", silent),
                 Advice.of("on their machines: ")
-                    .run("fireweed node start")
+                    .runAnywhere("fireweed node start")
                     .and("; one whose disk is lost is replaced there: ")
                     .runAnywhere("fireweed node join")));
       } else if (items.stream().noneMatch(item -> item.part() == Part.CLUSTER)) {

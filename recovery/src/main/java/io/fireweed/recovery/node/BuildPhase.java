@@ -653,7 +653,7 @@ final class BuildPhase {
             Advice.of("take that flag out of member.start, and restart etcd. Then end the plan: ")
                 .run("fireweed recover cancel REPO")
                 .and("; and on the other machines: ")
-                .run("fireweed node join"));
+                .runAnywhere("fireweed node join"));
       }
     }
   }

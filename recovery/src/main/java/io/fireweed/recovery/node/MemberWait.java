@@ -578,7 +578,7 @@ public final class MemberWait {
           Advice.of(
                   "left out of this cluster: an old member still answers at %s, at revision %d, and the point was %d. On its machine, this tells how to get those writes: "
                       .formatted(old.endpoint(), old.revision(), point.get()))
-              .run("fireweed node join"));
+              .runAnywhere("fireweed node join"));
     }
   }
 

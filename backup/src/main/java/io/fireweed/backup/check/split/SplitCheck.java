@@ -334,7 +334,7 @@ public final class SplitCheck {
         involved.size() == 1
             ? Advice.of(
                     "keep its data directory if its writes matter. On its machine this replaces it, and its writes are left out: ")
-                .run("fireweed node join --directory ignore")
+                .runAnywhere("fireweed node join --directory ignore")
             : Advice.of(
                     "only the side of "
                         + own.endpoint()
