@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.fireweed.fixtures.PlayedServer;
 import io.fireweed.fixtures.ProgramRun;
 import io.fireweed.fixtures.StoreServer;
 import io.fireweed.format.fault.Advice;

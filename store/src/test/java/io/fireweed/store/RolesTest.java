@@ -3,9 +3,10 @@ package io.fireweed.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.fireweed.fixtures.PlayedServer;
+import io.fireweed.fixtures.PlayedServer.Asked;
+import io.fireweed.fixtures.PlayedServer.Reply;
 import io.fireweed.format.fault.RefusedException;
-import io.fireweed.store.PlayedServer.Asked;
-import io.fireweed.store.PlayedServer.Reply;
 import io.fireweed.store.azure.AzureIdentity;
 import io.fireweed.store.open.Stores;
 import java.io.IOException;

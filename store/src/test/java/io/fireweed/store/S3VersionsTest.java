@@ -4,10 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.fixtures.Cloud;
 import io.fireweed.fixtures.FaultyProxy;
+import io.fireweed.fixtures.PlayedServer;
+import io.fireweed.fixtures.PlayedServer.Reply;
 import io.fireweed.fixtures.Slow;
 import io.fireweed.fixtures.StoreServer;
 import io.fireweed.format.wire.Bytes;
-import io.fireweed.store.PlayedServer.Reply;
 import io.fireweed.store.open.Stores;
 import java.io.IOException;
 import java.nio.file.Path;

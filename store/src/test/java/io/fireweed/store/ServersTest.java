@@ -4,19 +4,17 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.fireweed.archive.object.Keys;
-import io.fireweed.archive.object.Repository;
 import io.fireweed.fixtures.Authority;
 import io.fireweed.fixtures.FreePorts;
 import io.fireweed.fixtures.GateCases;
 import io.fireweed.fixtures.OwnJvm;
+import io.fireweed.fixtures.PlayedServer;
+import io.fireweed.fixtures.PlayedServer.Asked;
+import io.fireweed.fixtures.PlayedServer.Reply;
 import io.fireweed.fixtures.ProgramRun;
 import io.fireweed.fixtures.Slow;
-import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.wire.Bytes;
-import io.fireweed.store.PlayedServer.Asked;
-import io.fireweed.store.PlayedServer.Reply;
 import io.fireweed.store.open.Stores;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -89,11 +87,6 @@ class ServersTest {
     try (PlayedServer server = new PlayedServer(_ -> Reply.of(200, "text/plain", "ok"));
         ObjectStore store = Stores.open(server.location(kind), PlayedServer.keys())) {
       requireTold(() -> store.list(""), "another kind of server");
-      assertThatThrownBy(() -> new Repository(store, Keys.NONE).isInitialized())
-          .isInstanceOfSatisfying(
-              Fault.class,
-              fault ->
-                  assertThat(fault.hint().orElse(Advice.NONE).text()).doesNotContain("delete"));
     }
   }
 

@@ -2,8 +2,9 @@ package io.fireweed.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fireweed.store.PlayedServer.Asked;
-import io.fireweed.store.PlayedServer.Reply;
+import io.fireweed.fixtures.PlayedServer;
+import io.fireweed.fixtures.PlayedServer.Asked;
+import io.fireweed.fixtures.PlayedServer.Reply;
 import io.fireweed.store.open.Stores;
 import java.io.IOException;
 import java.net.URLDecoder;

@@ -3,12 +3,12 @@ package io.fireweed.store.remote;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.fireweed.fixtures.PlayedServer;
+import io.fireweed.fixtures.PlayedServer.Asked;
+import io.fireweed.fixtures.PlayedServer.Reply;
 import io.fireweed.format.fault.UnavailableException;
 import io.fireweed.store.ObjectStore;
 import io.fireweed.store.Persistence;
-import io.fireweed.store.PlayedServer;
-import io.fireweed.store.PlayedServer.Asked;
-import io.fireweed.store.PlayedServer.Reply;
 import io.fireweed.store.open.Stores;
 import java.io.IOException;
 import java.nio.file.Files;
