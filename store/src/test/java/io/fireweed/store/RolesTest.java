@@ -194,7 +194,7 @@ class RolesTest {
 
   @Test
   void aMachineWithoutARoleIsNotAFaultOfTheStore() throws IOException {
-    issuer.rule = _ -> Reply.of(404, "text/plain", "");
+    issuer.answerWith(_ -> Reply.of(404, "text/plain", ""));
     try (ObjectStore s3 = open(store.location("s3") + "&credentials=instance")) {
       assertThatThrownBy(() -> s3.list("")).hasMessageContaining("cannot get the keys of a role");
     }
@@ -202,12 +202,12 @@ class RolesTest {
 
   @Test
   void aRefusedRoleIsToldWithoutItsToken() throws IOException {
-    issuer.rule =
+    issuer.answerWith(
         _ ->
             Reply.of(
                 403,
                 "text/xml",
-                "<ErrorResponse><Error><Code>AccessDenied</Code><Message>hunter2</Message></Error></ErrorResponse>");
+                "<ErrorResponse><Error><Code>AccessDenied</Code><Message>hunter2</Message></Error></ErrorResponse>"));
     try (ObjectStore s3 =
         open(
             store.location("s3"),
@@ -274,8 +274,8 @@ class RolesTest {
           .startsWith("/metadata/identity/oauth2/token?")
           .endsWith("&client_id=app");
       assertThat(issuer.asked.getLast().header("Metadata")).isEqualTo("true");
-      issuer.rule =
-          _ -> Reply.of(400, "application/json", "{\"error_description\":\"Identity not found\"}");
+      issuer.answerWith(
+          _ -> Reply.of(400, "application/json", "{\"error_description\":\"Identity not found\"}"));
       assertThatThrownBy(() -> azure.list(""))
           .isInstanceOf(RefusedException.class)
           .hasMessageContaining("Identity not found");

@@ -75,7 +75,7 @@ class ServersTest {
     try (PlayedServer server = new PlayedServer(_ -> empty.with("ETag", "\"1\""));
         ObjectStore store = Stores.open(server.location("s3"), PlayedServer.keys())) {
       store.put("a", Bytes.EMPTY);
-      server.rule = _ -> empty;
+      server.answerWith(_ -> empty);
       requireTold(() -> store.put("a", Bytes.EMPTY), "with a web page");
     }
   }
@@ -268,7 +268,7 @@ class ServersTest {
     try (PlayedServer server = new PlayedServer(_ -> Reply.error(404, "NoSuchKey"));
         ObjectStore store = Stores.open(server.location("s3") + "/" + path, PlayedServer.keys())) {
       requireTold(() -> store.list(""), words);
-      server.rule = ServersTest::list;
+      server.answerWith(ServersTest::list);
       assertThat(store.list("")).as("a gateway may have such a path").isEmpty();
     }
   }
@@ -290,7 +290,7 @@ class ServersTest {
       assertThat(run.out()).as(run.err()).contains("listed");
       assertThat(server.asked.getFirst().header("Authorization")).contains("noted/", "/north/");
 
-      server.rule = _ -> Reply.error(403, "AccessDenied");
+      server.answerWith(_ -> Reply.error(403, "AccessDenied"));
       for (String parameter : List.of("&role=r", "&credentials=instance")) {
         server.asked.clear();
         run =
