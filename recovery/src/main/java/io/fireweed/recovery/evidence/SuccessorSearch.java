@@ -382,28 +382,28 @@ public record SuccessorSearch(BackupView backups, Plans plans) {
         .toList();
   }
 
-  /// Finds a cluster that was restored since a recovery plan was opened.
-  private Optional<Long> findRestoredSince(Plan plan, Instant now) throws IOException {
+  /// Lists clusters that were restored since a recovery plan was opened.
+  private List<Long> clustersRestoredSince(Plan plan, Instant now) throws IOException {
     Set<Long> known = new HashSet<>(plan.opening().oldClusters());
     plan.findClusterId().ifPresent(known::add);
-    Optional<Long> later =
-        backups.catalog().folders().stream()
-            .flatMap(folder -> folder.record().stream())
-            .filter(record -> record.restore().isPresent() && !known.contains(record.clusterId()))
-            .map(HistoryRecord::clusterId)
-            .findFirst();
+    List<Long> later = new ArrayList<>();
+    backups.catalog().folders().stream()
+        .flatMap(folder -> folder.record().stream())
+        .filter(record -> record.restore().isPresent() && !known.contains(record.clusterId()))
+        .map(HistoryRecord::clusterId)
+        .forEach(later::add);
     for (RestoreRecord restore : restoredSince(plan.opening(), now)) {
-      later = Optional.of(restore.clusterId());
+      later.add(restore.clusterId());
     }
     for (Plan other : backups.other().plans()) {
       if (other.hasReplaced() && other.opening().time().isAfter(plan.opening().time())) {
-        later = other.findClusterId();
+        other.findClusterId().ifPresent(later::add);
       }
     }
     Optional<RenamedPlan> misnamed =
         RenamedPlan.find(plans, backups.catalog(), Optional.empty(), now);
     if (misnamed.isPresent() && misnamed.get().plan().hasReplaced()) {
-      later = misnamed.get().plan().findClusterId();
+      misnamed.get().plan().findClusterId().ifPresent(later::add);
     }
     return later;
   }
@@ -411,11 +411,12 @@ public record SuccessorSearch(BackupView backups, Plans plans) {
   /// Refuses a recovery plan if another cluster was restored since the plan was opened. Once a
   /// member has joined the plan's cluster, the other cluster counts only if it has backups.
   public void requireNotOvertaken(Plan plan, Instant now) throws IOException {
-    Optional<Long> later = findRestoredSince(plan, now);
-    if (later.isEmpty()) {
-      return;
-    }
-    if (plan.having(Step.IN).isEmpty() || backups.catalog().hasBackupsOf(later.get())) {
+    boolean hasNoMember = plan.having(Step.IN).isEmpty();
+    Optional<Long> later =
+        clustersRestoredSince(plan, now).reversed().stream()
+            .filter(cluster -> hasNoMember || backups.catalog().hasBackupsOf(cluster))
+            .findFirst();
+    if (later.isPresent()) {
       throw new RefusedException(
           Code.PLAN_OUTDATED,
           "plan %s would create a second cluster: %s was restored since it was opened"

@@ -10,6 +10,7 @@ import io.fireweed.it.node.site.Box;
 import io.fireweed.it.node.site.Scenarios;
 import io.fireweed.it.node.site.Site;
 import io.fireweed.restore.plan.Peer;
+import io.fireweed.restore.plan.Step;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -149,6 +150,31 @@ class FormerClustersIT extends Scenarios {
     m2.put("paid");
     m2.kill();
     m1.node("restore --lost m2,m3").ends(4, "was restored since", "recover cancel");
+  }
+
+  @Test
+  void aLaterTrialRestoreDoesNotHideTheClusterThatHasOvertakenAPlan() throws IOException {
+    site.begin();
+    site.lose(m1, m2, m3);
+    site.awaitStaleBackup();
+    site.recover();
+    site.backup();
+    // As if its command had been killed after the start.
+    Files.delete(site.store().resolve(site.plan().path(Step.IN, "m1")));
+    site.all().forEach(Box::kill);
+    m2.listed = Optional.of(List.of(m2));
+    restore(site.repository, List.of(m2));
+    m2.put("paid");
+    site.backup(m2);
+    m2.kill();
+    m1.node("recover --timeout 5s").ends(4, "was restored since");
+
+    m3.fireweed(
+            "restore @latest --members m3=%s --output-dir %s"
+                .formatted(m3.peerUrl, m3.home.resolve("trial")))
+        .ends(0);
+
+    m1.node("recover --timeout 5s").ends(4, "was restored since");
   }
 
   @Test
