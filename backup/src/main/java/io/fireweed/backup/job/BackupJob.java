@@ -13,6 +13,7 @@ import io.fireweed.store.ObjectStore;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /// What one machine backs up, and where to.
 ///
@@ -29,6 +30,8 @@ public record BackupJob(
     Scope scope,
     MachineCheck machineCheck,
     RecoveryRecords recoveryRecords) {
+  private static final String LOCATION_DIGEST = "[0-9a-f]{12}";
+
   /// Whether a backup run stores only what the schedule requires, or a full snapshot in any case.
   public enum Scope {
     WHAT_IS_DUE,
@@ -74,10 +77,16 @@ public record BackupJob(
 
   /// {@return whether a folder in the work directory is named like the folder of a backup job}
   public static boolean isWorkspace(Path folder) {
-    return String.valueOf(folder.getFileName()).matches(".+-[0-9a-f]{12}");
+    return String.valueOf(folder.getFileName()).matches(".+-" + LOCATION_DIGEST);
   }
 
-  public static String workspacePrefix(String cluster, String machine) {
+  /// {@return whether a folder in the work directory belongs to one cluster and machine}
+  public static boolean isWorkspaceOf(Path folder, String cluster, String machine) {
+    return String.valueOf(folder.getFileName())
+        .matches(Pattern.quote(workspacePrefix(cluster, machine)) + LOCATION_DIGEST);
+  }
+
+  private static String workspacePrefix(String cluster, String machine) {
     return cluster + "-" + machine + "-";
   }
 

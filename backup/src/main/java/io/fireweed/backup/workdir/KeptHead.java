@@ -17,6 +17,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /// The local copy of the last head that this machine wrote to a repository or to its spool.
@@ -38,21 +39,20 @@ public record KeptHead(
   ///
   /// @param unreadable gets the cause for each head or spool that exists but cannot be read
   public static List<KeptHead> all(Path workDir, Consumer<String> unreadable) {
-    return allWithPrefix(workDir, "", unreadable);
+    return allIn(workDir, _ -> true, unreadable);
   }
 
   /// {@return the heads in a work directory that one machine wrote for one cluster, to any
   /// repository}
   public static List<KeptHead> allOf(
       Path workDir, String cluster, String machine, Consumer<String> unreadable) {
-    return allWithPrefix(workDir, BackupJob.workspacePrefix(cluster, machine), unreadable);
+    return allIn(workDir, job -> BackupJob.isWorkspaceOf(job, cluster, machine), unreadable);
   }
 
-  private static List<KeptHead> allWithPrefix(
-      Path workDir, String prefix, Consumer<String> unreadable) {
+  private static List<KeptHead> allIn(
+      Path workDir, Predicate<Path> isWanted, Consumer<String> unreadable) {
     return read(() -> Optional.of(Spool.list(workDir)), unreadable).orElse(List.of()).stream()
-        .filter(
-            job -> String.valueOf(job.getFileName()).startsWith(prefix) && Files.isDirectory(job))
+        .filter(job -> isWanted.test(job) && Files.isDirectory(job))
         // Read errors are reported only for the folders of backup jobs. Other folders, such as
         // lost+found, are often unreadable for this user.
         .flatMap(job -> of(job, BackupJob.isWorkspace(job) ? unreadable : _ -> {}).stream())
@@ -107,7 +107,7 @@ public record KeptHead(
 
   /// {@return whether the given machine wrote this head for the given cluster}
   public boolean isOf(String cluster, String machine) {
-    return job().startsWith(BackupJob.workspacePrefix(cluster, machine));
+    return BackupJob.isWorkspaceOf(folder, cluster, machine);
   }
 
   /// {@return the name of the head's folder in the work directory, which starts with the cluster's

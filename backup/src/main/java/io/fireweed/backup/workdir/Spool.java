@@ -104,9 +104,8 @@ public final class Spool {
   /// {@return the folders of a machine's jobs for one cluster, whatever their repository}
   private static List<Path> workspaces(Path workDir, String cluster, String machine)
       throws IOException {
-    String prefix = BackupJob.workspacePrefix(cluster, machine);
     return list(workDir).stream()
-        .filter(job -> String.valueOf(job.getFileName()).startsWith(prefix))
+        .filter(job -> BackupJob.isWorkspaceOf(job, cluster, machine))
         .toList();
   }
 

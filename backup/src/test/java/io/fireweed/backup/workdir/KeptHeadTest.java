@@ -38,4 +38,12 @@ class KeptHeadTest {
     assertThat(KeptHead.allOf(workDir, "prod", "m1", unreadable::add)).isEmpty();
     assertThat(unreadable).singleElement().asString().contains(head.toString());
   }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"prod-m1-b-0123456789ab", "prod-m1-0123456789ab-0123456789ab"})
+  void aMachineWhoseIdBeginsAlikeIsAnotherMachine(String folder) throws IOException {
+    Files.writeString(Files.createDirectory(workDir.resolve(folder)).resolve("head"), "torn");
+    assertThat(KeptHead.allOf(workDir, "prod", "m1", unreadable::add)).isEmpty();
+    assertThat(unreadable).isEmpty();
+  }
 }
