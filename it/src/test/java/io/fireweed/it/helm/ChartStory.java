@@ -65,7 +65,7 @@ abstract class ChartStory {
 
   private void boot(MachineRoom room) {
     String layer = room.shared().resolveSibling("fireweed-layer").toString();
-    room.call("kubeadm-cluster", "layer", UnpackedImage.assumePackages(folder).toString(), layer);
+    room.call("kubeadm-cluster", "layer", UnpackedImage.assumePackages().toString(), layer);
     room.call("kubeadm-cluster", "up", "1", layer);
     for (int number = 2; number <= nodeCount(); number++) {
       room.call("kubeadm-cluster", "worker", Integer.toString(number));

@@ -94,7 +94,7 @@ final class RealNodesStory implements AutoCloseable {
 
   private void createCluster() throws IOException {
     String layer = folder.resolve("fireweed-layer").toString();
-    room.call("kubeadm-cluster", "layer", UnpackedImage.assumePackages(folder).toString(), layer);
+    room.call("kubeadm-cluster", "layer", UnpackedImage.assumePackages().toString(), layer);
     room.call("kubeadm-cluster", "up", "3", layer);
     shop.open();
   }

@@ -37,7 +37,7 @@ class PackagesIT {
 
   @BeforeAll
   static void build(@TempDir Path scratch) {
-    packages = BuiltPackages.assume(scratch);
+    packages = BuiltPackages.assumeFromClone(scratch);
   }
 
   @BeforeEach

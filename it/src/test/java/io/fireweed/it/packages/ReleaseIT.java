@@ -59,8 +59,8 @@ class ReleaseIT {
   @TempDir Path folder;
 
   @BeforeAll
-  static void build(@TempDir Path scratch) {
-    packages = UnpackedImage.assumePackages(scratch);
+  static void build() {
+    packages = UnpackedImage.assumePackages();
     debianFiles =
         shell("dpkg-deb --contents fireweed_*.deb | awk '!/^d/ { print $1, $2, substr($6, 2) }'");
   }

@@ -29,9 +29,9 @@ class SystemdIT {
   @TempDir Path folder;
 
   @BeforeAll
-  static void build(@TempDir Path scratch) {
+  static void build() {
     assumeTrue(BuiltPackages.has("linux.uml"), "needs user-mode-linux");
-    packages = BuiltPackages.assume(scratch);
+    packages = BuiltPackages.assume();
   }
 
   @Test

@@ -4,7 +4,6 @@ import static io.fireweed.it.packages.BuiltPackages.here;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.fireweed.fixtures.ProgramRun;
-import io.fireweed.it.Checkout;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,22 +30,16 @@ public record UnpackedImage(
 
   /// {@return this machine's image, below `scratch`} The test is skipped where there can be none.
   public static UnpackedImage assume(Path scratch) throws IOException {
-    return assumeIn(assumePackages(scratch), scratch);
+    return assumeIn(assumePackages(), scratch);
   }
 
-  /// {@return a folder with the packages and the image} The checkout is packaged first, in minutes,
-  /// unless `-Dfireweed.packages=DIR` names packages.
-  public static Path assumePackages(Path scratch) {
+  /// {@return a folder with the packages and the image}
+  public static Path assumePackages() {
     assumeTrue(
         Stream.of("umoci", "skopeo", "capsh", "jq").allMatch(BuiltPackages::has)
             && here("unshare", "--mount", "true").exitCode() == 0,
         "needs root, umoci, skopeo, capsh and jq");
-    Path packages = Path.of(System.getProperty("fireweed.packages", scratch + "/packages"));
-    if (packages.startsWith(scratch)) {
-      here(Checkout.root().resolve("dev").toString(), "package", packages.toString())
-          .requireSuccess();
-    }
-    return packages;
+    return BuiltPackages.ofCheckout();
   }
 
   /// {@return the image that lies in the folder `packages`, unpacked below `scratch`}

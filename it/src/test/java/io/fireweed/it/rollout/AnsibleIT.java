@@ -33,7 +33,7 @@ class AnsibleIT {
   void thePlaybooksSetUpAClusterAndBringItBack(@TempDir Path folder) throws IOException {
     Controller controller = Controller.assume(folder.resolve("controller"), "ansible-playbook");
     try (MachineRoom room = new MachineRoom(folder.resolve("machines"))) {
-      DebianCluster cluster = DebianCluster.start(room, folder);
+      DebianCluster cluster = DebianCluster.start(room);
       controller.writeInventory(cluster);
       Story story = new Story(controller, cluster);
       story.setUp();

@@ -21,7 +21,7 @@ class ByHandIT {
       throws IOException {
     assertThat(Page.of("docs/install.md").text()).contains(INSTALL);
     try (MachineRoom room = new MachineRoom(folder.resolve("machines"))) {
-      DebianCluster cluster = DebianCluster.start(room, folder);
+      DebianCluster cluster = DebianCluster.start(room);
       Files.copy(cluster.deb(), room.shared().resolve(cluster.deb().getFileName()));
 
       cluster.runOnAll("cd /mnt; " + INSTALL);

@@ -17,9 +17,9 @@ record DebianCluster(MachineRoom room, Path deb) {
   private static final String AS_CLIENT = "set -o pipefail; . /mnt/etcdctl.env; ";
 
   /// The checkout is packaged first, unless `-Dfireweed.packages=DIR` names packages.
-  static DebianCluster start(MachineRoom room, Path scratch) throws IOException {
+  static DebianCluster start(MachineRoom room) throws IOException {
     try (DirectoryStream<Path> debs =
-        Files.newDirectoryStream(UnpackedImage.assumePackages(scratch), "fireweed_*.deb")) {
+        Files.newDirectoryStream(UnpackedImage.assumePackages(), "fireweed_*.deb")) {
       room.call("etcd-cluster", "up");
       return new DebianCluster(room, debs.iterator().next());
     }
