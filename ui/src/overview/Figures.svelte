@@ -25,7 +25,7 @@
   {@render point('Newest point', cluster.newest, 'stored', cluster.copyTime)}
   {@render point('Newest proven point', cluster.proven, "matches the cluster's hash", null)}
   <div>
-    <dt>Newest base</dt>
+    <dt>Newest full snapshot</dt>
     <dd class="figure">{@render age(cluster.baseTime)}</dd>
     {#if cluster.baseTime}<dd>A full copy, {dateTime(cluster.baseTime)}</dd>{/if}
   </div>

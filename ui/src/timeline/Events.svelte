@@ -32,7 +32,7 @@
 
 <Card title="Gaps and events">
   {#if gaps.length + marks.length === 0}
-    <Empty>No gap, base, pin, drill or restore in this period.</Empty>
+    <Empty>No gap, full snapshot, pin, drill or restore in this period.</Empty>
   {:else}
     <ul class="divided">
       {#each all ? gaps : gaps.slice(0, FIRST) as gap, index (index)}

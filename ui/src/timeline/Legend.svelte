@@ -14,7 +14,7 @@
       <li title={MEANINGS[kind]}><span class="sample"><Pattern {kind} /></span>{kind}</li>
     {/each}
     {#each MARKS as mark (mark)}
-      <li><Icon name={mark} size={14} />{mark}</li>
+      <li><Icon name={mark} size={14} />{mark === 'base' ? 'full snapshot' : mark}</li>
     {/each}
   </ul>
   <p id="chart-keys">

@@ -81,7 +81,7 @@ final class CaptureLoop {
     this.place = place;
     this.repositoryLoop = repositoryLoop;
     this.stepping = new FailureTracker(place.log(), "the backup");
-    this.ticking = new FailureTracker(place.log(), "a tick");
+    this.ticking = new FailureTracker(place.log(), "a temporary increment");
     this.copying = new FailureTracker(place.log(), "copying new revisions to the spool");
     this.alarms = new CaptureAlarms(stepping, ticking, firstStep, System::nanoTime);
   }

@@ -141,7 +141,7 @@ record TimelineView(
                   base.timeOrEpoch(),
                   base.to(),
                   lane.id(),
-                  "Base of "
+                  "Full snapshot of "
                       + Humanize.bytes(folder.sizeBytes(List.of(base)))
                       + ", saved by "
                       + folder.told()));

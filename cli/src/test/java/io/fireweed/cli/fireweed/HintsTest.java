@@ -59,7 +59,7 @@ class HintsTest {
           expire r | save REPO -c FILE | save r -c CONFIGURATION
           node recover -c f --machine-id m --from d | node join | node join -c f --machine-id m --from d
           node recover -c f --from d | node join --from DIR | node join --from d -c f
-          node recover -c f --from d | node status | recover status d -c f
+          node recover -c f --from d | recover status | recover status d -c f
           node recover -c f --from d | salvage a b --output FILE | salvage a b --output FILE
           node recover -c f | doctor /data | doctor /data
           backup -c f | init NEW_REPO --encrypt | init NEW_REPO --encrypt

@@ -33,7 +33,7 @@ class MonthlyUseIT {
       assertThat(doctor(saver))
           .contains(
               "grow by about " + growth,
-              "ticks in a busy month: about 5,700,000 ",
+              "temporary increments in a busy month: about 5,700,000 ",
               "runs in a busy month: about 270,000 ",
               "listings in a busy month: about 2,600,000 ");
 
@@ -50,7 +50,7 @@ class MonthlyUseIT {
       assertThat(doctor(saver))
           .contains(
               "runs in a busy month: about 35,000 ", "listings in a busy month: about 43,000 ")
-          .doesNotContain("grow by", "ticks in");
+          .doesNotContain("grow by", "temporary increments in");
     }
   }
 

@@ -136,7 +136,7 @@ public final class Waiter {
   }
 
   public void pause(Code code, Advice what) throws IOException {
-    pause(code, what, Advice.of("; all machines: ").run("fireweed node status"));
+    pause(code, what, Advice.of("; all machines: ").run("fireweed recover status"));
   }
 
   /// The same where there is no plan to look at.

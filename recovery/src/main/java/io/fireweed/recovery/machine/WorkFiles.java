@@ -171,7 +171,7 @@ public interface WorkFiles {
         throw new RefusedException(
             Code.ALREADY_RUNNING,
             "another fireweed node command is running on this machine",
-            Advice.of("let it finish; to see what it waits for: ").run("fireweed node status"));
+            Advice.of("let it finish; to see what it waits for: ").run("fireweed recover status"));
       }
     }
   }

@@ -89,7 +89,7 @@ public record CommandTurn(Machine machine) {
     throw new RefusedException(
         Code.ALREADY_RUNNING,
         "another fireweed node command is running in this pod",
-        Advice.of("let it finish; to see what it waits for: ").run("fireweed node status"));
+        Advice.of("let it finish; to see what it waits for: ").run("fireweed recover status"));
   }
 
   private Optional<Closeable> tryLock(String ending) throws IOException {

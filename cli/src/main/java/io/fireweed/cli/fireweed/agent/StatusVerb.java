@@ -43,11 +43,13 @@ public final class StatusVerb {
   private static final String DETAILS =
       """
       Says in a few lines for each cluster whether it is covered: the newest stored and the newest
-      proven revision, the last base and the last drill, and then each alarm. Without REPO it asks
-      the agent of this machine; if none runs, and with REPO, it reads the repository, and needs no
-      key for that. It also warns of etcd's NOSPACE and CORRUPT alarms, of a db that has reached 80 %
-      of its quota or will be full within 30 days, of blocked maintenance, and of an open recovery
-      plan that goes back in time. These warnings do not change the exit code.
+      proven revision, the last full snapshot (in the line "base"), the last drill, and each alarm.
+      Without REPO it asks the agent of this machine; if none runs, and with REPO, it reads the
+      repository, and needs no key for that.
+
+      It also warns of etcd's NOSPACE and CORRUPT alarms, of a db that has reached 80 % of its quota
+      or will be full within 30 days, of blocked maintenance, and of an open recovery plan that goes
+      back in time. These warnings do not change the exit code.
 
       --summary prints one line for each cluster, the worst first. It does not look for open plans, and
       shows a store that does not answer as an alarm.

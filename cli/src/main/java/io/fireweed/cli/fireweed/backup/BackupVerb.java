@@ -43,11 +43,11 @@ import java.util.Locale;
 public final class BackupVerb {
   private static final String DETAILS =
       """
-      Saves every revision since the last run, for a timer on each machine. A full snapshot (a base)
+      Saves every revision since the last run, for a timer on each machine. A full snapshot
       is taken the first time, as often as backup.full says, when users, roles, recipients or etcd's
       release changed, and when a compaction overtook the last run. As often as backup.witness says,
-      what is saved is compared with the HashKV of another member. After a base, keep is applied to
-      this machine's folder.
+      what is saved is compared with the HashKV of another member. After a full snapshot, keep is
+      applied to this machine's folder.
 
       Exit codes: 0 saved up to the cluster's present revision; 2 a mistake in the configuration;
       3 saved, but members disagree, the cluster is not the one saved before, or something is damaged;
@@ -204,7 +204,7 @@ public final class BackupVerb {
                   cluster,
                   report.revision(),
                   report.isProven() ? ", proven" : "",
-                  report.base().isPresent() ? "a base and " : "",
+                  report.base().isPresent() ? "a full snapshot and " : "",
                   Humanize.count(revisions, "new revision"),
                   Humanize.bytes(bytes),
                   seconds));

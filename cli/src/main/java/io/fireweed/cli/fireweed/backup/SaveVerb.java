@@ -43,7 +43,7 @@ public final class SaveVerb {
       """
       Takes one full snapshot from a follower that has every acknowledged write, else from the leader.
       Its SHA-256 is checked while it streams, then every page and row. FILE must not exist. In a
-      REPO it becomes a base of this machine's history, compared with another member's HashKV.
+      REPO it becomes part of this machine's history, compared with another member's HashKV.
 
       The cluster is that of --endpoints, else of the configuration. ETCDCTL_ENDPOINTS, _CACERT, _CERT,
       _KEY, _USER and _PASSWORD are read as etcdctl reads them. A REPO needs the cluster's name.

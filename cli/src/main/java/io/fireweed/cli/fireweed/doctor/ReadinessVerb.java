@@ -238,7 +238,7 @@ public final class ReadinessVerb {
               ticks ->
                   lines.add(
                       estimate(
-                          "an agent's ticks",
+                          "an agent's temporary increments",
                           ticks,
                           settings.agent().mayWait().isEmpty()
                               ? "backup.tick or list keys in backup.may-wait"

@@ -22,13 +22,7 @@ record NextCommand(PrintedCommand printed, CallContext facts, Machine machine) {
     if (printed.arguments().equals(List.of("..."))) {
       return facts.findRepetition().orElse("fireweed ...");
     }
-    List<String> words = new ArrayList<>(List.of("fireweed"));
-    if (printed.verb().equals("node status") && facts.findCopy().isPresent()) {
-      // Where the store is out of reach, only this verb can read the copy.
-      words.addAll(List.of("recover status", withRepository(REPO, facts)));
-    } else {
-      words.add(printed.verb());
-    }
+    List<String> words = new ArrayList<>(List.of("fireweed", printed.verb()));
     for (String word : printed.words()) {
       boolean isConfiguration = words.getLast().equals("-c") && word.equals("FILE");
       boolean isCopy = words.getLast().equals("--" + FROM) && word.equals("DIR");
@@ -38,6 +32,10 @@ record NextCommand(PrintedCommand printed, CallContext facts, Machine machine) {
               : isCopy
                   ? facts.findCopy().map(ShellWord::of).orElse(word)
                   : withRepository(word, facts));
+    }
+    if (printed.verb().equals("recover") && printed.arguments().equals(List.of("status"))) {
+      // A call that reads a copy cannot reach the configured repository.
+      facts.findCopy().ifPresent(_ -> words.add(withRepository(REPO, facts)));
     }
     words.addAll(inherited());
     if (needsKit()) {

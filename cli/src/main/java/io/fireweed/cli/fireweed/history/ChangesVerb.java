@@ -47,7 +47,7 @@ public record ChangesVerb(Disk disk) implements Action {
 
   private static final String DETAILS =
       """
-      Shows what was written and deleted, oldest first, across bases and restores. Deletions that
+      Shows what was written and deleted, oldest first, even across restores. Deletions that
       belong together are one line, with the last revision before they began and the command that
       puts them back: a Kubernetes namespace with what was in it, a CustomResourceDefinition with its
       objects, an owner with its dependants, objects of one kind that went one after the other; else

@@ -42,9 +42,9 @@ public record LogVerb(Disk disk) implements Action {
       the tombstones that end a generation. For a Kubernetes object it shows the fields that changed.
       In a file, what a compaction took away is gone: the first line may not be the first event.
 
-      In a repository it reads every backup up to the point, across bases and restores, and shows
+      In a repository it reads every backup up to the point, even across restores, and shows
       times. --since makes that shorter: the first line is then the last event before that moment.
-      Revisions that are missing before the point's base are told, and do not change the exit code.
+      Gaps before the point's full snapshot are reported, and do not change the exit code.
 
       """
           + TimePrinter.DETAILS

@@ -27,8 +27,8 @@ public final class PointQuality {
     return point.agreedRevision() > 0
         ? "complete, not proven: HashKV at revision "
             + point.agreedRevision()
-            + " equals that of the member it came from, but no second member was a witness"
-        : "complete, not proven: no witness covers it";
+            + " equals that of the member it came from, but no second member has confirmed it"
+        : "complete, not proven: no member's HashKV covers it";
   }
 
   /// Adds the member `point`.

@@ -145,8 +145,8 @@ public final class RemarkPrinter implements PointListener {
         + point.chain().folder().id()
         + ", "
         + Humanize.count(point.contents().status().userKeyCount(), "key")
-        + ", from a base and "
-        + Humanize.count(point.chain().segments().size(), "segment")
+        + ", from a full snapshot and "
+        + Humanize.count(point.chain().segments().size(), "incremental backup")
         + point
             .plan()
             .ticks()

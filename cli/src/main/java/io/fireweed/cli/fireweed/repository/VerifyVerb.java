@@ -47,8 +47,9 @@ public final class VerifyVerb implements Action {
 
       FILE@rev:N gives the HashKV of revision N, as a member gave it when it stood there.
 
-      Of a REPO every object is read, every link followed, and every witness compared with the HashKV
-      of the saved rows. Of a folder of another tool's snapshots, every snapshot is checked.
+      Of a REPO every object is read, each backup must continue the one before, and the saved rows are
+      compared with every HashKV that a member gave.
+      Of a folder of another tool's snapshots, every snapshot is checked.
 
       A db has no checksum, so damage in its unused pages cannot be seen. The output says so.
 
