@@ -164,20 +164,20 @@ public final class SettingsFile {
   /// {@return the file itself, and each file that a value in it names}
   public static List<Path> namedFiles(Path file, Map<String, String> environment)
       throws IOException {
-    return namedFiles(top(file, environment).whole());
-  }
-
-  private static List<Path> namedFiles(Setting whole) {
-    return Stream.concat(Stream.of(whole.file()), filesIn(whole)).toList();
+    return filesOutside(top(file, environment), Set.of());
   }
 
   /// {@return those of [#namedFiles] that concern every cluster}
   public static List<Path> sharedFiles(Path file, Map<String, String> environment)
       throws IOException {
+    return filesOutside(top(file, environment), Set.of("cluster", "clusters"));
+  }
+
+  private static List<Path> filesOutside(Section top, Set<String> sections) {
     return Stream.concat(
-            Stream.of(file),
-            top(file, environment).values().values().stream()
-                .filter(part -> !Set.of("cluster", "clusters").contains(part.name()))
+            Stream.of(top.whole().file()),
+            top.values().values().stream()
+                .filter(part -> !sections.contains(part.name()))
                 .flatMap(SettingsFile::filesIn))
         .toList();
   }
@@ -450,9 +450,10 @@ public final class SettingsFile {
             .toList();
     Path file = top.whole().file().toAbsolutePath().normalize();
     if (ofKubeadm.isEmpty()) {
+      boolean isRestored = member.isPresent() && named.stream().anyMatch(file::startsWith);
       return new FileSelection(
           named,
-          List.of(),
+          isRestored ? clientFiles(top) : List.of(),
           List.of(),
           new FileSource(
               member.map(Settings.Member::name),
@@ -462,10 +463,12 @@ public final class SettingsFile {
               Optional.empty()));
     }
     FileSelection own = ofKubeadm.get();
+    // The program that drills start is larger than the limit of saved files.
+    List<Path> referenced = filesOutside(top, Set.of("drill"));
     FileSource source = own.source();
     return new FileSelection(
         Stream.concat(own.needed().stream(), named.stream()).toList(),
-        Stream.concat(own.optional().stream(), namedFiles(top.whole()).stream()).toList(),
+        Stream.concat(own.optional().stream(), referenced.stream()).toList(),
         own.doubts(),
         new FileSource(
             source.member(),
@@ -473,6 +476,15 @@ public final class SettingsFile {
             Optional.of(file),
             source.kubeadm(),
             source.manifests()));
+  }
+
+  /// {@return the certificates and the password file, without which a restored configuration cannot
+  /// be read} Files in `/run` are provided anew at each boot.
+  private static List<Path> clientFiles(Section top) {
+    return top.find("cluster").stream()
+        .flatMap(SettingsFile::filesIn)
+        .filter(file -> !file.startsWith("/run"))
+        .toList();
   }
 
   private static EtcdRelease release(Setting setting) {

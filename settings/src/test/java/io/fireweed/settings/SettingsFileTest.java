@@ -412,6 +412,21 @@ class SettingsFileTest {
         .hasMessageContaining("must not contain a secret age key");
   }
 
+  @ParameterizedTest
+  @CsvSource({"fireweed.yaml, true", "., true", "pki, false"})
+  void aSavedConfigurationBringsItsPasswordFile(String listed, boolean isSaved) throws IOException {
+    Path password = write("secret", "hunter2");
+    String yaml =
+        """
+          user: root
+          password-file: secret
+        member: {name: m1, data-dir: data, start: up, stop: down}
+        files: [%s]
+        """;
+    assertThat(read(LEAST + yaml.formatted(listed)).files().optional())
+        .isEqualTo(isSaved ? List.of(password) : List.of());
+  }
+
   private Settings read(String yaml) throws IOException {
     return SettingsFile.read(write("fireweed.yaml", yaml), VARIABLES, ControlPlane.Reader.NONE);
   }

@@ -70,6 +70,13 @@ class KubeadmFilesTest {
   }
 
   @Test
+  void theProgramOfDrillsDoesNotUseUpTheLimitOfSavedFiles() throws IOException {
+    Files.write(root.resolve("etcd"), new byte[20 << 20]);
+    assertThat(FileSet.of(settings("drill: {every: 1d, etcd: etcd}").files()).lacks())
+        .isEqualTo(FileSet.of(settings("").files()).lacks());
+  }
+
+  @Test
   void theManifestStaysTheSource() throws IOException {
     Settings.Member member = settings("").member().orElseThrow();
     assertThat(member.name()).isEqualTo("m1");
