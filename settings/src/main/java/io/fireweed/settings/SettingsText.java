@@ -43,7 +43,7 @@ final class SettingsText {
   }
 
   static Node parseCluster(Path file) throws IOException {
-    return parse(read(file), file, "endpoints");
+    return parse(read(file), file, "endpoints", "fill it in, or remove it");
   }
 
   static Node parse(Path file) throws IOException {
@@ -51,20 +51,27 @@ final class SettingsText {
   }
 
   static Node parse(String text, Path file) {
-    return parse(text, file, "repository and cluster");
+    return parse(
+        text,
+        file,
+        "repository and cluster",
+        "on a reinstalled machine, first restore its files, as the recovery kit explains; otherwise see docs/backup/setup.md");
   }
 
   /// The parser's own messages quote the text, so neither they nor their exceptions go further.
   ///
   /// @param required the settings without which the file is useless
-  private static Node parse(String text, Path file, String required) {
+  /// @param hintIfEmpty what to do if the file has no settings
+  private static Node parse(String text, Path file, String required, String hintIfEmpty) {
     PastedText.requireNoneInYaml(text, file.toString());
     requireKeysApart(text, file);
     try {
       return new Compose(LoadSettings.builder().setBufferSize(text.length() + 1).build())
           .composeString(text)
           .orElseThrow(
-              () -> new RefusedException(file + " has no settings; it needs at least " + required));
+              () ->
+                  new RefusedException(
+                      file + " has no settings; it needs at least " + required, hintIfEmpty));
     } catch (MarkedYamlEngineException e) {
       int line = e.getProblemMark().map(mark -> mark.getLine() + 1).orElse(1);
       int column = e.getProblemMark().map(mark -> mark.getColumn() + 1).orElse(1);

@@ -47,7 +47,7 @@ class CoverageTest {
     "docs/restore/members.md, EmergencyPageIT RecoverPageIT",
     "docs/restore/patroni.md, ../patroni/PatroniIT",
     "docs/restore/prepare.md, RecoverPageIT",
-    "docs/restore/runbook.md, EmergencyPageIT RecoverPageIT",
+    "docs/restore/runbook.md, EmergencyPageIT RecoverPageIT ../rollout/ByHandIT",
     "docs/restore/salvage.md, ToolPagesIT",
     "docs/restore/two-histories.md, RecoverPageIT",
     "docs/restore/undo.md, UndoPageIT",

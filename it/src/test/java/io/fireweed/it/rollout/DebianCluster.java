@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 ///
 /// @param deb Fireweed's package, which is not installed yet
 record DebianCluster(MachineRoom room, Path deb) {
-  private static final String AS_CLIENT = "set -o pipefail; . /mnt/etcdctl.env; ";
+  static final String AS_CLIENT = "set -o pipefail; . /mnt/etcdctl.env; ";
 
   /// The checkout is packaged first, unless `-Dfireweed.packages=DIR` names packages.
   static DebianCluster start(MachineRoom room) throws IOException {

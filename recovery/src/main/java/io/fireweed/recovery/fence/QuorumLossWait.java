@@ -288,7 +288,7 @@ public final class QuorumLossWait {
         }
         waiter.pause(
             Code.OLD_CLUSTER_MAY_BE_RUNNING,
-            "for the time of one backup: one has just read from a quorum, and too few of these machines have backed up their members to tell them from clones");
+            "for the time of one backup, to make sure that the old cluster is down: it had a quorum at the last backup, and these machines could be clones");
       }
       case OldQuorum.Status.DeclaredLost _ -> {
         if (backupReads.hasWatchedEnough() || isWatchNeedless()) {
