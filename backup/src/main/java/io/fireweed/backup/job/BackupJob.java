@@ -31,6 +31,8 @@ public record BackupJob(
     MachineCheck machineCheck,
     RecoveryRecords recoveryRecords) {
   private static final String LOCATION_DIGEST = "[0-9a-f]{12}";
+  private static final Pattern LAST_DIGEST =
+      Pattern.compile(LOCATION_DIGEST + "(?!.*-" + LOCATION_DIGEST + ")");
 
   /// Whether a backup run stores only what the schedule requires, or a full snapshot in any case.
   public enum Scope {
@@ -80,10 +82,13 @@ public record BackupJob(
     return String.valueOf(folder.getFileName()).matches(".+-" + LOCATION_DIGEST);
   }
 
-  /// {@return whether a folder in the work directory belongs to one cluster and machine}
+  /// {@return whether a folder in the work directory belongs to one cluster and machine} It still
+  /// does if an operator has set it aside with a suffix such as `.old`.
   public static boolean isWorkspaceOf(Path folder, String cluster, String machine) {
-    return String.valueOf(folder.getFileName())
-        .matches(Pattern.quote(workspacePrefix(cluster, machine)) + LOCATION_DIGEST);
+    String name = String.valueOf(folder.getFileName());
+    String prefix = workspacePrefix(cluster, machine);
+    return name.startsWith(prefix)
+        && LAST_DIGEST.matcher(name.substring(prefix.length())).lookingAt();
   }
 
   private static String workspacePrefix(String cluster, String machine) {

@@ -2,6 +2,7 @@ package io.fireweed.backup.workdir;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fireweed.backup.job.BackupJob;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -45,5 +46,12 @@ class KeptHeadTest {
     Files.writeString(Files.createDirectory(workDir.resolve(folder)).resolve("head"), "torn");
     assertThat(KeptHead.allOf(workDir, "prod", "m1", unreadable::add)).isEmpty();
     assertThat(unreadable).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", ".old", "-2027-01-02"})
+  void aFolderThatWasSetAsideStillBelongsToItsMachine(String suffix) {
+    assertThat(BackupJob.isWorkspaceOf(Path.of("prod-m1-0123456789ab" + suffix), "prod", "m1"))
+        .isTrue();
   }
 }
