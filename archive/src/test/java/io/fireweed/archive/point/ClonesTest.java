@@ -159,6 +159,11 @@ class ClonesTest extends ModelScene {
   void whatACloneFoundAtItsStartSaysNothingOfLaterWrites() throws IOException {
     site.machine("staging", site.write(prod.cloned(), 4)).save();
     advance(a, 1);
+    // Clocks may differ by the one second between the runs, so staging may still be this cluster.
+    Answer.Point early = point(site.restore(new Moment.Latest(), Optional.of(a.history())));
+    assertThat(early.revision()).isEqualTo(4);
+    assertThat(early.losses()).singleElement().asString().contains("has saved up to revision 7");
+    a.save();
     requireWhole(site.restore(new Moment.Latest(), Optional.of(a.history())), 4);
   }
 

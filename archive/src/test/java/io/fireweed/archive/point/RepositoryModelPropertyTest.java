@@ -126,6 +126,13 @@ class RepositoryModelPropertyTest {
   }
 
   @Test
+  void aWrongClockDoesNotHideThatAnotherHistoryGoesFurther() throws IOException {
+    play(new Random(124569746074213L), folder);
+    play(new Random(20261224), folder);
+    play(new Random(280823179066472L), folder, Bases.FREQUENT);
+  }
+
+  @Test
   void aShortListGivesTheAnswersOfAFullOne() {
     SeededRandom.check(TestTier.rounds(3, 400), random -> play(random, folder, Bases.FREQUENT));
   }

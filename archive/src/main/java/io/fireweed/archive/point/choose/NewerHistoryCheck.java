@@ -51,10 +51,12 @@ record NewerHistoryCheck(
   /// all folders that continue that history if they hold two clusters.
   private boolean goesFurther(Folder other) throws IOException {
     if (other.lastRevision() <= generation.lastRevision()
-        || !isNewer(other)
         || other.findNewest().isEmpty()
         || foreignPaths.contains(other.path())
         || generation.folders().stream().anyMatch(own -> own.path().equals(other.path()))) {
+      return false;
+    }
+    if (!isNewer(other) && !isJoinedByLatest(other)) {
       return false;
     }
     List<Folder> all = Stream.concat(generation.folders().stream(), Stream.of(other)).toList();
@@ -68,6 +70,17 @@ record NewerHistoryCheck(
   private boolean isNewer(Folder other) {
     return other.reached().isAfter(generation.reached())
         || other.lastRevision() > other.knownRevision();
+  }
+
+  /// {@return whether `@latest` takes a folder and the generation for one cluster} The folder's
+  /// higher revisions are then the later ones, even if a wrong clock dates them earlier.
+  private boolean isJoinedByLatest(Folder other) throws IOException {
+    List<ClusterGeneration> current = new ClusterGenerations(catalog).current();
+    return current.size() == 1
+        && current.getFirst().folders().stream()
+            .map(Folder::id)
+            .toList()
+            .containsAll(List.of(other.id(), generation.folders().getFirst().id()));
   }
 
   private boolean isNamed() {
