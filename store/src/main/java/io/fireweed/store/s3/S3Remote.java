@@ -194,8 +194,12 @@ public final class S3Remote implements Remote {
 
   @Override
   public List<ObjectStore.Dated> listDated() throws IOException {
+    return listDated("");
+  }
+
+  private List<ObjectStore.Dated> listDated(String beginning) throws IOException {
     return list(
-        "",
+        beginning,
         Skipping.NOTHING,
         (entry, object) ->
             new ObjectStore.Dated(entry, Optional.ofNullable(object.lastModified())));
@@ -272,6 +276,10 @@ public final class S3Remote implements Remote {
     HeadObjectResponse head =
         attempts.run(
             name, () -> s3.headObject(request -> request.bucket(bucket).key(prefix + name)));
+    if (head.contentLength() == null) {
+      // HTTP lets a server or a proxy omit the length from this answer.
+      return listDated(name).stream().filter(one -> one.entry().name().equals(name)).findFirst();
+    }
     return Optional.of(
         new ObjectStore.Dated(
             new ObjectStore.Entry(name, head.contentLength()),
