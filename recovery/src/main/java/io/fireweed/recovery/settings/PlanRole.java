@@ -105,6 +105,12 @@ public record PlanRole(String name, Optional<Peer> voter) {
     // A disk from another machine may be a copy, whose original runs on.
     boolean wasHere = hosts.wasHere(old) || (hasDisk && !hosts.wasElsewhere(old));
     if (check.isHere(fresh) || (!wasHere && !hasDisk && !check.isHere(old))) {
+      if (wasHere
+          && !hosts.wasHere(old)
+          && !node.network().isLocal(old)
+          && !node.options().decisions().callsLost(old)) {
+        warnOfPossibleCopy(node, old);
+      }
       return new PlanRole(fresh.name(), Optional.of(old).filter(_ -> wasHere));
     }
     if (check.isHere(old)) {
@@ -116,6 +122,15 @@ public record PlanRole(String name, Optional<Peer> voter) {
             .formatted(
                 old.name(), String.join(", ", old.peerUrls()), String.join(", ", fresh.peerUrls())),
         "say which is this machine's: run the command again with --peer-urls URL");
+  }
+
+  /// A machine with a new address cannot be told from another machine with a copy of its disk.
+  private static void warnOfPossibleCopy(Node node, Peer old) {
+    node.waiter()
+        .warn(
+            Code.OLD_CLUSTER_MAY_BE_RUNNING,
+            "%s counts as stopped only because its data directory is here; if that is a copy, make sure that etcd is off at %s"
+                .formatted(old.name(), String.join(", ", old.peerUrls())));
   }
 
   /// A disk that is rescued may be read on any machine, as long as no member is built there.

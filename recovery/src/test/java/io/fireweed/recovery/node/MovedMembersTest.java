@@ -15,6 +15,8 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// Members that have moved since the last backup: cases that few seeds of [Relocations] reach.
 ///
@@ -195,6 +197,29 @@ class MovedMembersTest {
     assertThat(recover(List.of(), 1)).isEmpty();
     assertThat(ModelWorld.holding(host(1)).writes())
         .containsAll(host(8).folders.get(ModelMachine.DATA).holding.writes());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, false", "2, true"})
+  void aCopyThatNoBackupExposesCountsOnlyWithAWarning(int saver, boolean counts)
+      throws IOException {
+    Sites few = new Sites(3);
+    List<ModelMachine> old = few.site(0);
+    few.backUp(List.of(old.get(saver)));
+    old.forEach(one -> one.side = 1);
+    ModelMachine copy = few.site(1).getFirst();
+    copy.folders.put(ModelMachine.DATA, old.getFirst().folders.get(ModelMachine.DATA).copy());
+    Plan _ = few.writePlan(few.site(1), Optional.empty(), new Moment.Latest());
+
+    assertThat(few.command(copy, NodeOptions.Verb.RECOVER, few.lost(), List.of()))
+        .get()
+        .asString()
+        .contains(counts ? "from m2, m3, which" : "from m1, m2, m3, which");
+    assertThat(few.world.story)
+        .filteredOn(
+            line ->
+                line.contains("if that is a copy, make sure that etcd is off at http://h1:2380"))
+        .hasSize(counts ? 1 : 0);
   }
 
   @Test
