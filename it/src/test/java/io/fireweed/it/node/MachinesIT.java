@@ -140,7 +140,8 @@ class MachinesIT {
   /// The file has the result in its first line, and then the detail.
   private static void report(Path outcome) throws IOException {
     String text = Files.readString(outcome);
-    Assumptions.assumeFalse(text.startsWith(Outcome.Result.SKIPPED.name()), text);
+    Assumptions.assumeFalse(
+        text.startsWith(Outcome.Result.SKIPPED.name()), text.substring(text.indexOf('\n') + 1));
     assertThat(text).as("%s", outcome.getFileName()).startsWith(Outcome.Result.PASSED.name());
   }
 

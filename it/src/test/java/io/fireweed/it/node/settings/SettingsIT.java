@@ -158,6 +158,9 @@ public class SettingsIT extends Scenarios {
     Kind.GO_3_4.programs();
     site.all().forEach(box -> box.kind = site.kind == Kind.GO_3_4 ? Kind.GO_3_5 : site.kind);
     loseAllButTheFirst();
+    if (m1.kind != Kind.GO_3_5) {
+      m1.kill(); // A member that runs must have the release that its settings name.
+    }
     for (Box box : site.all()) {
       box.kind = box == m1 ? Kind.GO_3_5 : Kind.GO_3_4;
       box.memberSettings = box == m1 ? ", release: 3.5" : ", release: 3.4";
