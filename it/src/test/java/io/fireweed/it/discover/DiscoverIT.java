@@ -193,6 +193,27 @@ class DiscoverIT {
         .doesNotContain("open-sesame");
   }
 
+  @Test
+  void aLearnerThatAcceptsNoLoginIsNotBlamedOnThePassword() throws IOException {
+    boot("3.5");
+    String peer = "http://127.0.0.1:2382";
+    machine.startUnit("etcd", "exec etcd --data-dir /var/lib/etcd");
+    machine.run("etcdctl member add m2 --learner --peer-urls " + peer + " | grep ^ETCD_ >/run/m2");
+    machine.startUnit(
+        "learner",
+        ". /run/m2\nexec etcd --data-dir /var/lib/learner --listen-peer-urls "
+            + peer
+            + at("http://127.0.0.1:2383"));
+    machine.run("etcdctl user add root:open-sesame && etcdctl auth enable");
+    machine.write("password", "open-sesame");
+
+    refuses(
+        INIT + " --data-dir /var/lib/learner --user root --password-file password",
+        6,
+        "still a learner",
+        "copy a voter's configuration");
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"k3s", "rke2"})
   void k3sAndRke2GetBackupsUndoAndASnapshotWithTheirToken(String program) throws IOException {

@@ -138,7 +138,7 @@ final class LearnerJoin {
             cause = Code.MEMBER_NOT_READY;
             awaited =
                 Advice.of("for the cluster to take a learner: " + CallWords.of(refused))
-                    .and(adviceOnSilentMembers(listed, probe));
+                    .and(adviceOnOtherMembers(listed, probe));
           }
         }
       }
@@ -147,14 +147,26 @@ final class LearnerJoin {
   }
 
   /// etcd adds no member beside a learner, or while a voter is down.
-  private Advice adviceOnSilentMembers(List<Member> listed, ClientProbe probe) {
+  private Advice adviceOnOtherMembers(List<Member> listed, ClientProbe probe) {
     return listed.stream()
-        .filter(member -> !isOfThisMachine(member) && probe.find(member.getID()).isEmpty())
-        .map(
-            member ->
-                Advice.of("; if the member at " + member.getPeerURLsList() + " is gone for good: ")
-                    .run("etcdctl member remove " + Long.toHexString(member.getID())))
+        .filter(member -> !isOfThisMachine(member))
+        .filter(member -> member.getIsLearner() || probe.find(member.getID()).isEmpty())
+        .map(LearnerJoin::adviceOn)
         .reduce(Advice.NONE, Advice::and);
+  }
+
+  private static Advice adviceOn(Member member) {
+    String id = Long.toHexString(member.getID());
+    Advice condition =
+        member.getIsLearner()
+            ? Advice.of(
+                    "; unless the learner at "
+                        + member.getPeerURLsList()
+                        + " is just joining, promote it: ")
+                .run("etcdctl member promote " + id)
+                .and(". If it is gone for good, or must not vote: ")
+            : Advice.of("; if the member at " + member.getPeerURLsList() + " is gone for good: ");
+    return condition.run("etcdctl member remove " + id);
   }
 
   /// {@return the member that has this machine's name or address} Refuses if two members do.

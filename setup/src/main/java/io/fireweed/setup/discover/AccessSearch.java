@@ -1,6 +1,7 @@
 package io.fireweed.setup.discover;
 
 import com.google.protobuf.ByteString;
+import io.fireweed.api.error.EtcdError;
 import io.fireweed.api.rpc.AuthUserListRequest;
 import io.fireweed.api.rpc.Member;
 import io.fireweed.api.rpc.RangeRequest;
@@ -146,10 +147,7 @@ record AccessSearch(
   private Outcome askAsRoot(EtcdClient client, TlsFiles tls, StatusResponse status) {
     Endpoint endpoint = client.endpoints().getFirst();
     if (status.getIsLearner()) {
-      throw new UnavailableException(
-          Code.MEMBER_NOT_READY,
-          "this machine's etcd is still a learner" + Finding.UNTOUCHED,
-          "run this command again when it has been promoted");
+      throw stillALearner();
     }
     try {
       var _ = client.ask(endpoint, Rpc.USER_LIST, AuthUserListRequest.getDefaultInstance());
@@ -173,6 +171,13 @@ record AccessSearch(
     }
   }
 
+  private static UnavailableException stillALearner() {
+    return new UnavailableException(
+        Code.MEMBER_NOT_READY,
+        "this machine's etcd is still a learner" + Finding.UNTOUCHED,
+        "run this command again when it has been promoted. If it stays a learner, copy a voter's configuration here, correct member.name, and list both members in cluster.endpoints");
+  }
+
   private static boolean holdsKubernetes(EtcdClient client) {
     return client
             .range(
@@ -187,6 +192,9 @@ record AccessSearch(
 
   /// etcd has been reached, so another address or certificate cannot mend any other failure.
   private static Failure requireDenial(Fault fault) {
+    if (CallWords.isAbout(fault, EtcdError.NOT_SUPPORTED_FOR_LEARNER)) {
+      throw stillALearner(); // A learner lets nobody log in.
+    }
     if (fault instanceof UnavailableException && !CallWords.isDenied(fault)) {
       throw new UnavailableException(
           Code.NO_QUORUM,

@@ -185,6 +185,25 @@ class MemberChangesAreOrdinaryIT extends Scenarios {
   }
 
   @Test
+  void aJoinSaysWhatToDoAboutAnotherLearner() {
+    site.size = 1;
+    site.begin();
+    m1.etcdctl("member add m2 --learner --peer-urls " + m2.peerUrl).requireSuccess();
+    m2.founding = Optional.of(List.of(m1, m2));
+    site.etcdFlags = "--initial-cluster-state existing";
+    m2.start();
+    long learner = m2.ask(client -> client.status(m2.endpoint())).getHeader().getMemberId();
+    String promotion = "member promote " + Long.toHexString(learner);
+    m3.listed = Optional.of(List.of(m1, m2, m3));
+
+    Call join = m3.node("join --peer-urls " + m3.peerUrl).says("too many learner");
+
+    assertThat(join.text()).contains("etcdctl " + promotion);
+    Eventually.within(Site.PATIENCE, site::lastWords, () -> m1.etcdctl(promotion).exitCode() == 0);
+    join.ends(0);
+  }
+
+  @Test
   void theComplaintsOfARetiredMachineEndWithItsBackups() throws IOException {
     site.begin();
     site.backup(m2);
