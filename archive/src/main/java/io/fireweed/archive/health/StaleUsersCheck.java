@@ -119,6 +119,19 @@ public record StaleUsersCheck(Catalog catalog, ClusterGeneration generation) {
         .isPresent();
   }
 
+  /// {@return whether users, roles or passwords are known to have changed after a chain's base}
+  public boolean haveChangedSince(BackupChain chain) throws IOException {
+    long newest =
+        generation.folders().stream()
+            .flatMap(folder -> folder.head().flatMap(Head::findKnownAuthRevision).stream())
+            .reduce(0L, Math::max);
+    return catalog
+        .findLabel(chain.folder(), chain.base())
+        .flatMap(StaleUsersCheck::findAuthRevision)
+        .filter(then -> then < newest)
+        .isPresent();
+  }
+
   /// {@return whether two labels may stand for different users}
   ///
   /// The summary of the users changes its form after an upgrade, or while a member is unknown.

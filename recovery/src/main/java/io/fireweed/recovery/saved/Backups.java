@@ -7,6 +7,7 @@ import io.fireweed.archive.catalog.ClusterGenerations;
 import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.catalog.Moment;
 import io.fireweed.archive.compare.Agreement;
+import io.fireweed.archive.health.StaleUsersCheck;
 import io.fireweed.archive.object.Label;
 import io.fireweed.archive.object.ObjectKind;
 import io.fireweed.archive.object.ObjectName;
@@ -252,6 +253,15 @@ public final class Backups implements BackupView {
         opening.rewind().map(Rewind::losses).orElse(List.of()).stream()
             .map(StoredAdvice::read)
             .toList());
+  }
+
+  /// {@return whether a plan goes back to before a change of users, roles or passwords}
+  public boolean undoesChangeOfUsers(Opening opening) throws IOException {
+    if (opening.at().isEmpty()) {
+      return false;
+    }
+    BuiltPoint point = build(opening);
+    return new StaleUsersCheck(catalog, point.generation()).haveChangedSince(point.chain());
   }
 
   /// {@return the stale locks in the point of a plan} The newest point has none.

@@ -371,6 +371,11 @@ public final class RecoverVerb {
                                 .and("\nhint: on that machine: ")
                                 .runAnywhere("fireweed doctor")));
       }
+      if (backups.undoesChangeOfUsers(draft.opening())) {
+        RemarkPrinter.note(
+            call,
+            "users, roles or passwords have changed since this point, and go back too; clients and cluster.user will need their passwords of that time");
+      }
       return checkLocks(call, backups, draft);
     }
   }
