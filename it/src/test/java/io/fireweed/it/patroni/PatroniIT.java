@@ -40,6 +40,8 @@ class PatroniIT extends Scenarios {
     pg1.value("create table orders as select 1 as id");
     pg2.start();
     pg2.await(COUNT, "1");
+    // A replica that does not stream yet misses pg1's last checkpoint, and pg1 cannot follow it.
+    pg1.await("select state from pg_stat_replication", "streaming");
     site.backup();
     m1.fireweed("pin " + site.repository + "@latest --name good").ends(0);
 
