@@ -34,7 +34,7 @@ final class GenerationChooser {
   ClusterGeneration choose(Moment moment, Optional<String> history) throws IOException {
     List<ClusterGeneration> current =
         history.isPresent()
-            ? List.of(grouping.around(grouping.named(history.get())))
+            ? List.of(grouping.around(grouping.named(history.get()), moment))
             : generations.current();
     if (current.isEmpty()) {
       throw new NotFoundException(
@@ -84,7 +84,7 @@ final class GenerationChooser {
       if (!isBefore || parent.isEmpty()) {
         break;
       }
-      generation = grouping.around(parent.get());
+      generation = grouping.around(parent.get(), moment);
     }
     return generation;
   }

@@ -6,6 +6,7 @@ import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.wire.Bytes;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumSet;
@@ -84,6 +85,12 @@ final class HistoryGrouping {
 
   /// {@return the generation that a named history stands for, with that history first}
   ClusterGeneration around(Folder first) throws IOException {
+    return around(first, new Moment.Latest());
+  }
+
+  /// {@return the generation that a named history stands for at a moment} A folder that only lends
+  /// its ticks is left out of earlier moments, because nothing has compared its bases and segments.
+  ClusterGeneration around(Folder first, Moment moment) throws IOException {
     List<Folder> kin = new ArrayList<>();
     for (Folder folder : folders) {
       if (!folder.isSameAs(first) && !comparison.between(first, folder).parts()) {
@@ -100,7 +107,25 @@ final class HistoryGrouping {
         generation.add(folder);
       }
     }
-    return withFoldersPassingItsEnd(group(generation).getFirst(), generation);
+    ClusterGeneration linked = group(generation).getFirst();
+    return mayNeedTicks(linked, moment) ? withFoldersPassingItsEnd(linked, generation) : linked;
+  }
+
+  /// {@return whether a moment may lie after the last base or segment of a generation}
+  private static boolean mayNeedTicks(ClusterGeneration generation, Moment moment) {
+    long end = savedEnd(generation);
+    return switch (moment) {
+      case Moment.Latest _, Moment.Pinned _ -> true;
+      case Moment.Proven _ -> false;
+      case Moment.AtRevision(long revision) -> revision > end;
+      case Moment.AtTime(Instant time) ->
+          generation.endsBefore(time)
+              || generation.data().anyMatch(name -> name.to() == end && !name.isAfter(time));
+    };
+  }
+
+  private static long savedEnd(ClusterGeneration generation) {
+    return generation.folders().stream().mapToLong(Folder::savedRevision).max().orElseThrow();
   }
 
   /// {@return a generation with the candidates that have saved less than it, but whose ticks or
@@ -112,7 +137,7 @@ final class HistoryGrouping {
   private ClusterGeneration withFoldersPassingItsEnd(
       ClusterGeneration linked, List<Folder> candidates) throws IOException {
     List<Folder> all = new ArrayList<>(linked.folders());
-    long end = all.stream().mapToLong(Folder::savedRevision).max().orElseThrow();
+    long end = savedEnd(linked);
     for (Folder folder : candidates) {
       if (folder.savedRevision() <= end
           && end < folder.lastRevision()

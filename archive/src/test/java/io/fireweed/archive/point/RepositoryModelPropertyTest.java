@@ -133,6 +133,11 @@ class RepositoryModelPropertyTest {
   }
 
   @Test
+  void aHistoryThatOnlyLendsItsTicksGivesNoEarlierPoint() throws IOException {
+    play(new Random(17264893078596L), folder, Bases.RARE, Starts.TOGETHER);
+  }
+
+  @Test
   void aShortListGivesTheAnswersOfAFullOne() {
     SeededRandom.check(TestTier.rounds(3, 400), random -> play(random, folder, Bases.FREQUENT));
   }

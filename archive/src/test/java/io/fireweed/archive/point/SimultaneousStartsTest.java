@@ -119,6 +119,18 @@ class SimultaneousStartsTest {
   }
 
   @Test
+  void anEarlierPointOfANamedHistoryDoesNotComeFromAnotherClusterWithTicks() throws IOException {
+    Moment beforeTheWipe = site.mark();
+    tickUpTo(a, 311);
+    ModelMachine wiped =
+        site.machine("wiped", writeUpTo(new ModelCluster(1), 250)).havingListed(empty).asAgent();
+
+    assertThat(ModelScene.point(named(new Moment.AtRevision(182), wiped)).chain().folder().id())
+        .isEqualTo(wiped.history());
+    assertThat(named(beforeTheWipe, wiped)).isNotInstanceOf(Answer.Point.class);
+  }
+
+  @Test
   void theCopyHasThoseTicksOnceTheAgentsHaveStopped() throws IOException {
     try (CopyScene scene = new CopyScene(folder)) {
       ModelCluster cluster = scene.a.cluster;
