@@ -6,6 +6,7 @@ import io.fireweed.raft.SnapshotOutcome;
 import io.fireweed.raft.message.ElectionMessage.VoteRequest;
 import io.fireweed.raft.message.LogMessage.Append;
 import io.fireweed.raft.message.LogMessage.AppendAccepted;
+import io.fireweed.raft.message.LogMessage.Heartbeat;
 import io.fireweed.raft.message.LogMessage.InstallSnapshot;
 import io.fireweed.raft.message.PeerMessage;
 import io.fireweed.server.peer.Inbox;
@@ -83,6 +84,7 @@ final class NewcomerGate implements Inbox {
   private boolean isHarmless(PeerMessage message) {
     return switch (message) {
       case VoteRequest request -> request.lastIndex() <= founded;
+      case Heartbeat heartbeat -> heartbeat.commit() <= founded;
       case Append append -> {
         if (append.prevIndex() > founded) {
           yield false;

@@ -13,6 +13,7 @@ import io.fireweed.raft.message.Ballot;
 import io.fireweed.raft.message.ElectionMessage.VoteRequest;
 import io.fireweed.raft.message.LogMessage.Append;
 import io.fireweed.raft.message.LogMessage.AppendAccepted;
+import io.fireweed.raft.message.LogMessage.Heartbeat;
 import io.fireweed.raft.message.LogMessage.InstallSnapshot;
 import io.fireweed.raft.message.PeerMessage;
 import io.fireweed.server.peer.Inbox;
@@ -89,6 +90,17 @@ class NewcomerGateTest {
     gate.receive(candidate(FOUNDED + 1));
     assertThat(letIn).isEmpty();
     assertThat(asked).hasSize(1);
+  }
+
+  /// Raft would take a restored directory for an older copy, and advise to empty it.
+  @Test
+  void aHeartbeatThatCommitsMoreThanTheFoundingWaitsForAnAnswer() {
+    isKnown = true;
+    Heartbeat ofTheFounding = new Heartbeat(3, 1, 7, FOUNDED, Bytes.EMPTY);
+    gate.receive(ofTheFounding);
+    gate.receive(new Heartbeat(3, 1, 7, FOUNDED + 1, Bytes.EMPTY));
+    assertThat(letIn).containsExactly(ofTheFounding);
+    Eventually.within(Duration.ofMinutes(2), () -> "the end", () -> !ended.isEmpty());
   }
 
   /// By then the cluster knows it, and another one may campaign.
