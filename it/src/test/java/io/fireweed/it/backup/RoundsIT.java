@@ -49,7 +49,7 @@ class RoundsIT {
   @EnumSource
   @Slow
   void withAgentsToo(Trouble trouble) throws IOException {
-    assumeTrue(AgentRound.knows(trouble));
+    assumeTrue(AgentRound.knows(trouble), "this fault is injected only into runs of a timer");
     prepare(trouble.ordinal() % 2 == 0 ? Kind.GO_3_5 : Kind.GO_3_4, trouble);
     SeededRandom.check(
         2,

@@ -37,7 +37,8 @@ class MemberChangesIT {
     try (Cluster cluster = Cluster.found(temporary, kinds, "--fireweed-cluster-version=3.5")) {
       try (Load load = Load.start(cluster, history, "changed", 1)) {
         load.awaitWrites(50);
-        Member learner = addLearner(cluster, GO_3_5);
+        // The cluster's version has risen to the release of its upstream members.
+        Member learner = addLearner(cluster, kinds.contains(GO_3_7) ? GO_3_7 : GO_3_5);
         load.awaitWrites(50);
         promote(cluster, learner);
         load.awaitWrites(50);
