@@ -10,6 +10,7 @@ import io.fireweed.api.rpc.RangeRequest;
 import io.fireweed.api.rpc.RequestOp;
 import io.fireweed.api.rpc.TxnRequest;
 import io.fireweed.fixtures.SeededRandom;
+import io.fireweed.fixtures.Slow;
 import io.fireweed.fixtures.TestTier;
 import io.fireweed.format.bbolt.Db;
 import io.fireweed.storage.backend.BufferedBackend;
@@ -31,6 +32,12 @@ class AnswerBudgetTest {
   @Test
   void aMemberWithoutMemoryForAnswersStoresWhatOthersStore() {
     SeededRandom.check(TestTier.rounds(3, 10), this::compare);
+  }
+
+  @Test
+  @Slow
+  void aRangeWithALimitIsCutLikeAnyOther() throws IOException {
+    compare(new Random(192208746931263L));
   }
 
   private void compare(Random random) throws IOException {
