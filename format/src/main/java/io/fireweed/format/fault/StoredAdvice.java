@@ -16,11 +16,13 @@ import java.util.regex.Pattern;
 /// | point | `REPO@latest` or `REPO@proven` |
 public final class StoredAdvice {
   private static final String WORD = "(?:'[^']*+'|\\\\'|\\.{3}|(?![;,.:)](?:\\s|$))[^\\s'(])++";
+  private static final String LAUNCHER = "sudo |TMPDIR=DIR |kubectl exec -n WORD WORD -c WORD -- ";
   private static final Pattern PART =
       Pattern.compile(
-          "(?:^|(?<=: ))(?<launcher>sudo |TMPDIR=DIR |)(?<call>(?:fireweed|etcdctl|sed|rm)(?: WORD)++)"
+          "(?:^|(?<=: ))(?<launcher>LAUNCHER|)(?<call>(?:fireweed|etcdctl|sed|rm)(?: WORD)++)"
               .concat("|(?<= )(?<bare>fireweed(?: [a-z]+){1,2} REPO(?:@WORD)?(?: --WORD WORD)*+)")
               .concat("|(?<= )REPO@(?:latest|proven)\\b")
+              .replace("LAUNCHER", LAUNCHER)
               .replace("WORD", WORD));
   private static final Pattern ELSEWHERE =
       Pattern.compile(

@@ -22,7 +22,13 @@ class AdviceTest {
         Advice.of("or see ").run("fireweed verify REPO").and(" for more"),
         Advice.of("as root: ").runAgainWith("sudo").and("; or not"),
         Advice.of("see: ").run("etcdctl user list --endpoints a:1,b:2").and("\nhint: wait"),
+        Advice.of("look: ").and(inPod("fireweed ls /data")).and(". Then: ").and(inPod("rm /a")),
         Advice.of("the newest point is ").point("REPO@latest"));
+  }
+
+  private static Advice inPod(String call) {
+    String launcher = "kubectl exec -n shop etcd-2 -c fireweed -- ";
+    return new Advice(List.of(new Advice.Command(launcher, call, Advice.Machine.THIS)));
   }
 
   @ParameterizedTest
