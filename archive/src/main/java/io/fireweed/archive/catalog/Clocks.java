@@ -16,6 +16,7 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BinaryOperator;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -260,7 +261,25 @@ public final class Clocks {
     Instant before = lower.reached().minus(margin);
     return higher.data().stream()
         .filter(name -> name.to() > revision && name.isBefore(before))
+        .filter(isDatedByBases(higher, revision).negate())
         .findFirst();
+  }
+
+  /// {@return a test for the segments between two bases that are both beyond a revision}
+  ///
+  /// If the bases are in order, the earlier one tells when that revision was passed. A segment
+  /// that claims an earlier time shows only that the clock was set back. A [ShortListing] may skip
+  /// such a segment, and must lead to the same answers as a full listing.
+  private static Predicate<ObjectName> isDatedByBases(Folder folder, long revision) {
+    List<ObjectName> bases = folder.all(ObjectKind.BASE);
+    List<ObjectName> beyond = bases.stream().filter(base -> base.to() > revision).toList();
+    if (beyond.isEmpty() || !ShortListing.areInOrder(bases)) {
+      return _ -> false;
+    }
+    return name ->
+        name.kind() == ObjectKind.SEGMENT
+            && beyond.getFirst().to() <= name.from()
+            && name.from() < beyond.getLast().to();
   }
 
   /// {@return whether one folder seems to have outrun the other, so that all their past times must

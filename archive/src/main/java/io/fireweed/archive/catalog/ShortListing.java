@@ -81,7 +81,7 @@ public final class ShortListing {
                     folders.computeIfAbsent(folder, _ -> new SeenBases()).findEnd(file)));
     folders.values().removeIf(bases -> !bases.hasSkipped);
     for (Map.Entry<String, SeenBases> folder : Map.copyOf(folders).entrySet()) {
-      if (!folder.getValue().areInOrder()) {
+      if (!areInOrder(folder.getValue().bases)) {
         String path = folder.getKey();
         folders.remove(path);
         entries.removeIf(entry -> entry.name().startsWith(path));
@@ -136,12 +136,12 @@ public final class ShortListing {
     List<UnlistedChain> oldChains() {
       return chainsOf(bases.headSet(findFirstRecent().orElseThrow(), true));
     }
+  }
 
-    /// {@return whether serials, revisions and times of the bases all rise} They do not if a clone
-    /// has written to the folder, or if the machine or its clock was set back.
-    boolean areInOrder() {
-      return chainsOf(bases).stream().allMatch(chain -> follows(chain.next(), chain.base()));
-    }
+  /// {@return whether serials, revisions and times of the bases all rise} They do not if a clone
+  /// has written to the folder, or if the machine or its clock was set back.
+  static boolean areInOrder(Collection<ObjectName> bases) {
+    return chainsOf(bases).stream().allMatch(chain -> follows(chain.next(), chain.base()));
   }
 
   private static boolean follows(ObjectName next, ObjectName base) {

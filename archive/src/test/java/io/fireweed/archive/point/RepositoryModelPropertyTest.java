@@ -152,6 +152,11 @@ class RepositoryModelPropertyTest {
     play(new Random(198263748367968L), folder, Bases.FREQUENT);
   }
 
+  @Test
+  void bothListsIgnoreASegmentThatIsDatedBeforeItsBase() throws IOException {
+    play(new Random(247597751769647L), folder, Bases.FREQUENT);
+  }
+
   static void play(Random random, Path below) throws IOException {
     play(random, below, Bases.RARE);
   }
