@@ -15,8 +15,12 @@ import java.util.regex.Pattern;
 /// | command for any machine | its clause says `on each`, `there` or the like |
 /// | point | `REPO@latest` or `REPO@proven` |
 public final class StoredAdvice {
+  /// What precedes a command that runs in a pod, with places for the namespace and the pod's name.
+  public static final String POD_LAUNCHER = "kubectl exec -n %s %s -c fireweed -- ";
+
   private static final String WORD = "(?:'[^']*+'|\\\\'|\\.{3}|(?![;,.:)](?:\\s|$))[^\\s'(])++";
-  private static final String LAUNCHER = "sudo |TMPDIR=DIR |kubectl exec -n WORD WORD -c WORD -- ";
+  private static final String LAUNCHER =
+      "sudo |TMPDIR=DIR |" + POD_LAUNCHER.formatted("WORD", "WORD");
   private static final Pattern PART =
       Pattern.compile(
           "(?:^|(?<=: ))(?<launcher>LAUNCHER|)(?<call>(?:fireweed|etcdctl|sed|rm)(?: WORD)++)"

@@ -6,6 +6,7 @@ import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.FailureText;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.Finding;
+import io.fireweed.format.fault.StoredAdvice;
 import io.fireweed.host.Room;
 import io.fireweed.recovery.machine.Machine;
 import java.io.IOException;
@@ -146,7 +147,7 @@ public final class PodReporter {
 
   private Finding fromOutside(Finding finding) {
     String namespace = machine.environment().getOrDefault("POD_NAMESPACE", "");
-    String exec = "kubectl exec -n %s %s -c fireweed -- ".formatted(namespace, machine.name());
+    String exec = StoredAdvice.POD_LAUNCHER.formatted(namespace, machine.name());
     return namespace.isEmpty()
         ? finding
         : finding.withHint(finding.hint().map(part -> launchedBy(exec, part)));
