@@ -30,7 +30,8 @@ public sealed interface KvAnswer {
   /// An operation without content.
   record Nothing() implements KvAnswer {}
 
-  /// {@return the same without its rows, and without `more`, which only reading them decides}
+  /// {@return this answer without its rows} `more` is false, because it is known only once the rows
+  /// have been read.
   default KvAnswer withoutRows() {
     return switch (this) {
       case Put _ -> new Put(Optional.empty());
