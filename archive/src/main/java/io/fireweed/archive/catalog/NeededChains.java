@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /// Adds to a [ShortListing] the old chains on which the generations and their newest points depend.
 ///
@@ -66,6 +67,7 @@ final class NeededChains {
                           run.from(), run.last().to(), TickDisputes.commonRevision(run, folder))));
       if (!other.isSameAs(folder)) {
         revisions.addAll(List.of(other.savedRevision(), other.knownRevision()));
+        revisions.addAll(lastSavesBelowEnd(folder, other));
         CommonRevision commonRevision = CommonRevision.of(catalog, folder, other);
         commonRevision.gaps().forEach(gap -> revisions.add(gap.below()));
         isInDoubt |= Clocks.mayHaveOutrun(folder, other, commonRevision);
@@ -74,6 +76,19 @@ final class NeededChains {
     return folder.withChains(
         catalog.repository().store(),
         isInDoubt ? _ -> true : chain -> revisions.stream().anyMatch(chain::touches));
+  }
+
+  /// {@return the revisions that a folder saved last before it reached the end of another}
+  ///
+  /// [Clocks] compares the two clocks there. If a base has such a revision, the exact time is that
+  /// of the segment which ends the chain before it. An end in an unlisted chain is left to the next
+  /// round.
+  private static List<Long> lastSavesBelowEnd(Folder folder, Folder other) {
+    List<Long> saved = folder.data().stream().map(ObjectName::to).toList();
+    return Stream.of(other.savedRevision(), other.knownRevision(), other.lastRevision())
+        .filter(end -> folder.unlisted().stream().noneMatch(chain -> chain.touches(end)))
+        .flatMap(end -> saved.stream().filter(to -> to < end).max(Long::compare).stream())
+        .toList();
   }
 
   /// {@return whether a folder's head, its furthest chain and a witness that agreed are all in the

@@ -18,6 +18,7 @@ import io.fireweed.archive.point.ModelSite.Answer;
 import io.fireweed.archive.point.ModelSite.Secrecy;
 import io.fireweed.archive.retention.Expiry;
 import io.fireweed.fixtures.SeededRandom;
+import io.fireweed.fixtures.Slow;
 import io.fireweed.fixtures.TestTier;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.fault.Code;
@@ -153,6 +154,13 @@ class RepositoryModelPropertyTest {
   }
 
   @Test
+  @Slow
+  void aShortListHasTheSegmentThatShowsHowFarClocksDiffer() throws IOException {
+    play(new Random(241368747129846L), folder, Bases.FREQUENT);
+  }
+
+  @Test
+  @Slow
   void bothListsIgnoreASegmentThatIsDatedBeforeItsBase() throws IOException {
     play(new Random(247597751769647L), folder, Bases.FREQUENT);
   }
