@@ -39,6 +39,40 @@ class FirstStepTest {
   }
 
   @Test
+  void anOldBackupDoesNotCoverAClusterWhoseAgentHasJustStarted() {
+    CaptureFacts starting =
+        new CaptureFacts(Optional.empty(), Duration.ofSeconds(2), Optional.empty(), List.of());
+    Coverage listed = listing(new Coverage.Mark(10, Instant.EPOCH));
+
+    Coverage later = starting.over(listed, Instant.EPOCH.plusSeconds(82));
+
+    assertThat(later.isCovered()).isFalse();
+    assertThat(later.alarms()).isEmpty();
+    assertThat(later.capture().orElseThrow().lag()).hasSeconds(82);
+    assertThat(starting.over(listed, Instant.EPOCH.plusSeconds(3)).isCovered()).isTrue();
+  }
+
+  private static Coverage listing(Coverage.Mark stored) {
+    return new Coverage(
+        "prod",
+        "file:repo",
+        Optional.of(stored),
+        Optional.of(stored),
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
+        0,
+        0,
+        0,
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
+        List.of(),
+        List.of());
+  }
+
+  @Test
   void aStepThatHangsIsBehind() {
     assertThat(isBehindAfter(69)).isFalse();
     assertThat(isBehindAfter(1)).isTrue();

@@ -69,7 +69,7 @@ public record CaptureFacts(
         listed.contradictionCount(),
         listed.pinCount(),
         listed.drill(),
-        Optional.of(capture()),
+        Optional.of(capture(longestWait(stored, now))),
         listed.standby(),
         head.flatMap(DbUsage::findFullest).or(listed::db),
         head.filter(one -> DbUsage.findFullest(one).isPresent())
@@ -84,18 +84,27 @@ public record CaptureFacts(
         .map(name -> new Coverage.Mark(name.to(), name.timeOrEpoch()));
   }
 
-  private Coverage.Capture capture() {
+  /// {@return how long an unsaved write may have waited} Before the agent's first backup, the
+  /// stored point may be much older than the agent, and even of the cluster from before a recovery.
+  private Duration longestWait(Optional<Coverage.Mark> stored, Instant now) {
+    return stored
+        .map(mark -> Duration.between(mark.time(), now))
+        .filter(storedAge -> storedAge.compareTo(age) > 0)
+        .orElse(age);
+  }
+
+  private Coverage.Capture capture(Duration lag) {
     return standing
         .map(
             one ->
                 new Coverage.Capture(
-                    one.isWatching() && one.seenRevision() <= one.revision() ? Duration.ZERO : age,
+                    one.isWatching() && one.seenRevision() <= one.revision() ? Duration.ZERO : lag,
                     Math.max(0, one.seenRevision() - one.revision()),
                     one.isWatching(),
                     one.isTicking(),
                     one.spoolBytes(),
                     one.divergedMembers().size()))
-        .orElse(new Coverage.Capture(age, 0, false, false, 0, 0));
+        .orElse(new Coverage.Capture(lag, 0, false, false, 0, 0));
   }
 
   private static AgentAlarm alarm(DivergedMember diverged) {
