@@ -80,7 +80,9 @@ class DiscoverIT {
       new LocalDisk().deleteTree(machine.file(lost));
     }
     machine.run(inKit("files restore").replace("NAME", "m1"));
-    machine.run(inKit("node recover"));
+    assertThat(machine.run(inKit("node recover")).out())
+        .contains("systemctl enable --now fireweed-agent");
+    machine.run(inKit("node wait"));
     assertThat(machine.run("etcdctl get greeting").out()).contains("hello");
   }
 

@@ -236,14 +236,19 @@ public record RecoveryKit(
     String steps =
         setup == Setup.DISCOVERED
             ? """
-              If the cluster is lost, run this as root on each of its machines:
+              If the cluster is lost, do this as root on each of its machines.
+
+              1. A new machine needs the old address and host name, Fireweed, and an etcd that is
+              stopped and has no data. Give it the files of its member:
+                fireweed files restore %1$s --machine NAME --root / --overwrite --identity %2$s
+                systemctl daemon-reload
+
+              2. Stop the clients or shut them out, and recover:
                 fireweed node recover --identity %2$s
                 systemctl enable --now fireweed-agent
 
-              A new machine needs the old address and host name, Fireweed, and an etcd that is stopped
-              and has no data. Give it the files of its member first:
-                fireweed files restore %1$s --machine NAME --root / --overwrite --identity %2$s
-                systemctl daemon-reload
+              3. Let the clients in once this has ended:
+                fireweed node wait --all --identity %2$s
               """
                 .formatted(point, file)
             : """

@@ -363,12 +363,7 @@ public final class NodeVerbs {
         if (outcome.clients().isPresent()) {
           print(outcome.clients().get(), out);
         } else if (outcome.agreement().isPresent()) {
-          out.println(
-              machine.isPod()
-                  ? Advice.of(
-                      "next      the pods become ready by themselves, once they have compared their members")
-                  : Advice.of("next      before clients come in: ")
-                      .run("fireweed node wait --all"));
+          printNextSteps(machine, out);
         }
       }
       case JSON -> {
@@ -404,6 +399,17 @@ public final class NodeVerbs {
                 .values(outcome.kept().stream().map(Path::toString).toList())
                 .end());
       }
+    }
+  }
+
+  private static void printNextSteps(Machine machine, PrintStream out) {
+    if (machine.isPod()) {
+      out.println(
+          "next      the pods become ready by themselves, once they have compared their members");
+    } else {
+      out.println(
+          "next      if this machine was reinstalled, start its backups: systemctl enable --now fireweed-agent");
+      out.println(Advice.of("next      before clients come in: ").run("fireweed node wait --all"));
     }
   }
 
