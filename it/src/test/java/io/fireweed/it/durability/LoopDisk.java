@@ -153,6 +153,10 @@ public final class LoopDisk implements AutoCloseable {
   /// The power is back. Nobody may hold a file on it.
   public void mountAgain() {
     run(List.of("umount", at.toString())).requireSuccess();
+    // The mount namespace of another test may have a copy of the mount, and the kernel would then
+    // reuse the file system that is shut down. Removing the mount point ends all such copies.
+    run(List.of("rmdir", at.toString())).requireSuccess();
+    run(List.of("mkdir", at.toString())).requireSuccess();
     mount().requireSuccess();
   }
 
