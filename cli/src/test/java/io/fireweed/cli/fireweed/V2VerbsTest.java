@@ -213,6 +213,18 @@ class V2VerbsTest {
   }
 
   @Test
+  void zerosUpToTheLastRecordDoNotPassForAPowerCut() throws IOException {
+    Path wal = folder.resolve("v23" + WAL);
+    byte[] log = Files.readAllBytes(wal);
+    int insideLastWrite = 5628;
+    int lastRecord = 6151;
+    Arrays.fill(log, insideLastWrite, lastRecord, (byte) 0);
+    Files.write(wal, log);
+
+    assertThat(v2(3, "ls @v23 --uncommitted keep").out()).contains("/app").doesNotContain("/last");
+  }
+
+  @Test
   void theEarliestExpiryAboveAKeyIsItsLease() throws IOException {
     assertThat(v2(0, "migrate @v23 -o @s.db").out())
         .contains(

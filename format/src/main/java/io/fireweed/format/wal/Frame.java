@@ -73,6 +73,12 @@ record Frame(long offset, long length, long typeCode, int crc, long dataOffset, 
     return padding == 0 ? length : length | (long) (PADDED | padding) << 56;
   }
 
+  /// {@return whether etcd can have written this length field} No protobuf message reaches 2 GiB.
+  static boolean isLengthField(long field) {
+    long length = field & LENGTH_MASK;
+    return field == lengthField(length) && length <= Integer.MAX_VALUE;
+  }
+
   /// {@return the offset of the next frame}
   long end() {
     return offset + LENGTH_FIELD + length + padding(length);

@@ -245,7 +245,7 @@ final class SegmentScan {
     }
     stopIfExhausted(at);
     scan.chain = Optional.empty();
-    Optional<Tear> tear = isLast && !isFollowed(at) ? tear(kind) : Optional.empty();
+    Optional<Tear> tear = isLast && !isFollowed(at) ? tear(at, kind) : Optional.empty();
     if (tear.isPresent()) {
       scan.findings.add(new WalFinding.TornTail(place(at), tear.get()));
     } else {
@@ -278,10 +278,15 @@ final class SegmentScan {
   }
 
   /// What etcd takes for a record that was being written: short, or with a zero sector.
-  private static Optional<Tear> tear(HoleKind kind) {
+  ///
+  /// A length field lies within one sector, so a power cut leaves it zero or intact. A damaged one
+  /// only seems to have a zero sector, because it reaches into the room behind the log.
+  private Optional<Tear> tear(long at, HoleKind kind) {
     return switch (kind) {
       case BAD_LENGTH -> Optional.of(Tear.SHORT);
-      case ZERO_SECTOR -> Optional.of(Tear.ZERO_SECTOR);
+      case ZERO_SECTOR ->
+          Optional.of(
+              Frame.isLengthField(bytes.longAt(at)) ? Tear.ZERO_SECTOR : Tear.DAMAGED_LENGTH);
       case ZERO_LENGTH, BAD_CHECKSUM, BAD_DATA, BAD_FRAME, UNREADABLE, MISSING_SEGMENT ->
           Optional.empty();
     };

@@ -26,7 +26,9 @@ public sealed interface WalFinding {
     /// The file ends inside it.
     SHORT,
     /// A whole 512-byte sector of it is zero.
-    ZERO_SECTOR
+    ZERO_SECTOR,
+    /// Its length field is none that etcd writes, so the damage may cover many records.
+    DAMAGED_LENGTH
   }
 
   /// What is wrong with the bytes at the beginning of a hole.
@@ -94,6 +96,7 @@ public sealed interface WalFinding {
           + switch (tear) {
             case SHORT -> "the file ends inside the record";
             case ZERO_SECTOR -> "a sector of the record is zero";
+            case DAMAGED_LENGTH -> "the length of the record is damaged, so writes may be missing";
           };
     }
   }

@@ -151,6 +151,22 @@ class SalvageTest {
     assertThat(run(UncommittedTail.KEEP, torn).isProven()).isFalse();
   }
 
+  /// Each length reaches into the zeros behind the log, where it seems to have a zeroed sector.
+  @Test
+  void garbageAtTheEndOfALogDoesNotPassForAPowerCut() throws IOException {
+    Path damaged = v34("v34-dirty");
+    Path wal = damaged.resolve("member/wal");
+    long end = LenientWal.scan(disk, wal).segments().getLast().endOffset();
+    for (String length : List.of("ffffffffffffffff", "f903000000000000", "f8a1b2c3d4e5f600")) {
+      overwrite(wal.resolve(WAL), end, HexFormat.of().parseHex(length + "5a".repeat(200)));
+      SalvageReport report = run(UncommittedTail.KEEP, damaged);
+
+      assertThat(pairs(report.output())).hasSize(5);
+      assertThat(report.isProven()).as("with the length %s", length).isFalse();
+      Files.delete(report.output());
+    }
+  }
+
   @Test
   void aLogThatEndsBeforeItsOwnDbProvesNothing() throws IOException {
     Path directory = v34("v34-single");
