@@ -55,6 +55,16 @@ public sealed interface WalFinding {
 
   String message();
 
+  /// {@return whether no acknowledged write can be missing because of this} A last record with a
+  /// zeroed sector is what a power cut leaves of one that was never forced, so never acknowledged.
+  default boolean isHarmless() {
+    return switch (severity()) {
+      case NOTE, UNDONE -> true;
+      case TORN -> this instanceof TornTail torn && torn.tear() == Tear.ZERO_SECTOR;
+      case DAMAGE -> false;
+    };
+  }
+
   /// Findings of severity [Severity#NOTE].
   sealed interface Note extends WalFinding {
     @Override

@@ -238,19 +238,10 @@ public record DirectoryState(MemberDir place, Path db, Beyond beyond) {
     }
   }
 
-  /// A last record with a zeroed sector is what a power cut leaves of one that was never forced, so
-  /// never acknowledged. Segments are longer than their content: one that ends with it was cut.
+  /// Segments are longer than their content: one that ends with it was cut.
   static Optional<String> damage(WalSurvey survey) {
     for (WalFinding finding : survey.worstFirst()) {
-      boolean isHarmless =
-          switch (finding.severity()) {
-            case NOTE, UNDONE -> true;
-            case TORN ->
-                finding instanceof WalFinding.TornTail torn
-                    && torn.tear() == WalFinding.Tear.ZERO_SECTOR;
-            case DAMAGE -> false;
-          };
-      if (!isHarmless) {
+      if (!finding.isHarmless()) {
         return Optional.of(finding.message());
       }
     }

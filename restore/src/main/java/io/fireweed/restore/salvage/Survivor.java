@@ -14,7 +14,6 @@ import io.fireweed.format.snap.SnapSurvey.Finding;
 import io.fireweed.format.wal.LogMark;
 import io.fireweed.format.wal.SnapshotPoint;
 import io.fireweed.format.wal.WalFinding;
-import io.fireweed.format.wal.WalFinding.Tear;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.util.ArrayList;
@@ -177,7 +176,7 @@ public record Survivor(
   public boolean isWitness() {
     return log instanceof LogEvidence.Present present
         && mark instanceof MarkEvidence.NoObjection
-        && present.survey().findings().stream().allMatch(Survivor::isHarmless)
+        && present.survey().findings().stream().allMatch(WalFinding::isHarmless)
         && present.survey().hasRoomAtItsEnd()
         && present.survey().log().lastIndex() >= Math.max(certainIndex(), claimedIndex())
         && present.survey().log().lastIndex() >= foreignIndex();
@@ -223,14 +222,6 @@ public record Survivor(
             .map(fragment -> fragment.termAt(entry.index()))
             .anyMatch(
                 term -> term.isPresent() && (entry.term().isEmpty() || entry.term().equals(term)));
-  }
-
-  private static boolean isHarmless(WalFinding finding) {
-    return switch (finding.severity()) {
-      case NOTE, UNDONE -> true;
-      case TORN -> finding instanceof WalFinding.TornTail torn && torn.tear() == Tear.ZERO_SECTOR;
-      case DAMAGE -> false;
-    };
   }
 
   /// {@return the highest index that its files call committed}
