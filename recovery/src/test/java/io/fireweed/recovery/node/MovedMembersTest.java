@@ -94,6 +94,33 @@ class MovedMembersTest {
   }
 
   @Test
+  void aFounderWaitsForAnOldMemberThatMayServeWithAMovedOne() throws IOException {
+    move(6);
+    planFounderBesideHiddenQuorum();
+
+    assertThat(recover(List.of(), 2, 3, 4, 5))
+        .contains("reports of [m1@old]", "first make sure that no etcd serves there");
+    assertThat(sites.serving()).isEqualTo(hosts(1, 6));
+  }
+
+  @Test
+  void aBackupAfterAMoveStopsAFounderThatLeavesOutARunningMember() throws IOException {
+    move(6);
+    backUp();
+    planFounderBesideHiddenQuorum();
+
+    assertThat(recover(List.of("m1@old"), 2, 3, 4, 5)).contains(MAY_RUN, "from m1, m3, which");
+    assertThat(sites.serving()).isEqualTo(hosts(1, 6));
+  }
+
+  /// No disk within reach knows that `m3` has moved to host 6.
+  private void planFounderBesideHiddenQuorum() throws IOException {
+    host(2).wipe();
+    cutOff(1, 6);
+    Plan _ = sites.writePlan(hosts(4, 5, 6), Optional.of("m2"), new Moment.Latest());
+  }
+
+  @Test
   void aLostAddressDoesNotFollowItsName() throws IOException {
     move(5);
     stop(1);

@@ -205,7 +205,21 @@ final class Relocations {
 
   private List<String> unreported() throws IOException {
     Optional<Plan> open = findOpen();
-    return open.isPresent() ? open.get().unreported() : List.of();
+    return open.isPresent() && !overlooksMovedMember(open.get())
+        ? open.get().unreported()
+        : List.of();
+  }
+
+  /// {@return whether an old member already serves at its planned address, and the plan neither
+  /// knows that nor waits for it}
+  ///
+  /// A wrong `--without` would then make two clusters. That documented limitation takes two
+  /// mistakes, and [MovedMembersTest] checks that each alone is safe.
+  private boolean overlooksMovedMember(Plan plan) throws IOException {
+    List<String> awaited = plan.unreported();
+    List<Peer> newMembers = plan.opening().unknown(plan.opening().members());
+    return sites.serving().stream()
+        .anyMatch(one -> Sites.isAmong(one, newMembers) && !awaited.contains(one.name));
   }
 
   private void writePlan() throws IOException {
