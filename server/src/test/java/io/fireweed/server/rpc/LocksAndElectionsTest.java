@@ -66,12 +66,15 @@ class LocksAndElectionsTest {
 
   /// Who comes first is who has the oldest key, so the next may come when this one's is there.
   private void awaitInLine(String key) {
-    KVGrpc.KVBlockingStub keys = KVGrpc.newBlockingStub(member.channel());
-    RangeRequest one = RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)).build();
     Eventually.within(
         Duration.ofSeconds(60),
         () -> key + " does not stand in line",
-        () -> keys.range(one).getCount() == 1);
+        () -> isInLine(key));
+  }
+
+  private boolean isInLine(String key) {
+    RangeRequest one = RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)).build();
+    return KVGrpc.newBlockingStub(member.channel()).range(one).getCount() == 1;
   }
 
   private void revoke(long lease) {
@@ -109,8 +112,12 @@ class LocksAndElectionsTest {
     assertThat(key(lock(0xa))).isEqualTo("n/a");
     ListenableFuture<LockResponse> second = lock(0xb);
     awaitInLine("n/b");
-    second.cancel(true);
     ListenableFuture<LockResponse> third = lock(0xc);
+    awaitInLine("n/c");
+    second.cancel(true);
+    // If the revocation overtook the cancellation, the second client would rightly get the lock.
+    Eventually.within(
+        Duration.ofSeconds(60), () -> "n/b still stands in line", () -> !isInLine("n/b"));
     revoke(0xa);
     assertThat(key(third)).isEqualTo("n/c");
   }
