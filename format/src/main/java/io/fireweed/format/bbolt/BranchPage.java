@@ -94,7 +94,7 @@ public final class BranchPage implements TreePage {
   }
 
   int keySize(int index) {
-    return (int) rawKeySize(index);
+    return LittleEndian.u31(bytes, element(index) + 4);
   }
 
   long rawChild(int index) {

@@ -83,7 +83,12 @@ public final class LeafPage implements TreePage {
   /// {@return length of the key of element `index`, in bytes}
   public int keySize(int index) {
     require(index);
-    return (int) rawKeySize(index);
+    return soundKeySize(index);
+  }
+
+  /// {@return the same for an element that is known to be sound}
+  int soundKeySize(int index) {
+    return LittleEndian.u31(bytes, element(index) + 8);
   }
 
   /// {@return offset in [#bytes] of the value of element `index`}
@@ -95,7 +100,7 @@ public final class LeafPage implements TreePage {
   /// {@return length of the value of element `index`, in bytes}
   public int valueSize(int index) {
     require(index);
-    return (int) rawValueSize(index);
+    return LittleEndian.u31(bytes, element(index) + 12);
   }
 
   @Override
@@ -225,7 +230,7 @@ public final class LeafPage implements TreePage {
     return element(index) + LittleEndian.u32(bytes, element(index) + 4);
   }
 
-  long rawKeySize(int index) {
+  private long rawKeySize(int index) {
     return LittleEndian.u32(bytes, element(index) + 8);
   }
 

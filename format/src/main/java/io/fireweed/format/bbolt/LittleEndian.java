@@ -26,6 +26,14 @@ final class LittleEndian {
     return Integer.toUnsignedLong(bytes.get(U32, offset));
   }
 
+  /// Reads a size that was checked to fit an `int`. Use this instead of casting [#u32].
+  ///
+  /// After a cast, the compiler may load the size with x86's `movsxd`. If the mapped file is gone
+  /// at that instruction, Java 25 aborts instead of throwing. The mask rules the instruction out.
+  static int u31(MemorySegment bytes, long offset) {
+    return bytes.get(U32, offset) & Integer.MAX_VALUE;
+  }
+
   static long u64(MemorySegment bytes, long offset) {
     return bytes.get(U64, offset);
   }

@@ -132,7 +132,7 @@ final class TreeWalk {
         continue;
       }
       long keyAt = page.rawKeyAt(i);
-      int keySize = (int) page.rawKeySize(i);
+      int keySize = page.soundKeySize(i);
       if (keyAt < dataEnd) {
         sink.add(overlap(page.id(), i, dataEnd, keyAt));
         isSound = false;
