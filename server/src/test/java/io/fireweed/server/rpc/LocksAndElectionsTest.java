@@ -67,9 +67,7 @@ class LocksAndElectionsTest {
   /// Who comes first is who has the oldest key, so the next may come when this one's is there.
   private void awaitInLine(String key) {
     Eventually.within(
-        Duration.ofSeconds(60),
-        () -> key + " does not stand in line",
-        () -> isInLine(key));
+        Duration.ofSeconds(60), () -> key + " does not stand in line", () -> isInLine(key));
   }
 
   private boolean isInLine(String key) {
