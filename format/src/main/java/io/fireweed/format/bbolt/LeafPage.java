@@ -86,7 +86,7 @@ public final class LeafPage implements TreePage {
     return soundKeySize(index);
   }
 
-  /// {@return the same for an element that is known to be sound}
+  /// {@return length of the key of element `index`, which has passed [#isSound]}
   int soundKeySize(int index) {
     return LittleEndian.u31(bytes, element(index) + 8);
   }

@@ -55,7 +55,7 @@ public sealed interface WalFinding {
 
   String message();
 
-  /// {@return whether no acknowledged write can be missing because of this} A last record with a
+  /// {@return whether this finding leaves every acknowledged write intact} A last record with a
   /// zeroed sector is what a power cut leaves of one that was never forced, so never acknowledged.
   default boolean isHarmless() {
     return switch (severity()) {
