@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// One cluster of the file: where it listens, and how to be let in.
 final class ClusterSection {
@@ -24,6 +25,7 @@ final class ClusterSection {
         "endpoints|endpoint",
         "learn-members",
         "quota|quota-backend-bytes",
+        "api-server-keys",
         "tls",
         "user|username",
         "password",
@@ -39,9 +41,12 @@ final class ClusterSection {
   }
 
   /// @param own how kubeadm's member is reached, for what the section does not say
-  static Settings.Cluster read(Setting setting, Optional<ClientOptions> own) throws IOException {
+  /// @param usualKeys applies if the section does not say where the API server's keys are
+  static Settings.Cluster read(
+      Setting setting, Optional<ClientOptions> own, Settings.ApiServerKeys usualKeys)
+      throws IOException {
     Section cluster = of(setting);
-    return named(nameIn(cluster.require("name")), cluster, own);
+    return named(nameIn(cluster.require("name")), cluster, own, usualKeys);
   }
 
   /// Reads the file of a [ClusterFolder], which may repeat the name of the file.
@@ -56,14 +61,15 @@ final class ClusterSection {
               "the file's name makes this the cluster '%s'; rename the file to %s.yaml, or remove this line"
                   .formatted(name, nameIn(other.get())));
     }
-    return named(name, cluster, own);
+    return named(name, cluster, own, Settings.ApiServerKeys.ELSEWHERE);
   }
 
   private static String nameIn(Setting name) {
     return Settings.folderName(name.text(), name.where() + ":");
   }
 
-  private static Settings.Cluster named(String name, Section cluster, Optional<ClientOptions> own)
+  private static Settings.Cluster named(
+      String name, Section cluster, Optional<ClientOptions> own, Settings.ApiServerKeys usualKeys)
       throws IOException {
     ClientOptions client =
         ClientOptions.of(
@@ -82,7 +88,15 @@ final class ClusterSection {
         cluster.find("learn-members").map(AgentSections::isSwitchedOn).orElse(own.isPresent())
             ? Settings.Listing.OWN_MEMBER
             : Settings.Listing.EVERY_MEMBER,
-        cluster.find("quota").map(ClusterSection::quotaBytes));
+        cluster.find("quota").map(ClusterSection::quotaBytes),
+        cluster.find("api-server-keys").map(ClusterSection::apiServerKeys).orElse(usualKeys));
+  }
+
+  private static Settings.ApiServerKeys apiServerKeys(Setting setting) {
+    return Stream.of(Settings.ApiServerKeys.values())
+        .filter(place -> place.name().equalsIgnoreCase(setting.text().strip()))
+        .findFirst()
+        .orElseThrow(() -> setting.mistake("saved or elsewhere"));
   }
 
   /// A small number is rather a size whose unit was forgotten.
@@ -95,7 +109,8 @@ final class ClusterSection {
         .orElseThrow(
             () ->
                 setting.mistake(
-                    "etcd's --quota-backend-bytes, such as 8589934592 or 8GiB; 2GiB if etcd runs without that flag"));
+                    "etcd's --quota-backend-bytes, such as 8589934592 or 8GiB; 2GiB if etcd runs"
+                        + " without that flag"));
   }
 
   private static List<Endpoint> endpoints(Section cluster, boolean hasTls) {

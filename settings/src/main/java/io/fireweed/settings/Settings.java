@@ -90,9 +90,21 @@ public record Settings(
   ///
   /// @param quotaBytes for the members whose quota cannot be found
   public record Cluster(
-      String name, ClientOptions client, Listing listing, Optional<Long> quotaBytes) {
+      String name,
+      ClientOptions client,
+      Listing listing,
+      Optional<Long> quotaBytes,
+      ApiServerKeys apiServerKeys) {
     public Cluster(String name, ClientOptions client) {
-      this(name, client, Listing.EVERY_MEMBER, Optional.empty());
+      this(name, client, Listing.EVERY_MEMBER, Optional.empty(), ApiServerKeys.SAVED);
+    }
+
+    public boolean keysElsewhere() {
+      return apiServerKeys == ApiServerKeys.ELSEWHERE;
+    }
+
+    public Cluster withKeysElsewhere() {
+      return new Cluster(name, client, listing, quotaBytes, ApiServerKeys.ELSEWHERE);
     }
 
     /// {@return how to reach it, also at some URLs that were learned if not all are configured}
@@ -107,6 +119,13 @@ public record Settings(
       }
       return client.withEndpoints(List.copyOf(all));
     }
+  }
+
+  /// Where the keys are kept with which the API servers of Kubernetes encrypt a cluster's values.
+  public enum ApiServerKeys {
+    /// Among the saved files, so that their absence is a finding.
+    SAVED,
+    ELSEWHERE
   }
 
   /// Whose endpoints a configuration has.

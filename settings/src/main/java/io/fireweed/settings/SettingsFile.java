@@ -138,7 +138,7 @@ public final class SettingsFile {
                         .or(() -> top.find("copy"))
                         .or(() -> WatchSettings.findIn(top))
                         .map(_ -> ClientOptions.of(USUAL_ENDPOINT)));
-    Map<String, Settings.Cluster> listed = clusters(top, usual);
+    Map<String, Settings.Cluster> listed = clusters(top, usual, usualKeys(top, member));
     Optional<ClusterFolder> folder =
         top.find("clusters-dir").map(setting -> new ClusterFolder(setting, listed.keySet(), usual));
     return new Settings(
@@ -250,7 +250,8 @@ public final class SettingsFile {
     }
     if (text.isEmpty() || text.matches("(?s)[^/]*:.*")) {
       throw setting.mistake(
-          "a directory, file:/path, s3://bucket/prefix, azblob://container/prefix or rclone:remote:path",
+          "a directory, file:/path, s3://bucket/prefix, azblob://container/prefix or"
+              + " rclone:remote:path",
           "another kind of place");
     }
     return FILE_SCHEME + setting.resolve(text);
@@ -317,16 +318,25 @@ public final class SettingsFile {
       throw encryption
           .whole()
           .invalid(
-              "recipients require link-key or link-key-file, as fireweed init --encrypt prints them");
+              "recipients require link-key or link-key-file, as fireweed init --encrypt prints"
+                  + " them");
     }
     return keys;
   }
 
-  private static Map<String, Settings.Cluster> clusters(Section top, Optional<ClientOptions> own)
+  /// A pod has no files of an API server, nor has a machine that only backs up several clusters.
+  private static Settings.ApiServerKeys usualKeys(Section top, Optional<Settings.Member> member) {
+    return member.map(own -> !own.pods().isEmpty()).orElse(clustersOf(top).size() > 1)
+        ? Settings.ApiServerKeys.ELSEWHERE
+        : Settings.ApiServerKeys.SAVED;
+  }
+
+  private static Map<String, Settings.Cluster> clusters(
+      Section top, Optional<ClientOptions> own, Settings.ApiServerKeys usualKeys)
       throws IOException {
     Map<String, Settings.Cluster> clusters = new LinkedHashMap<>();
     for (Setting item : clustersOf(top)) {
-      Settings.Cluster cluster = ClusterSection.read(item, own);
+      Settings.Cluster cluster = ClusterSection.read(item, own, usualKeys);
       if (clusters.put(cluster.name(), cluster) != null) {
         throw item.invalid("the name '" + cluster.name() + "' is used twice");
       }

@@ -29,22 +29,25 @@ import java.util.Optional;
 ///
 /// @param cluster the one that is meant, if that was said
 /// @param configured the names that the settings have
+/// @param keysElsewhere those of them whose API server keys are kept outside the backups
 /// @param kitRecipients the public keys in the recovery kits that were given
 public record OpenRepository(
     Repository repository,
     Optional<String> cluster,
     List<String> configured,
+    List<String> keysElsewhere,
     List<String> kitRecipients)
     implements AutoCloseable {
   private static final int MAX_IDENTITY_BYTES = 1 << 20;
 
   public OpenRepository {
     configured = List.copyOf(configured);
+    keysElsewhere = List.copyOf(keysElsewhere);
     kitRecipients = List.copyOf(kitRecipients);
   }
 
   public OpenRepository(Repository repository, Optional<String> cluster) {
-    this(repository, cluster, List.of(), List.of());
+    this(repository, cluster, List.of(), List.of(), List.of());
   }
 
   /// {@return whether a word is a store's location, or a directory with backups}
@@ -104,6 +107,11 @@ public record OpenRepository(
         new Repository(Stores.open(location, environment, persistence), keys),
         cluster.or(() -> names.stream().findFirst().filter(_ -> names.size() == 1)),
         names,
+        settings.stream()
+            .flatMap(all -> all.clusters().stream())
+            .filter(Settings.Cluster::keysElsewhere)
+            .map(Settings.Cluster::name)
+            .toList(),
         recipients);
   }
 

@@ -64,7 +64,8 @@ public record ClusterFlags(String keyFlag) {
         clusters.getFirst().name(),
         client(call, clusters.getFirst().client(), _ -> Optional.empty()),
         Settings.Listing.EVERY_MEMBER,
-        clusters.getFirst().quotaBytes());
+        clusters.getFirst().quotaBytes(),
+        clusters.getFirst().apiServerKeys());
   }
 
   /// {@return what the flags say, or else the variables of etcdctl}
@@ -131,7 +132,8 @@ public record ClusterFlags(String keyFlag) {
     if (parts.length == 2 && call.isGiven("user")) {
       throw new CommandFailure(
           ExitCode.USAGE,
-          "--user must not include the password, because every user of this machine could read it\nhint: put it into ETCDCTL_PASSWORD");
+          "--user must not include the password, because every user of this machine could read it\n"
+              + "hint: put it into ETCDCTL_PASSWORD");
     }
     return new UserLogin(
         parts[0],
