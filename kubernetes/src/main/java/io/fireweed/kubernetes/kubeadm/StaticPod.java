@@ -6,7 +6,6 @@ import java.io.IOException;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -46,7 +45,8 @@ public final class StaticPod {
                     new RefusedException(
                         Code.WRONG_SETTING,
                         file
-                            + " is not the manifest of a pod: it has no spec.containers with a command",
+                            + " is not the manifest of a pod: it has no spec.containers with a"
+                            + " command",
                         "kubeadm keeps earlier manifests in the folder tmp beside manifests"));
   }
 
@@ -114,31 +114,13 @@ public final class StaticPod {
                     value);
               }
             });
-    givenFlags().forEach(flag -> flags.put(flag.getKey(), flag.getValue()));
+    new CommandLine(words()).flags().forEach(flag -> flags.put(flag.getKey(), flag.getValue()));
     return flags;
   }
 
   /// {@return every value of a flag that may be repeated}
   List<String> valuesOf(String name) {
-    return givenFlags().stream()
-        .filter(flag -> flag.getKey().equals(name))
-        .map(Map.Entry::getValue)
-        .toList();
-  }
-
-  private List<Map.Entry<String, String>> givenFlags() {
-    List<Map.Entry<String, String>> flags = new ArrayList<>();
-    List<String> words = words();
-    for (int i = 1; i < words.size(); i++) {
-      if (words.get(i).startsWith("-")) {
-        String[] parts = words.get(i).replaceFirst("^--?", "").split("=", 2);
-        boolean isNextValue = i + 1 < words.size() && !words.get(i + 1).startsWith("-");
-        flags.add(
-            Map.entry(
-                parts[0], parts.length == 2 ? parts[1] : isNextValue ? words.get(i + 1) : "true"));
-      }
-    }
-    return flags;
+    return new CommandLine(words()).valuesOf(name);
   }
 
   public Optional<String> findFlag(String name) {
@@ -152,7 +134,8 @@ public final class StaticPod {
                 new RefusedException(
                     Code.WRONG_SETTING,
                     file + " lacks the flag --" + name + ", which kubeadm always sets",
-                    "for an etcd that kubeadm has not set up, write member: by hand; see docs/restore/prepare.md"));
+                    "for an etcd that kubeadm has not set up, write member: by hand; see"
+                        + " docs/restore/prepare.md"));
   }
 
   /// {@return the path on the machine of one in the container, if a volume maps it}
