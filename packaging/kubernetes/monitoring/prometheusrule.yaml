@@ -86,8 +86,8 @@ spec:
           for: 5m
           labels: {severity: warning}
           annotations:
-            summary: "The agent on {{ $labels.instance }} cannot use its changed configuration"
-            description: "It goes on with the old one until its next start. fireweed status says more, and gives the next command."
+            summary: "The agent on {{ $labels.instance }} cannot use all of its configuration"
+            description: "After a change, it goes on with the old settings until its next start. fireweed status says more, and gives the next command."
 
     # Every agent of a cluster sees these, so each alerts once.
     - name: fireweed-cluster

@@ -314,6 +314,7 @@ public final class Agent {
     return copy.map(copying -> copying.into(own, listedNanos))
         .orElse(own)
         .with(settingsAlarms)
+        .with(setup.alarms())
         .with(fleet().alarms())
         .with(podAlarms.map(Supplier::get).orElse(List.of()));
   }
@@ -364,9 +365,17 @@ public final class Agent {
               new AgentAlarm(
                   told.kind(),
                   "the agent keeps its old settings, because the new ones cannot be used: "
-                      + told.text(),
+                      + told.text()
+                      + (isGuardOff() ? "; until then, the guard lets etcd start unchecked" : ""),
                   told.hint()));
     }
+  }
+
+  /// The guard reads the configuration at each start of etcd, and has no old settings to keep.
+  private boolean isGuardOff() {
+    return setup.settings().member().isPresent()
+        && !setup.settings().isOfPod()
+        && !reloading.isUsableByGuard();
   }
 
   /// Has it read the configuration and the files that this names again. For any thread.

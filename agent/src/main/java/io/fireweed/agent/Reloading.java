@@ -55,6 +55,14 @@ final class Reloading {
     return KubeadmSettings.requireManifest(KubeadmSettings.read(file, environment));
   }
 
+  boolean isUsableByGuard() {
+    try {
+      return KubeadmSettings.readOwn(file, environment).member().isPresent();
+    } catch (Fault | IOException unusable) {
+      return false;
+    }
+  }
+
   private SequencedSet<Path> sharedFiles() {
     SequencedSet<Path> all = new LinkedHashSet<>(List.of(file));
     Stream.of("AWS_SHARED_CREDENTIALS_FILE", "AWS_CONFIG_FILE", "SSL_CERT_FILE")

@@ -1,8 +1,10 @@
 package io.fireweed.agent;
 
+import io.fireweed.agent.status.AgentAlarm;
 import io.fireweed.archive.object.Repository;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.RefusedException;
+import io.fireweed.recovery.settings.OwnClusterCheck;
 import io.fireweed.restore.repository.OpenRepository;
 import io.fireweed.settings.AgentSettings;
 import io.fireweed.settings.ClusterFolder;
@@ -13,6 +15,7 @@ import io.fireweed.store.open.Stores;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -60,6 +63,13 @@ final class Setup {
 
   Settings settings() {
     return settings;
+  }
+
+  /// {@return an alarm for each setting that is accepted, but cannot have its effect}
+  List<AgentAlarm> alarms() {
+    return OwnClusterCheck.flaws(settings).stream()
+        .map(flaw -> AgentAlarm.of(AgentAlarm.Kind.SETTINGS, flaw))
+        .toList();
   }
 
   boolean captures() {

@@ -64,6 +64,10 @@ final class ClusterSection {
     return named(name, cluster, own, Settings.ApiServerKeys.ELSEWHERE);
   }
 
+  static String nameOf(Setting cluster) {
+    return nameIn(of(cluster).require("name"));
+  }
+
   private static String nameIn(Setting name) {
     return Settings.folderName(name.text(), name.where() + ":");
   }

@@ -8,16 +8,22 @@ import java.util.stream.Stream;
 
 /// The clusters of a configuration: those that it lists itself, and those of its folder.
 ///
+/// @param own the name of the cluster that `member`, `kubeadm` and `files` belong to: the one under
+///     `cluster`, or else the only one under `clusters`
 /// @param files what the folder had when the configuration was read
 public record ConfiguredClusters(
-    List<Settings.Cluster> listed, Optional<ClusterFolder> folder, List<ClusterFile> files) {
+    List<Settings.Cluster> listed,
+    Optional<String> own,
+    Optional<ClusterFolder> folder,
+    List<ClusterFile> files) {
   public ConfiguredClusters {
     listed = List.copyOf(listed);
     files = List.copyOf(files);
   }
 
   public static ConfiguredClusters of(Settings.Cluster only) {
-    return new ConfiguredClusters(List.of(only), Optional.empty(), List.of());
+    return new ConfiguredClusters(
+        List.of(only), Optional.of(only.name()), Optional.empty(), List.of());
   }
 
   /// {@return the clusters whose settings can be used}
@@ -57,8 +63,21 @@ public record ConfiguredClusters(
     return listed.size() > 1 || folder.isPresent();
   }
 
+  /// {@return whether another cluster than this one is the configuration's own}
+  public boolean isTenant(String name) {
+    return own.filter(other -> !other.equalsIgnoreCase(name)).isPresent();
+  }
+
+  /// {@return whether a cluster's backups may hold this machine's files} Without an own cluster,
+  /// all that the configuration lists itself may. Those of the folder never may.
+  boolean getsFiles(String name) {
+    return !isTenant(name) && listed.stream().anyMatch(one -> one.name().equalsIgnoreCase(name));
+  }
+
   /// {@return these clusters with what the folder has now}
   public ConfiguredClusters readAgain() throws IOException {
-    return folder.isEmpty() ? this : new ConfiguredClusters(listed, folder, folder.get().readAll());
+    return folder.isEmpty()
+        ? this
+        : new ConfiguredClusters(listed, own, folder, folder.get().readAll());
   }
 }

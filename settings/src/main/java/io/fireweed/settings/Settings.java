@@ -81,6 +81,26 @@ public record Settings(
                 agent));
   }
 
+  /// {@return the settings for one cluster} Those of a tenant lack this machine's member and files.
+  public Settings forCluster(String name) {
+    boolean isOwn = !configured.isTenant(name);
+    return new Settings(
+        repository,
+        second,
+        environment,
+        keys,
+        configured,
+        machineId,
+        workDir,
+        schedule,
+        keep,
+        member.filter(_ -> isOwn),
+        memberDir.filter(_ -> isOwn),
+        kubeadm.filter(_ -> isOwn),
+        configured.getsFiles(name) ? files : FileSelection.NONE,
+        agent);
+  }
+
   /// {@return whether the member runs in a pod of a StatefulSet}
   public boolean isOfPod() {
     return member.filter(own -> !own.pods().isEmpty()).isPresent();

@@ -49,6 +49,36 @@ public final class SettingsFile {
     return read(top(file, environment), kubeadm);
   }
 
+  /// {@return the same without the other clusters, if the file has one of its own} A mistake in
+  /// their settings, or a folder that is not mounted yet, must not stop the guard or a recovery.
+  public static Settings readOwn(
+      Path file, Map<String, String> environment, ControlPlane.Reader kubeadm) throws IOException {
+    Section top = top(file, environment);
+    if (findOwn(top).isPresent()) {
+      top.values().remove("clusters-dir");
+      top.find("cluster").ifPresent(_ -> top.values().remove("clusters"));
+    }
+    return read(top, kubeadm);
+  }
+
+  /// {@return the cluster of this machine's member, if the file has other clusters too}
+  public static Optional<String> findMembersClusterAmongOthers(
+      Path file, Map<String, String> environment) throws IOException {
+    Section top = top(file, environment);
+    boolean hasOthers = top.find("clusters-dir").isPresent() || clustersOf(top).size() > 1;
+    boolean hasMember =
+        top.find("member").filter(part -> !hasOnlyDirectories(memberOf(part))).isPresent();
+    return hasOthers && hasMember ? findOwn(top) : Optional.empty();
+  }
+
+  private static Optional<String> findOwn(Section top) {
+    return top.find("cluster")
+        .or(() -> top.find("clusters"))
+        .map(Setting::items)
+        .filter(items -> items.size() == 1)
+        .map(items -> ClusterSection.nameOf(items.getFirst()));
+  }
+
   /// {@return whether the file says anything: that of the package has only comments}
   public static boolean isFilledIn(Path file) throws IOException {
     if (!Files.isReadable(file)) {
@@ -148,6 +178,7 @@ public final class SettingsFile {
         keys,
         new ConfiguredClusters(
             List.copyOf(listed.values()),
+            findOwn(top),
             folder,
             folder.isPresent() ? folder.get().readAll() : List.of()),
         top.find("machine-id").map(id -> Settings.folderName(id.text(), id.where() + ":")),
@@ -233,11 +264,14 @@ public final class SettingsFile {
   }
 
   static List<Setting> clustersOf(Section top) {
-    top.refuseBoth("cluster", "clusters");
-    Optional<Setting> list = top.find("clusters").or(() -> top.find("cluster"));
-    return list.isEmpty() && top.find("clusters-dir").isPresent()
-        ? List.of()
-        : list.orElseGet(() -> top.require("cluster")).items();
+    List<Setting> listed =
+        Stream.of("cluster", "clusters")
+            .flatMap(name -> top.find(name).stream())
+            .flatMap(part -> part.items().stream())
+            .toList();
+    return listed.isEmpty() && top.find("clusters-dir").isEmpty()
+        ? top.require("cluster").items()
+        : listed;
   }
 
   static String location(Setting setting) {

@@ -146,7 +146,7 @@ class SettingsFileTest {
       encrypt: true | found 'encrypt'; did you mean 'encryption'?
       `  pasword: hunter2` | did you mean 'password'?
       repository: other | repository: it is set twice
-      clusters: [a] | either cluster or clusters
+      repositories: [a] | either repository or repositories
       backup: {every: 30} | backup.every: expected a duration such as 30s, 4m, 1h30m or 2d, found '30'
       backup: {full: 0s} | from 1ms
       backup: {full: 3651d} | to 3650d

@@ -27,6 +27,7 @@ import java.util.function.Consumer;
 
 /// The backups that one machine takes of one cluster.
 ///
+/// @param settings of which only those for that cluster are kept
 /// @param id see [ThisMachine#id]
 /// @param environment that of the process, as the member's commands would get it
 /// @param mistakes hears of each setting that a recovery would stumble over, from another thread;
@@ -38,6 +39,7 @@ public record MachineBackup(
     Map<String, String> environment,
     Consumer<Alarm> mistakes) {
   public MachineBackup {
+    settings = settings.forCluster(cluster.name());
     environment = Map.copyOf(environment);
   }
 
@@ -83,7 +85,7 @@ public record MachineBackup(
         new SettingsCheck(
             cluster, settings.member().map(this::machine), repository, others::unjoined);
     MachineCheck inspection =
-        settings.configured().areSeveral() ? settingsCheck.amongSeveral() : settingsCheck;
+        settings.configured().own().isEmpty() ? settingsCheck.amongSeveral() : settingsCheck;
     return new MachineCheck() {
       @Override
       public Head inspect(Head before, MemberListing seen) throws IOException {

@@ -6,24 +6,27 @@ import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Finding;
 import io.fireweed.format.text.Humanize;
 import io.fireweed.format.text.ListText;
-import io.fireweed.settings.ClusterFile;
+import io.fireweed.recovery.settings.OwnClusterCheck;
 import io.fireweed.settings.ClusterFolder;
 import io.fireweed.settings.ConfiguredClusters;
+import io.fireweed.settings.Settings;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
-/// What `doctor` checks on a machine that backs up several clusters and has no member: whether
-/// each cluster has usable settings and backups. It builds no restore point.
+/// What `doctor` checks on a machine that backs up several clusters: whether each cluster has
+/// usable settings and backups. It builds no restore point.
 public final class FleetReadiness {
   private FleetReadiness() {}
 
   /// @param catalog of the whole repository
-  public static List<Readiness.Item> examine(ConfiguredClusters clusters, Catalog catalog)
+  public static List<Readiness.Item> examine(Settings settings, Catalog catalog)
       throws IOException {
+    ConfiguredClusters clusters = settings.configured();
     List<Readiness.Item> items = new ArrayList<>();
     items.add(
         Readiness.Item.ok(
@@ -38,16 +41,8 @@ public final class FleetReadiness {
               "ignored, because the name is not NAME.yaml: "
                   + ListText.of(ignored.stream().map(Path::getFileName).toList())));
     }
-    for (ClusterFile.Broken file : clusters.broken()) {
-      Finding mistake = file.mistake();
-      items.add(
-          new Readiness.Item(
-              Readiness.Part.SETTINGS,
-              Readiness.State.FAILED,
-              Optional.of(mistake.code()),
-              mistake.message(),
-              Optional.of(mistake.hint())));
-    }
+    clusters.broken().forEach(file -> items.add(failed(file.mistake())));
+    items.addAll(examineOwnCluster(settings));
     Set<String> saved = Set.copyOf(catalog.clusters());
     List<String> unsaved = clusters.names().stream().filter(name -> !saved.contains(name)).toList();
     if (!unsaved.isEmpty()) {
@@ -60,5 +55,28 @@ public final class FleetReadiness {
                   Advice.of("see why with: ").run("fireweed status -c FILE"))));
     }
     return items;
+  }
+
+  /// {@return what the other clusters add to the checks of a member} Their mistakes do not hinder
+  /// its recovery.
+  public static List<Readiness.Item> examineBesideMember(Settings settings) {
+    return Stream.concat(
+            settings.configured().broken().stream()
+                .map(file -> Readiness.Item.warning(Readiness.Part.SETTINGS, file.mistake())),
+            examineOwnCluster(settings).stream())
+        .toList();
+  }
+
+  private static List<Readiness.Item> examineOwnCluster(Settings settings) {
+    return OwnClusterCheck.flaws(settings).stream().map(flaw -> failed(flaw)).toList();
+  }
+
+  private static Readiness.Item failed(Finding flaw) {
+    return new Readiness.Item(
+        Readiness.Part.SETTINGS,
+        Readiness.State.FAILED,
+        Optional.of(flaw.code()),
+        flaw.message(),
+        Optional.of(flaw.hint()));
   }
 }

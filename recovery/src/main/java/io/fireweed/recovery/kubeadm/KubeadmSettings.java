@@ -40,24 +40,30 @@ public final class KubeadmSettings {
   /// {@return what a configuration says} Where etcd's manifest cannot be read it has no member, and
   /// is still good for reading the repository.
   public static Settings read(Path file, Map<String, String> environment) throws IOException {
-    return SettingsFile.read(
-        file,
-        environment,
-        folder -> {
-          try {
-            KubeadmFolder kubeadm = new KubeadmFolder(folder);
-            ControlPlane plane = describe(kubeadm);
-            return Optional.of(
-                RunsIn.of(environment) == RunsIn.POD
-                    ? new ControlPlane(
-                        plane.client(),
-                        plane.member(),
-                        doubtingUnmounted(plane.files(), kubeadm, MountTable.read()))
-                    : plane);
-          } catch (Fault | IOException unread) {
-            return Optional.empty();
-          }
-        });
+    return SettingsFile.read(file, environment, reader(environment));
+  }
+
+  /// {@return the same by [SettingsFile#readOwn]}
+  public static Settings readOwn(Path file, Map<String, String> environment) throws IOException {
+    return SettingsFile.readOwn(file, environment, reader(environment));
+  }
+
+  private static ControlPlane.Reader reader(Map<String, String> environment) {
+    return folder -> {
+      try {
+        KubeadmFolder kubeadm = new KubeadmFolder(folder);
+        ControlPlane plane = describe(kubeadm);
+        return Optional.of(
+            RunsIn.of(environment) == RunsIn.POD
+                ? new ControlPlane(
+                    plane.client(),
+                    plane.member(),
+                    doubtingUnmounted(plane.files(), kubeadm, MountTable.read()))
+                : plane);
+      } catch (Fault | IOException unread) {
+        return Optional.empty();
+      }
+    };
   }
 
   /// A pod cannot tell whether the node has an optional file unless a volume shows its place.

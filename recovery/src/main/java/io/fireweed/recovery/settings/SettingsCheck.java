@@ -69,8 +69,8 @@ public final class SettingsCheck implements MachineCheck {
     this.repository = repository;
   }
 
-  /// {@return the check for a machine that backs up several clusters} The member's settings are
-  /// compared only with the cluster that it belongs to.
+  /// {@return the check for a configuration that has no cluster of its own} The member's settings
+  /// are compared only with the cluster that it turns out to belong to.
   public MachineCheck amongSeveral() {
     return (head, seen) -> {
       boolean isOwn =

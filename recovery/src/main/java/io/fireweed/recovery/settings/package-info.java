@@ -5,6 +5,7 @@
 ///
 /// | when | checked by |
 /// |---|---|
+/// | when the agent, `backup` or `doctor` reads a configuration | [OwnClusterCheck] |
 /// | in each backup run, and in `doctor` | [SettingsCheck], [MemberCheck], [SettingAlarms] |
 /// | the same, after a recovery without some machines | [LeftOutMembers] |
 /// | before a command acts for a member | [IdentityCheck], with [DirectoryCheck] and [Mounts] |

@@ -33,6 +33,7 @@ import io.fireweed.format.text.Json;
 import io.fireweed.recovery.backup.MachineBackup;
 import io.fireweed.recovery.kubeadm.KubeadmSettings;
 import io.fireweed.recovery.settings.LeftOutMembers;
+import io.fireweed.recovery.settings.OwnClusterCheck;
 import io.fireweed.settings.Settings;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -73,6 +74,8 @@ public final class BackupVerb {
   private static ExitCode run(Invocation call) throws IOException {
     WriteOut format = WriteOut.of(call);
     Settings settings = Configuration.read(call);
+    OwnClusterCheck.flaws(settings)
+        .forEach(flaw -> call.terminal().err().println(flaw.asWarning()));
     ExitCode worst = ExitCode.DONE;
     for (String clusterName : RepositoryFlags.clusterNames(call, settings)) {
       Settings.Cluster cluster;

@@ -31,6 +31,7 @@ import java.io.PrintStream;
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -47,7 +48,8 @@ public final class ReadinessVerb {
       For encrypted backups, give --identity.
 
       With several clusters and no member, it checks each cluster's file and the storage, builds no
-      restore point, and gives the estimates for all clusters together.
+      restore point, and gives the estimates for all clusters together. It does the same if --cluster
+      names another cluster than the member's.
 
       Exit codes without DIR: 0 ready; 3 not ready; 2 a mistake in the configuration.
 
@@ -59,14 +61,16 @@ public final class ReadinessVerb {
   static ExitCode run(Invocation call) throws IOException {
     WriteOut format = WriteOut.of(call);
     Settings settings = Configuration.read(call);
-    if (settings.configured().areSeveral() && settings.member().isEmpty()) {
+    if (settings.configured().areSeveral() && !isAboutMember(call, settings)) {
       return runForFleet(call, settings, format);
     }
     Machine machine = NodeVerbs.machine(call, settings);
-    List<Readiness.Item> items;
+    List<Readiness.Item> items = new ArrayList<>();
     try (OpenRepository access = RepositoryFlags.open(call)) {
-      items = examine(call, settings, machine, access, call.findText("history"));
+      items.addAll(examine(call, settings, machine, access, call.findText("history")));
     }
+    items.addAll(FleetReadiness.examineBesideMember(settings));
+    items.sort(Comparator.comparing(Readiness.Item::part));
     PrintStream out = call.terminal().out();
     switch (format) {
       case TABLE -> print(items, out);
@@ -79,12 +83,19 @@ public final class ReadinessVerb {
     return isReady(items) ? ExitCode.DONE : ExitCode.DAMAGED;
   }
 
+  private static boolean isAboutMember(Invocation call, Settings settings) {
+    return call.findText(RepositoryFlags.CLUSTER)
+        .or(settings.configured()::own)
+        .flatMap(name -> settings.forCluster(name).member())
+        .isPresent();
+  }
+
   private static ExitCode runForFleet(Invocation call, Settings settings, WriteOut format)
       throws IOException {
     List<Readiness.Item> items = new ArrayList<>();
     try (OpenRepository access = RepositoryFlags.open(call)) {
       Catalog all = Catalog.readRecent(access.repository(), "");
-      items.addAll(FleetReadiness.examine(settings.configured(), all));
+      items.addAll(FleetReadiness.examine(settings, all));
       ObjectStore store = access.repository().store();
       items.addAll(
           examineStore(call, store, estimates(MonthlyUse.ofAll(all, settings), store, settings)));
@@ -122,7 +133,7 @@ public final class ReadinessVerb {
               other,
               hint ->
                   AlternateRepository.hintForSecond(call, settings, machine.cluster().name(), hint),
-              settings.files(),
+              settings.forCluster(machine.cluster().name()).files(),
               call.clock())
           .examine(
               catalog ->

@@ -58,7 +58,10 @@ public final class Configuration {
 
   /// {@return what the file says; a mistake in it counts as wrong usage}
   public static Settings read(Invocation call) throws IOException {
-    Settings settings = read(call, KubeadmSettings::read);
+    Settings settings =
+        OwnCluster.actsOnMember(call)
+            ? read(call, KubeadmSettings::readOwn)
+            : read(call, KubeadmSettings::read);
     if (settings.agent().watch().isPresent() && !onlyReads(call)) {
       throw new CommandFailure(
           ExitCode.USAGE,

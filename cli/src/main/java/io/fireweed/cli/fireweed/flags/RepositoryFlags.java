@@ -190,6 +190,27 @@ public final class RepositoryFlags {
     return clusterNames(call, settings).stream().map(name -> cluster(settings, name)).toList();
   }
 
+  /// {@return the cluster that this machine's member belongs to} Only a configuration without a
+  /// cluster of its own needs the flag for that.
+  public static Settings.Cluster clusterOfMember(Invocation call, Settings settings) {
+    Optional<String> own = settings.configured().own();
+    Optional<String> other =
+        call.findText(CLUSTER).filter(name -> settings.configured().isTenant(name));
+    if (other.isPresent()) {
+      throw new CommandFailure(
+          ExitCode.USAGE,
+          "the configuration has no cluster %s with a member here: this machine's member belongs to the cluster %s"
+              .formatted(other.get(), own.orElseThrow()));
+    }
+    List<String> names = own.map(List::of).orElseGet(() -> clusterNames(call, settings));
+    if (names.size() > 1) {
+      throw new CommandFailure(
+          ExitCode.USAGE,
+          "--cluster is required, because the configuration has several clusters\nhint: the guard needs this member's cluster in the section cluster:, so move it there");
+    }
+    return cluster(settings, names.getFirst());
+  }
+
   /// {@return a cluster among the [#clusterNames]} A broken file is wrong usage.
   public static Settings.Cluster cluster(Settings settings, String name) {
     return settings.clusters().stream()

@@ -10,6 +10,7 @@ import io.fireweed.cli.command.Flag;
 import io.fireweed.cli.command.Invocation;
 import io.fireweed.cli.command.Terminal;
 import io.fireweed.cli.fireweed.flags.Configuration;
+import io.fireweed.cli.fireweed.flags.OwnCluster;
 import io.fireweed.cli.fireweed.flags.RepositoryFlags;
 import io.fireweed.cli.fireweed.output.WriteOut;
 import io.fireweed.cli.print.FindingJson;
@@ -39,7 +40,11 @@ public record Hints(Action verb) implements Action {
           "verify");
 
   @Override
-  public ExitCode run(Invocation call) {
+  public ExitCode run(Invocation typed) {
+    Invocation call =
+        OwnCluster.findImplied(typed)
+            .map(own -> with(Map.of(RepositoryFlags.CLUSTER, own), typed))
+            .orElse(typed);
     Terminal terminal = advising(call);
     try {
       return verb.run(

@@ -195,14 +195,10 @@ public final class NodeVerbs {
   }
 
   public static Machine machine(Invocation call, Settings settings) throws IOException {
-    List<Settings.Cluster> clusters = RepositoryFlags.clusters(call, settings);
-    if (clusters.size() > 1) {
-      throw new CommandFailure(
-          ExitCode.USAGE, "--cluster is required, because the configuration has several clusters");
-    }
+    Settings.Cluster cluster = RepositoryFlags.clusterOfMember(call, settings);
     return new Machine(
         MachineFlag.id(call, settings),
-        clusters.getFirst(),
+        cluster,
         KubeadmSettings.requireManifest(settings)
             .member()
             .orElseThrow(() -> incomplete(call, settings)),

@@ -188,7 +188,13 @@ public final class RestoreVerb implements Action {
             search,
             LocksFlag.policy(call, bump));
     Optional<Settings.Member> own =
-        settings.filter(found -> !found.configured().areSeveral()).flatMap(Settings::member);
+        settings
+            .filter(found -> found.configured().own().isPresent())
+            .filter(
+                found ->
+                    !found.configured().areSeveral()
+                        || !found.configured().isTenant(call.text(RepositoryFlags.CLUSTER)))
+            .flatMap(Settings::member);
     if (own.isPresent() && search.isPresent() && !call.isGiven("evidence")) {
       restore.compareWith(own.get(), search.get());
     }

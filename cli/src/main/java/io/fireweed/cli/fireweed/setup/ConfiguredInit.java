@@ -41,7 +41,10 @@ record ConfiguredInit(Invocation call, Settings settings) implements FirstBackup
   /// @param identity the secret key, if this call has made it
   /// @param isNew whether this call has written the configuration
   ExitCode run(Optional<String> identity, boolean isNew) throws IOException {
-    Settings.Cluster cluster = RepositoryFlags.clusters(call, settings).getFirst();
+    Settings.Cluster cluster =
+        settings.member().isPresent()
+            ? RepositoryFlags.clusterOfMember(call, settings)
+            : RepositoryFlags.clusters(call, settings).getFirst();
     // With --discover, the lines of the discovery and of doctor already describe the static pod.
     boolean describesStaticPod = call.isOn(InitFlags.KUBEADM);
     FirstBackup.Request request =
