@@ -18,7 +18,6 @@ import io.fireweed.archive.point.replay.TickRows;
 import io.fireweed.archive.point.replay.WitnessResults;
 import io.fireweed.archive.point.write.BuiltPoint;
 import io.fireweed.archive.point.write.PointWriter;
-import io.fireweed.archive.point.write.QuotaCheck;
 import io.fireweed.archive.rows.RowLedger;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.RefusedException;
@@ -41,7 +40,6 @@ public final class PointBuilder {
   private final Scratch scratch;
   private final Progress progress;
   private final ClusterGenerations generations;
-  private final QuotaCheck quota;
 
   /// A point, with the ledger and the witness results of its replay.
   ///
@@ -56,14 +54,6 @@ public final class PointBuilder {
   /// @param catalog of one cluster
   public PointBuilder(Catalog catalog, PointRequest request, Scratch scratch, Progress progress)
       throws IOException {
-    this(catalog, QuotaCheck.of(catalog), request, scratch, progress);
-  }
-
-  /// @param catalog may be a part of a cluster's catalog, without the heads that know the quota
-  public PointBuilder(
-      Catalog catalog, QuotaCheck quota, PointRequest request, Scratch scratch, Progress progress)
-      throws IOException {
-    this.quota = quota;
     this.catalog = catalog.reaching(request.moment());
     this.request = request.withPin(catalog);
     this.scratch = scratch;
@@ -146,7 +136,6 @@ public final class PointBuilder {
         generations,
         request,
         new PointChooser(catalog, generations, request),
-        quota,
         scratch,
         progress);
   }
@@ -189,8 +178,7 @@ public final class PointBuilder {
       } catch (UnusableObject unusable) {
         if (listCount < MAX_LISTS && isDeletedTick(plan, unusable)) {
           Catalog fresh = catalog.readAgain();
-          return new PointBuilder(fresh, quota, request, scratch, progress)
-              .build(listCount + 1, ending);
+          return new PointBuilder(fresh, request, scratch, progress).build(listCount + 1, ending);
         }
         if (!catalog.isFull()) {
           break;
@@ -199,8 +187,7 @@ public final class PointBuilder {
       }
     }
     // An old chain may stand in for a damaged base, or show that a machine's hashes do not count.
-    return new PointBuilder(catalog.inFull(), quota, request, scratch, progress)
-        .build(listCount, ending);
+    return new PointBuilder(catalog.inFull(), request, scratch, progress).build(listCount, ending);
   }
 
   /// {@return whether the unusable object is a tick that was deleted after the listing}

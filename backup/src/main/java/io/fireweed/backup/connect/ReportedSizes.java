@@ -23,7 +23,8 @@ public record ReportedSizes(LiveCluster cluster) {
         member.first(), new MemberMetrics(member.endpoint(), cluster.options().tls())::quotaBytes);
   }
 
-  static long quotaBytes(StatusResponse status, LongSupplier metric) {
+  /// {@return the quota in a status, or else in the metrics of the same member}
+  public static long quotaBytes(StatusResponse status, LongSupplier metric) {
     if (status.getDbSizeQuota() != 0) {
       return status.getDbSizeQuota();
     }

@@ -29,6 +29,7 @@ import io.fireweed.recovery.context.ClientNotes;
 import io.fireweed.recovery.kubeadm.SecretKeys;
 import io.fireweed.recovery.kubeadm.Units;
 import io.fireweed.recovery.saved.Backups;
+import io.fireweed.restore.cluster.KubernetesRestarts;
 import io.fireweed.restore.files.MachineFiles;
 import io.fireweed.restore.plan.Plan;
 import io.fireweed.restore.plan.Verdict;
@@ -88,8 +89,7 @@ record KubernetesReview(
   }
 
   private List<String> next() {
-    List<String> next =
-        new ArrayList<>(List.of("on every node, workers too: systemctl restart kubelet"));
+    List<String> next = new ArrayList<>(List.of(KubernetesRestarts.KUBELETS));
     next.add(
         "restart the pods that watch the API, such as operators and the network plugin, if they show old objects");
     new Units(folder).findAgentAdvice().ifPresent(next::add);

@@ -10,6 +10,11 @@ public interface Clients {
 
   void start() throws IOException;
 
+  /// Starts clients that may be unable to become ready until the operator has solved a problem.
+  default void startWithoutWaiting() throws IOException {
+    start();
+  }
+
   /// {@return whether this or an earlier command has stopped the clients and not started them
   /// again}
   boolean areStopped() throws IOException;

@@ -72,6 +72,18 @@ public final class MachineClients implements Clients {
     if (pods.isPresent()) {
       pods.get().startClients();
     }
+    runStartCommand();
+  }
+
+  @Override
+  public void startWithoutWaiting() throws IOException {
+    if (pods.isPresent()) {
+      pods.get().startClientsAtOnce();
+    }
+    runStartCommand();
+  }
+
+  private void runStartCommand() throws IOException {
     if (commands.isPresent()) {
       waiter.say("starting the clients");
       Optional<String> failure = findFailure(commands.get().start());

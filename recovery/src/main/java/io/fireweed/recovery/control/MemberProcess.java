@@ -40,6 +40,11 @@ public interface MemberProcess {
   /// {@return where `--force-new-cluster` is set, if it is in settings that can be read}
   Optional<String> findForceFlag() throws IOException;
 
+  /// {@return the quota with which the member would start, if its settings certainly show it}
+  default Optional<Long> findQuotaBytes() throws IOException {
+    return Optional.empty();
+  }
+
   /// {@return the directories that etcd's own settings name, as far as those can be read}
   default List<MemberDir> configuredDirectories() throws IOException {
     return List.of();

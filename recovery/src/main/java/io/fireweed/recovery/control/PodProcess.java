@@ -9,6 +9,7 @@ import io.fireweed.kubernetes.kubeadm.KubeadmFolder;
 import io.fireweed.recovery.directory.Directories;
 import io.fireweed.recovery.kubeadm.PodStartWatch;
 import io.fireweed.recovery.kubeadm.StaticPods;
+import io.fireweed.recovery.machine.LocalQuota;
 import io.fireweed.recovery.machine.Waiter;
 import io.fireweed.recovery.process.EtcdFlags;
 import io.fireweed.recovery.process.RunningMember;
@@ -19,11 +20,14 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /// Stops and starts this machine's member as a static pod.
 final class PodProcess implements MemberProcess {
 
   private static final Duration UNLOCK_LIMIT = Duration.ofMinutes(3);
+  private static final Pattern OTHER_QUOTA_SOURCE =
+      Pattern.compile("ETCD_QUOTA_BACKEND_BYTES|ETCD_CONFIG_FILE|envFrom");
 
   private final KubeadmFolder folder;
   private final StaticPods pods;
@@ -73,6 +77,16 @@ final class PodProcess implements MemberProcess {
         .find(Component.ETCD)
         .filter(pod -> pod.findFlag(EtcdFlags.FORCE).filter(EtcdFlags::isTrue).isPresent())
         .map(pod -> pod.file().toString());
+  }
+
+  /// Only the manifest's command line is read. It does not show the quota if the pod may get one
+  /// from a variable or a file.
+  @Override
+  public Optional<Long> findQuotaBytes() throws IOException {
+    return folder
+        .find(Component.ETCD)
+        .filter(pod -> !OTHER_QUOTA_SOURCE.matcher(pod.text()).find())
+        .flatMap(pod -> LocalQuota.findIn(new EtcdFlags(pod.words(), List.of(), _ -> "")));
   }
 
   @Override

@@ -13,6 +13,7 @@ import io.fireweed.format.text.ShellWord;
 import io.fireweed.host.Retry;
 import io.fireweed.host.Waiting;
 import io.fireweed.recovery.directory.Directories;
+import io.fireweed.recovery.machine.LocalQuota;
 import io.fireweed.recovery.machine.Machine;
 import io.fireweed.recovery.machine.Waiter;
 import io.fireweed.recovery.process.EtcdFlags;
@@ -162,6 +163,18 @@ final class ShellProcess implements MemberProcess {
   @Override
   public List<MemberDir> configuredDirectories() throws IOException {
     return settings().values().stream().flatMap(flags -> flags.findPlace().stream()).toList();
+  }
+
+  /// A command inherits variables, and may run a script. So it shows a quota only if it names one.
+  @Override
+  public Optional<Long> findQuotaBytes() throws IOException {
+    String command = machine.member().start().orElse("");
+    if (!UnitSettings.startedBy(command).isEmpty()) {
+      return startsOneUnit() ? units().getFirst().findQuotaBytes() : Optional.empty();
+    }
+    EtcdFlags flags =
+        EtcdFlags.ofCommand(command, file -> UnitSettings.text(file, waiter::warnSkipped));
+    return flags.find(EtcdFlags.QUOTA).flatMap(_ -> LocalQuota.findIn(flags));
   }
 
   /// {@return etcd's flags, by the place in which they are set} Flags inside a script are not

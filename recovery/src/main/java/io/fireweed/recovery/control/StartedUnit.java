@@ -1,6 +1,7 @@
 package io.fireweed.recovery.control;
 
 import io.fireweed.format.datadir.MemberDir;
+import io.fireweed.recovery.machine.LocalQuota;
 import io.fireweed.recovery.process.EtcdFlags;
 import io.fireweed.recovery.process.EtcdUser;
 import java.io.IOException;
@@ -34,15 +35,24 @@ record StartedUnit(String name, String shown, EtcdFlags flags) {
         .filter(user -> !user.isRoot());
   }
 
+  /// {@return the quota with which it will run etcd, if that is certain}
+  Optional<Long> findQuotaBytes() {
+    return areFlagsCertain() ? LocalQuota.findIn(flags) : Optional.empty();
+  }
+
+  private boolean areFlagsCertain() {
+    return runsEtcdItself()
+        && UnitSettings.isComplete(shown)
+        && OTHER_PATHS.stream().noneMatch(setting -> find(setting).isPresent());
+  }
+
   /// {@return etcd's directories, if they are certainly not the configured ones}
   Optional<MemberDir> findOtherPlace(MemberDir configured) throws IOException {
     Optional<MemberDir> named = flags.findPlace();
     // systemctl shows a command without its quotes, so a path with a blank cannot be read from it.
     if (named.isEmpty()
         || flags.find("wal-dir").filter(wal -> !wal.startsWith("/")).isPresent()
-        || !runsEtcdItself()
-        || !UnitSettings.isComplete(shown)
-        || OTHER_PATHS.stream().anyMatch(setting -> find(setting).isPresent())
+        || !areFlagsCertain()
         || (configured.dataDir() + ":" + configured.walDir()).matches("(?s).*\\s.*")) {
       return Optional.empty();
     }

@@ -184,11 +184,7 @@ public record StaticPods(KubeadmFolder folder, Consumer<String> say) {
 
   /// Starts the API server, and when that is ready, controller manager and scheduler.
   public void startClients() throws IOException {
-    Manifests manifests = new Manifests(folder);
-    for (String other : manifests.othersOut()) {
-      say.accept("starting " + other);
-      manifests.putIn(other);
-    }
+    startOthers();
     start(Component.API_SERVER);
     Optional<StaticPod> server = folder.find(Component.API_SERVER);
     Retry retry = Retry.every(LOOK.multipliedBy(4)).within(START_LIMIT);
@@ -207,6 +203,22 @@ public record StaticPods(KubeadmFolder folder, Consumer<String> say) {
     }
     start(Component.CONTROLLER_MANAGER);
     start(Component.SCHEDULER);
+  }
+
+  /// Starts the same pods without waiting for the API server. The others retry until it is ready.
+  public void startClientsAtOnce() throws IOException {
+    startOthers();
+    for (Component client : Component.CLIENTS) {
+      start(client);
+    }
+  }
+
+  private void startOthers() throws IOException {
+    Manifests manifests = new Manifests(folder);
+    for (String other : manifests.othersOut()) {
+      say.accept("starting " + other);
+      manifests.putIn(other);
+    }
   }
 
   /// The kubelet starts no pod whose volume of the type `File` or `Directory` is missing.

@@ -42,8 +42,8 @@ public record LocalQuota(MemberDir place) {
 
   /// Flags without a client address were not readable, or are not etcd's. So they do not show that
   /// the usual quota applies.
-  static Optional<Long> findIn(EtcdFlags flags) {
-    Optional<String> given = flags.find("quota-backend-bytes");
+  public static Optional<Long> findIn(EtcdFlags flags) {
+    Optional<String> given = flags.find(EtcdFlags.QUOTA);
     if (given.isEmpty()) {
       return flags.find("listen-client-urls").map(_ -> DbSizes.USUAL_QUOTA_BYTES);
     }

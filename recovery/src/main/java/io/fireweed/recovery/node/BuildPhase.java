@@ -33,6 +33,7 @@ import io.fireweed.recovery.machine.Machine;
 import io.fireweed.recovery.probe.ClientProbe;
 import io.fireweed.recovery.probe.HashAgreement;
 import io.fireweed.recovery.process.EtcdUser;
+import io.fireweed.restore.cluster.KubernetesRestarts;
 import io.fireweed.restore.plan.Peer;
 import io.fireweed.restore.plan.Plan;
 import io.fireweed.restore.plan.Step;
@@ -63,7 +64,9 @@ final class BuildPhase {
   private final LearnerJoin.Wait waiting;
   private final List<Path> kept = new ArrayList<>();
   private final List<Advice> leftOut = new ArrayList<>();
+  private final List<Finding> problems = new ArrayList<>();
   private Optional<DbOperations.Staged> staged = Optional.empty();
+  private boolean holdsKubernetes;
 
   /// @param waiting lets a moment pass, or refuses to wait any longer
   BuildPhase(Node node, LearnerJoin.Wait waiting) {
@@ -141,7 +144,9 @@ final class BuildPhase {
         Optional.empty(),
         kept,
         lacking.all(directories.findRemains()),
-        Optional.empty());
+        Optional.empty(),
+        List.of(),
+        List.of());
   }
 
   private EarlierCall checkEarlierCall(Part part, OldDirectory old, OpenPlanCheck check)
@@ -273,7 +278,17 @@ final class BuildPhase {
         Optional.of(agreement),
         kept,
         missing,
-        clientNotes);
+        clientNotes,
+        problems,
+        // With kubeadm, the control plane has just been restarted, and the notes say the rest.
+        holdsKubernetes && machine.findKubeadm().isEmpty() ? KubernetesRestarts.ALL : List.of());
+  }
+
+  /// Records something that keeps the application from working, and lets the recovery go on. It is
+  /// said at once too, because a later step may fail or wait.
+  private void noteProblem(Finding problem) {
+    problems.add(problem);
+    node.waiter().warn(problem);
   }
 
   private ClientNotes reviewForClients(Part part, List<Advice> missing) throws IOException {
@@ -285,7 +300,11 @@ final class BuildPhase {
   }
 
   private void startClients() throws IOException {
-    node.clients().orElseThrow().start();
+    if (problems.isEmpty()) {
+      node.clients().orElseThrow().start();
+    } else {
+      node.clients().orElseThrow().startWithoutWaiting();
+    }
     if (machine.findKubeadm().isPresent()) {
       new Units(machine.findKubeadm().get()).resumeBackups(node.waiter()::say);
     }
@@ -391,7 +410,14 @@ final class BuildPhase {
     directories.finish();
     node.updateGuard();
     return new RecoveryOutcome(
-        Optional.empty(), Optional.empty(), Optional.of(agreement), kept, missing, clientNotes);
+        Optional.empty(),
+        Optional.empty(),
+        Optional.of(agreement),
+        kept,
+        missing,
+        clientNotes,
+        problems,
+        List.of());
   }
 
   /// Lists the writes of this machine's old directories that the restore point lacks.
@@ -618,6 +644,7 @@ final class BuildPhase {
             : HashAgreement.check(
                 probe, one -> one == cluster, listed -> List.of(nameIn(listed, id)))) {
           case HashAgreement.Result.Agreed(HashAgreement agreement) -> {
+            probe.find(cluster, id).ifPresent(own -> examine(new StartedMember(node, own)));
             return agreement;
           }
           case HashAgreement.Result.Pending(Code code, Advice what) -> waiting.pause(code, what);
@@ -625,6 +652,11 @@ final class BuildPhase {
       }
       node.process().requireAlive();
     }
+  }
+
+  private void examine(StartedMember member) {
+    member.checkQuota().ifPresent(this::noteProblem);
+    holdsKubernetes = member.holdsKubernetes();
   }
 
   /// Missing writes may show only once the cluster has a quorum. The member is then stopped, to

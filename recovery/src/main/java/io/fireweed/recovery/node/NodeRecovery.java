@@ -85,7 +85,12 @@ public final class NodeRecovery {
             waiter,
             clock));
     backups.use(this::shortcuts);
-    backups.scratch().buildDbsAt(new DiskDirectories(disk, machine.place()).destination());
+    backups
+        .scratch()
+        .buildDbsAt(
+            new DiskDirectories(disk, machine.place())
+                .destination()
+                .withQuota(node.process()::findQuotaBytes));
   }
 
   /// {@return the local dbs from which the point can be built faster}

@@ -2,7 +2,8 @@
 /// the manual.
 ///
 /// [NodeRecovery] goes through a plan: [OpenPhase] writes it, [ReportPhase] stops the member and
-/// reports its disk, and [BuildPhase] builds and starts the new member. [JoinCommand] and
+/// reports its disk, and [BuildPhase] builds and starts the new member. [StartedMember] asks that
+/// member what clients will find, and the [RecoveryOutcome] lists any problem. [JoinCommand] and
 /// [LearnerJoin] enter a cluster that runs. [MemberSwitch] stops and starts a member, and
 /// [MemberWait] waits until clients may come in.
 /// [PlanCommand] and [AbandonCommand] write and give up a plan for the operator.

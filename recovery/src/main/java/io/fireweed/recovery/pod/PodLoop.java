@@ -273,6 +273,7 @@ public final class PodLoop {
               Advice.of("to end this alarm: ")
                   .run("rm " + ShellWord.of(PodNote.LOSS.path(machine)))));
     }
+    outcome.next().forEach(step -> reporter.progress(Advice.of("next: " + step)));
     outcome.agreement().ifPresent(_ -> backUp.run());
   }
 

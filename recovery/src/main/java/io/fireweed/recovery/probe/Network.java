@@ -100,6 +100,11 @@ public interface Network {
     return Optional.empty();
   }
 
+  /// {@return the quota of a running member; 0 if it does not say, and negative if it has none}
+  default long askQuotaBytes(ClientProbe.Responder member, ClientOptions options) {
+    return member.status().getDbSizeQuota();
+  }
+
   /// Connects to all addresses in parallel.
   Map<Address, Port> probe(Collection<Address> addresses) throws IOException;
 

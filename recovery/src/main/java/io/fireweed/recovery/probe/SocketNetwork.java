@@ -13,6 +13,7 @@ import io.fireweed.backup.check.continuity.SavedUsers;
 import io.fireweed.backup.check.continuity.SnapshotCheck;
 import io.fireweed.backup.connect.LeaderlessMember;
 import io.fireweed.backup.connect.PeerOnlyMember;
+import io.fireweed.backup.connect.ReportedSizes;
 import io.fireweed.backup.fetch.snapshot.DownloadedSnapshot;
 import io.fireweed.client.CallWords;
 import io.fireweed.client.ClientOptions;
@@ -243,6 +244,12 @@ public final class SocketNetwork implements Network {
     return ClientProbe.endpoints(Stream.of(url))
         .findFirst()
         .flatMap(at -> new MemberMetrics(at, options.tls()).findFollower());
+  }
+
+  @Override
+  public long askQuotaBytes(ClientProbe.Responder member, ClientOptions options) {
+    return ReportedSizes.quotaBytes(
+        member.status(), new MemberMetrics(member.endpoint(), options.tls())::quotaBytes);
   }
 
   @Override

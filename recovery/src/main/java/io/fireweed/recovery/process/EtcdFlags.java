@@ -20,6 +20,7 @@ import java.util.function.UnaryOperator;
 /// @param files gives the text of a file that a flag names; none if it cannot be read
 public record EtcdFlags(List<String> words, List<String> variables, UnaryOperator<String> files) {
   public static final String FORCE = "force-new-cluster";
+  public static final String QUOTA = "quota-backend-bytes";
   private static final int MAX_TEXT_BYTES = 1 << 18;
 
   /// {@return the flags and variables that appear anywhere in a shell command}

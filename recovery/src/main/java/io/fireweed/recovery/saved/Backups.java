@@ -20,7 +20,6 @@ import io.fireweed.archive.point.choose.PointRequest;
 import io.fireweed.archive.point.choose.ReplayPlan;
 import io.fireweed.archive.point.replay.Scratch;
 import io.fireweed.archive.point.write.BuiltPoint;
-import io.fireweed.archive.point.write.QuotaCheck;
 import io.fireweed.archive.standby.StandbyPoint;
 import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
@@ -188,7 +187,6 @@ public final class Backups implements BackupView {
         Optional.of(
             new PointBuilder(
                     from,
-                    QuotaCheck.of(catalog),
                     new PointRequest(
                         moment,
                         history,

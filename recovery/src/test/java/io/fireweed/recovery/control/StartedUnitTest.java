@@ -53,6 +53,22 @@ class StartedUnitTest {
         .isEqualTo(isOther);
   }
 
+  /// A quota of 0 is unknown.
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "etcd --quota-backend-bytes 5000 | '' | 5000",
+        "/usr/bin/etcd | Environment=ETCD_QUOTA_BACKEND_BYTES=5000 | 5000",
+        "/usr/bin/etcd | Environment=ETCD_LISTEN_CLIENT_URLS=http://h:2379 | 2147483648",
+        "/opt/run-etcd.sh | Environment=ETCD_QUOTA_BACKEND_BYTES=5000 | 0",
+        "etcd --config-file @/absent.yaml --quota-backend-bytes 5000 | '' | 0",
+        "etcd --listen-client-urls http://h:2379 | EnvironmentFiles=/run/e (ignore_errors=yes) | 0"
+      })
+  void theQuotaIsKnownOnlyWhereItIsCertain(String command, String properties, long bytes) {
+    assertThat(unit(command, properties).findQuotaBytes().orElse(0L)).isEqualTo(bytes);
+  }
+
   @Test
   void pathsThatCannotBeReadFromTheCommandAreNotCompared() throws IOException {
     assertThat(

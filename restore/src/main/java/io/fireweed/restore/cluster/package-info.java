@@ -4,6 +4,7 @@
 /// with a [RestoreOutcome]. Below: [MembersFile] reads what our tools accept beside what
 /// `format.peers` reads for all; [DbEdit] is the one change to the db, [MemberLog] the new log;
 /// [Publication], [Staging] and [Target] are the hidden directories and their move into place.
+/// [KubernetesRestarts] says what to restart afterwards.
 ///
 /// Callers: `restore.point`, `etcdutl` and drills. Invariants: the snapshot is never modified; no
 /// directory looks like a member before the snapshot is proven and everything is forced; a place

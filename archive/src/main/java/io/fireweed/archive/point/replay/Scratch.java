@@ -44,11 +44,26 @@ public final class Scratch implements AutoCloseable {
   ///
   /// @param folder an existing one, from which a file can be renamed into the first member
   /// @param reservedBytes what its disk must have free besides the dbs
-  public record Destination(Path folder, int memberCount, long reservedBytes) {
+  public record Destination(Path folder, int memberCount, long reservedBytes, MemberQuota quota) {
+    /// Describes members whose quota is unknown.
+    public Destination(Path folder, int memberCount, long reservedBytes) {
+      this(folder, memberCount, reservedBytes, Optional::empty);
+    }
+
+    public Destination withQuota(MemberQuota known) {
+      return new Destination(folder, memberCount, reservedBytes, known);
+    }
+
     /// {@return the room for a db, and for the members as copies of it}
     long bytesFor(long dbBytes) {
       return (long) ((1.0 + memberCount) * dbBytes + reservedBytes);
     }
+  }
+
+  /// Looks up the quota with which the new members will run. It is asked only if it matters.
+  public interface MemberQuota {
+    /// {@return the quota if it is known; negative if it is turned off}
+    Optional<Long> findBytes() throws IOException;
   }
 
   /// {@return whether a folder has the name of a scratch}
@@ -193,6 +208,11 @@ public final class Scratch implements AutoCloseable {
     }
     long neededBytes = destination.get().bytesFor(dbBytes);
     return Room.fits(db, neededBytes) && Room.fits(root, neededBytes);
+  }
+
+  /// {@return the quota of the members at the destination, if it is known}
+  public Optional<Long> findMemberQuotaBytes() throws IOException {
+    return destination.isPresent() ? destination.get().quota().findBytes() : Optional.empty();
   }
 
   /// A db must not take the room in which the members would have fitted as copies of it.

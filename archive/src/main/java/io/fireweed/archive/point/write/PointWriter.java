@@ -43,7 +43,6 @@ public record PointWriter(
     ClusterGenerations generations,
     PointRequest request,
     PointChooser chooser,
-    QuotaCheck quota,
     Scratch scratch,
     Progress progress) {
   private static final int LEASES_A_LINE = 100;
@@ -143,7 +142,6 @@ public record PointWriter(
     ledger.compact(small.compactRevision());
     return new SizeRule(
         scratch,
-        quota,
         QuotaCheck.wasFull(metadata.surroundings()),
         PointDb.defragmentedBytes(ledger, small, revision));
   }

@@ -16,7 +16,7 @@ import java.util.Optional;
 ///
 /// @param quotaBytes the smallest of the members, since one full member stops the writes of all
 public record QuotaCheck(Optional<Long> quotaBytes) {
-  private static final Advice HINT =
+  public static final Advice HINT =
       Advice.of(
               "raise --quota-backend-bytes on every member, or delete keys. Then make room and clear any alarm with Fireweed's etcdctl: ")
           .run("etcdctl defrag --cluster --compaction --auto-disalarm --command-timeout 10m");

@@ -22,7 +22,6 @@ import io.fireweed.cli.fireweed.restore.AlternateRepository;
 import io.fireweed.cli.print.FindingJson;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.fault.Advice;
-import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.peers.PeerUrl;
 import io.fireweed.format.text.Json;
@@ -68,8 +67,9 @@ public final class NodeVerbs {
       kit: it gets its certificates, manifests and configuration from the repository.
 
       Exit codes: 0 the member is in and has caught up; 3 it is, but writes are known to be missing,
-      or members differ; 4 a quorum may live, room is lacking, or the plan is finished, expired or
-      foreign; 6 --timeout is over, or the member did not start.
+      members differ, or a problem such as a full db keeps clients from working; 4 a quorum may
+      live, room is lacking, or the plan is finished, expired or foreign; 6 --timeout is over, or
+      the member did not start.
       """;
   private static final String RECOVER =
       """
@@ -259,7 +259,7 @@ public final class NodeVerbs {
       }
       RecoveryOutcome outcome = withRecovery(call, machine, role, waiter, NodeRecovery::carryOut);
       print(machine, outcome, format, call.terminal().out());
-      return outcome.hasLostWrites() ? ExitCode.DAMAGED : ExitCode.DONE;
+      return outcome.findCode().isPresent() ? ExitCode.DAMAGED : ExitCode.DONE;
     }
   }
 
@@ -361,6 +361,10 @@ public final class NodeVerbs {
         } else if (outcome.agreement().isPresent()) {
           printNextSteps(machine, out);
         }
+        outcome.next().forEach(text -> out.println("next      " + text));
+        outcome
+            .problems()
+            .forEach(problem -> out.println(Advice.of("problem   ").and(problem.printed())));
       }
       case JSON -> {
         Json json =
@@ -385,9 +389,10 @@ public final class NodeVerbs {
                         .name("next")
                         .values(after.next())
                         .end());
-        if (outcome.hasLostWrites()) {
-          FindingJson.addCode(json, Code.WRITES_MISSING);
-        }
+        outcome.findCode().ifPresent(code -> FindingJson.addCode(json, code));
+        json.name("problems").beginArray();
+        outcome.problems().forEach(problem -> FindingJson.add(json, problem));
+        json.end().name("next").values(outcome.next());
         out.println(
             json.name("missing")
                 .values(outcome.missing().stream().map(Advice::text).toList())

@@ -6,7 +6,9 @@ import io.fireweed.cli.fireweed.output.WriteOut;
 import io.fireweed.cli.print.Table;
 import io.fireweed.format.text.Humanize;
 import io.fireweed.format.text.Json;
+import io.fireweed.host.verify.Examination;
 import io.fireweed.restore.cluster.Bump;
+import io.fireweed.restore.cluster.KubernetesRestarts;
 import io.fireweed.restore.cluster.Placement;
 import io.fireweed.restore.cluster.Remark;
 import io.fireweed.restore.cluster.RestorePlan;
@@ -80,6 +82,9 @@ final class RestorePrinter {
                 + Humanize.bytes(report.dbBytes())
                 + " a member");
         next(report.plan());
+        if (report.keyspace() == Examination.Keyspace.KUBERNETES) {
+          KubernetesRestarts.ALL.forEach(step -> out.println("next      " + step));
+        }
       }
       case JSON ->
           out.println(

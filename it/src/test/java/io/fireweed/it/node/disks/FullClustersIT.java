@@ -40,7 +40,7 @@ class FullClustersIT extends Scenarios {
     site.all().forEach(site::backup);
     assertThat(m1.fireweed("doctor").ends(0).text()).doesNotContain(NEAR_QUOTA);
 
-    assertThat(loseAndRecover())
+    assertThat(loseAndRecover(0))
         .contains("the NOSPACE alarm of the old cluster is not restored")
         .doesNotContain(NEAR_QUOTA);
 
@@ -53,7 +53,7 @@ class FullClustersIT extends Scenarios {
     site.all().forEach(site::backup);
     m1.fireweed("doctor").ends(0, NEAR_QUOTA, "at 100 %");
 
-    assertThat(loseAndRecover()).contains(NEAR_QUOTA, "at 100 %", "raise --quota-backend-bytes");
+    assertThat(loseAndRecover(0)).contains(NEAR_QUOTA, "at 100 %", "raise --quota-backend-bytes");
 
     m1.etcdctl("put after recovery").requireSuccess();
   }
@@ -65,8 +65,8 @@ class FullClustersIT extends Scenarios {
     site.all().forEach(site::backup);
     m1.fireweed("doctor").ends(3, NEAR_QUOTA, "with that quota etcd refuses new writes");
 
-    assertThat(loseAndRecover())
-        .contains(NEAR_QUOTA, "last known quota of 1.0 MB", "raise --quota-backend-bytes");
+    assertThat(loseAndRecover(3))
+        .contains(NEAR_QUOTA, "m1 runs, but refuses writes", "raise --quota-backend-bytes");
 
     site.all().forEach(Box::kill);
     site.etcdFlags = "--quota-backend-bytes=" + 2 * QUOTA_BYTES;
@@ -93,9 +93,9 @@ class FullClustersIT extends Scenarios {
     assertThat(m1.etcdctl("put one more").err()).contains("database space exceeded");
   }
 
-  private String loseAndRecover() throws IOException {
+  private String loseAndRecover(int exitCode) throws IOException {
     site.lose(m1, m2, m3);
     site.awaitStaleBackup();
-    return site.recover();
+    return site.onEach(site.all(), "recover", exitCode);
   }
 }

@@ -56,6 +56,7 @@ class RecoveryCostIT extends Scenarios {
   void aBaseWithOldRevisionsIsWrittenAgainOnlyNearTheQuota(int quotaBytes) throws IOException {
     site.size = 1;
     site.etcdFlags = "--quota-backend-bytes=" + quotaBytes;
+    m1.startWords = " " + site.etcdFlags;
     m1.start();
     fill(KEYS);
     fill(KEYS / 4);

@@ -1,0 +1,78 @@
+package io.fireweed.recovery.node;
+
+import com.google.protobuf.ByteString;
+import io.fireweed.api.rpc.RangeRequest;
+import io.fireweed.api.rpc.StatusRequest;
+import io.fireweed.api.rpc.StatusResponse;
+import io.fireweed.archive.object.DbUsage;
+import io.fireweed.archive.point.write.QuotaCheck;
+import io.fireweed.client.Rpc;
+import io.fireweed.format.fault.Code;
+import io.fireweed.format.fault.Finding;
+import io.fireweed.format.text.Humanize;
+import io.fireweed.recovery.context.Node;
+import io.fireweed.recovery.machine.LocalQuota;
+import io.fireweed.recovery.probe.ClientProbe;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// Asks this machine's member, once it has caught up, what its clients will find there.
+record StartedMember(Node node, ClientProbe.Responder member) {
+  /// The usual prefix of Kubernetes' objects, and a key that an API server writes with any prefix.
+  private static final RangeRequest OBJECTS =
+      keysFrom("/registry/").setRangeEnd(ByteString.copyFromUtf8("/registry0")).build();
+
+  private static final RangeRequest COMPACTION_KEY = keysFrom("compact_rev_key").build();
+
+  private static RangeRequest.Builder keysFrom(String key) {
+    return RangeRequest.newBuilder()
+        .setKey(ByteString.copyFromUtf8(key))
+        .setCountOnly(true)
+        .setSerializable(true);
+  }
+
+  boolean holdsKubernetes() {
+    return Stream.of(COMPACTION_KEY, OBJECTS)
+        .flatMap(range -> ClientProbe.tryCall(() -> member.ask(Rpc.RANGE, range)).stream())
+        .anyMatch(found -> found.getCount() > 0);
+  }
+
+  /// Compares the db with the quota that the member really has, and warns if little room is left.
+  ///
+  /// @return a finding if the member refuses writes
+  Optional<Finding> checkQuota() {
+    // A member that has joined may have had no data yet when it gave its first status.
+    StatusResponse status =
+        ClientProbe.tryCall(() -> member.ask(Rpc.STATUS, StatusRequest.getDefaultInstance()))
+            .orElse(member.status());
+    long dbBytes = status.getDbSize();
+    Optional<Long> quota = findQuotaBytes().filter(bytes -> bytes > 0);
+    if (quota.isEmpty()) {
+      return Optional.empty();
+    }
+    String sizes =
+        "its db has %s, and its quota is %s"
+            .formatted(Humanize.bytes(dbBytes), Humanize.bytes(quota.get()));
+    if (new QuotaCheck(quota).isExceededBy(dbBytes)) {
+      return Optional.of(finding(" runs, but refuses writes: " + sizes + "; no key is lost"));
+    }
+    // A restore point is compared with the quota of the old cluster before the member is built.
+    if (dbBytes >= DbUsage.WARNING_SHARE * quota.get()
+        && !QuotaCheck.of(node.backups().catalog()).quotaBytes().equals(quota)) {
+      node.waiter()
+          .warn(finding(" is nearly full: " + sizes + "; at the quota, etcd refuses new writes"));
+    }
+    return Optional.empty();
+  }
+
+  private Optional<Long> findQuotaBytes() {
+    return Optional.of(node.network().askQuotaBytes(member, node.client()))
+        .filter(bytes -> bytes != 0)
+        .or(() -> new LocalQuota(node.machine().place()).findBytes(member.clusterId(), member.id()))
+        .or(node.machine().cluster()::quotaBytes);
+  }
+
+  private Finding finding(String afterName) {
+    return new Finding(Code.DB_NEAR_QUOTA, node.machine().name() + afterName, QuotaCheck.HINT);
+  }
+}
