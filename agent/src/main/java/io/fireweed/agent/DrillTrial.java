@@ -54,7 +54,13 @@ record DrillTrial(Place place, AgentSettings.Drill settings) {
   /// @param db the file of the source
   DrillReport run(DrillPlan.Source source, Path db, long revision) throws IOException {
     Room.require(folderOf(place), Files.size(db), "the member of a drill", ROOM_HINT);
-    return new Drill(new LocalDisk(), NOBODY).run(plan(source, revision));
+    DrillReport report = new Drill(new LocalDisk(), NOBODY).run(plan(source, revision));
+    for (DrillStep step : report.steps()) {
+      if (step.result() instanceof StepResult.NotChecked(String what)) {
+        place.log().accept("drill: " + what);
+      }
+    }
+    return report;
   }
 
   /// {@return how long the member took to be restored and started}
@@ -120,7 +126,7 @@ record DrillTrial(Place place, AgentSettings.Drill settings) {
     for (DrillStep step : report.steps()) {
       List<String> told =
           switch (step.result()) {
-            case StepResult.Passed _ -> List.of();
+            case StepResult.Passed _, StepResult.NotChecked _, StepResult.Unreadable _ -> List.of();
             case StepResult.Skipped(String reason) ->
                 List.of(
                     step.kind() == DrillStep.Kind.READ_API

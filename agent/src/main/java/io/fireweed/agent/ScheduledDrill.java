@@ -16,6 +16,8 @@ import io.fireweed.host.Progress;
 import io.fireweed.restore.drill.DrillPlan;
 import io.fireweed.restore.drill.DrillReport;
 import io.fireweed.restore.repository.OpenRepository;
+import io.fireweed.restore.secrets.SavedKeys;
+import io.fireweed.restore.secrets.SecretsReport;
 import io.fireweed.settings.AgentSettings;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -35,6 +37,7 @@ record ScheduledDrill(Place place, AgentSettings.Drill settings, OpenRepository 
     Duration age = Duration.ZERO;
     Duration restoring = Duration.ZERO;
     Optional<String> failure;
+    Optional<String> keyLack = Optional.empty();
     try {
       trial.clearFolder();
       Catalog catalog = repository.recentCatalogOfOne();
@@ -48,7 +51,13 @@ record ScheduledDrill(Place place, AgentSettings.Drill settings, OpenRepository 
         revision = point.revision();
         Duration building = Duration.ofNanos(System.nanoTime() - start);
         DrillReport report =
-            trial.run(new DrillPlan.Source.Point(point.db()), point.file(), revision);
+            trial.run(
+                new DrillPlan.Source.Point(
+                    point.db(),
+                    SavedKeys.of(catalog, place.clusterSetup().cluster().apiServerKeys())),
+                point.file(),
+                revision);
+        keyLack = report.findUnreadable().map(SecretsReport::lack);
         restoring = building.plus(DrillTrial.timeToServe(report));
         point.losses().forEach(text -> place.log().accept(Advice.of("drill: missing: ").and(text)));
         failure =
@@ -70,7 +79,7 @@ record ScheduledDrill(Place place, AgentSettings.Drill settings, OpenRepository 
                   ? "the newest point could not be built"
                   : "the member could not be restored");
     }
-    return trial.conclude(time, start, revision, age, restoring, failure);
+    return trial.conclude(time, start, revision, age, restoring, failure).withKeyLack(keyLack);
   }
 
   private static BuiltPoint buildNewest(Catalog catalog, PointRequest.Shape shape, Scratch scratch)

@@ -113,8 +113,7 @@ final class ClusterSection {
         .orElseThrow(
             () ->
                 setting.mistake(
-                    "etcd's --quota-backend-bytes, such as 8589934592 or 8GiB; 2GiB if etcd runs"
-                        + " without that flag"));
+                    "etcd's --quota-backend-bytes, such as 8589934592 or 8GiB; 2GiB if etcd runs without that flag"));
   }
 
   private static List<Endpoint> endpoints(Section cluster, boolean hasTls) {

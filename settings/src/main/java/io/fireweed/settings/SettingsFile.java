@@ -284,8 +284,7 @@ public final class SettingsFile {
     }
     if (text.isEmpty() || text.matches("(?s)[^/]*:.*")) {
       throw setting.mistake(
-          "a directory, file:/path, s3://bucket/prefix, azblob://container/prefix or"
-              + " rclone:remote:path",
+          "a directory, file:/path, s3://bucket/prefix, azblob://container/prefix or rclone:remote:path",
           "another kind of place");
     }
     return FILE_SCHEME + setting.resolve(text);
@@ -352,8 +351,7 @@ public final class SettingsFile {
       throw encryption
           .whole()
           .invalid(
-              "recipients require link-key or link-key-file, as fireweed init --encrypt prints"
-                  + " them");
+              "recipients require link-key or link-key-file, as fireweed init --encrypt prints them");
     }
     return keys;
   }

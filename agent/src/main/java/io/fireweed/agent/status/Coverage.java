@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 /// @param capture present if this status comes from an agent that backs up
 /// @param standby present if the agent keeps one; its time is when it last matched the repository
 /// @param db the size of the db of the member that is nearest to its quota
-/// @param warnings about etcd itself, which do not count for [#isCovered]
+/// @param warnings about etcd itself, and that of `drill`; they do not count for [#isCovered]
 public record Coverage(
     String cluster,
     String repository,
@@ -41,7 +41,11 @@ public record Coverage(
   private static final Duration USUAL_START = Duration.ofSeconds(20);
 
   public Coverage {
-    warnings = List.copyOf(warnings);
+    warnings =
+        Stream.concat(
+                warnings.stream().filter(one -> one.kind() != EtcdWarning.Kind.SECRETS),
+                drill.flatMap(DrillRecord::findWarning).stream())
+            .toList();
     alarms = List.copyOf(alarms);
   }
 

@@ -1,9 +1,11 @@
 package io.fireweed.agent.status;
 
+import io.fireweed.archive.object.EtcdWarning;
 import io.fireweed.archive.object.Label;
 import io.fireweed.format.fault.Advice;
 import io.fireweed.format.text.DurationText;
 import io.fireweed.format.wire.Bytes;
+import io.fireweed.restore.secrets.SecretsReport;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -16,6 +18,7 @@ import java.util.Optional;
 /// @param pointAge how old the restored point was then
 /// @param restoring the time from the beginning until the member served
 /// @param failure why the drill failed; empty if it passed
+/// @param keyLack which of Kubernetes' values no saved key decrypts; this does not fail the drill
 public record DrillRecord(
     String machine,
     Instant time,
@@ -24,8 +27,26 @@ public record DrillRecord(
     Duration pointAge,
     Duration restoring,
     Duration took,
-    Optional<String> failure) {
+    Optional<String> failure,
+    Optional<String> keyLack) {
   public static final String KIND = "drill";
+
+  public DrillRecord(
+      String machine,
+      Instant time,
+      Duration every,
+      long revision,
+      Duration pointAge,
+      Duration restoring,
+      Duration took,
+      Optional<String> failure) {
+    this(machine, time, every, revision, pointAge, restoring, took, failure, Optional.empty());
+  }
+
+  public DrillRecord withKeyLack(Optional<String> lack) {
+    return new DrillRecord(
+        machine, time, every, revision, pointAge, restoring, took, failure, lack);
+  }
 
   public static DrillRecord of(Label label) {
     return new DrillRecord(
@@ -36,7 +57,8 @@ public record DrillRecord(
         millis(label, "point-age"),
         millis(label, "restoring"),
         millis(label, "took"),
-        label.find("failure"));
+        label.find("failure"),
+        label.find("key-lack"));
   }
 
   private static Duration millis(Label label, String field) {
@@ -52,7 +74,18 @@ public record DrillRecord(
         .with("point-age", Math.max(0, pointAge.toMillis()))
         .with("restoring", restoring.toMillis())
         .with("took", took.toMillis())
-        .withAll("failure", failure.stream().toList());
+        .withAll("failure", failure.stream().toList())
+        .withAll("key-lack", keyLack.stream().toList());
+  }
+
+  /// {@return the warning to give if this is the last drill}
+  Optional<EtcdWarning> findWarning() {
+    return keyLack.map(
+        lack ->
+            new EtcdWarning(
+                EtcdWarning.Kind.SECRETS,
+                "at the last drill, " + Bytes.ofUtf8(lack),
+                SecretsReport.SAVING));
   }
 
   /// {@return the alarm to raise if this is the last drill: it has failed, or is too old}

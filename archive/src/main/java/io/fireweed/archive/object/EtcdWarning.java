@@ -43,8 +43,10 @@ public record EtcdWarning(Kind kind, String text, Advice hint) {
     CORRUPT(Code.CORRUPT_ALARM),
     QUOTA(Code.DB_FILLING_UP),
     QUOTA_FORECAST(Code.DB_FILLING_UP),
-    /// The one kind that is not about etcd, but about the source of a protected copy.
+    /// This is not about etcd, but about the source of a protected copy.
     COPY_EXPIRY(Code.LARGE_EXPIRY),
+    /// The last drill has found values of Kubernetes that no saved key decrypts.
+    SECRETS(Code.API_SERVER_KEY_MISSING),
     MAINTENANCE(Code.MAINTENANCE_BLOCKED);
 
     private final Code code;

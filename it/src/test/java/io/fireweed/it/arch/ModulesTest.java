@@ -168,7 +168,9 @@ class ModulesTest {
             "io.netty..",
             Set.of("net..", "client..", "server..", "it.conformance..", "it.kubernetes..")),
         new Fence("com.auth0..", Set.of("server.auth..")),
-        new Fence("org.bouncycastle..", Set.of("server.auth..", "server.tls..", "fixtures..")),
+        new Fence(
+            "org.bouncycastle..",
+            Set.of("server.auth..", "server.tls..", "kubernetes.cipher..", "fixtures..")),
         new Fence(
             "org.snakeyaml..",
             Set.of(

@@ -3,6 +3,7 @@ package io.fireweed.it.kubeadm;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.fireweed.fixtures.ApiServerKey;
 import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.LoggedProcess;
 import io.fireweed.fixtures.ProgramRun;
@@ -13,6 +14,7 @@ import io.fireweed.it.cluster.Kind;
 import io.fireweed.it.manual.Page;
 import io.fireweed.kubernetes.kubeadm.Component;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.LocalTime;
 import java.time.ZoneOffset;
@@ -69,6 +71,7 @@ class KubeadmIT {
     disasters.put("twoLostAndKilledAtEachStep", this::twoLostAndKilledAtEachStep);
 
     disasters.put("backBeforeMistake", this::backBeforeMistake);
+    disasters.put("keyFileOverwritten", this::keyFileOverwritten);
     disasters.put("newAddresses", this::newAddresses);
     try (Plane started = new Plane(folder, kind)) {
       plane = started;
@@ -387,6 +390,15 @@ class KubeadmIT {
     backUp();
     assertThat(follow("Undo a deletion")).contains("fireweed put-back");
     follow("Go back to an earlier moment");
+    assertThat(recoverWithSavedKeyFile())
+        .contains(
+            "undone: deleted 1 deployment: shop/web",
+            "undone: created 1 namespace: later",
+            "undone: deleted 3 pods");
+  }
+
+  /// Each recovery refuses to start its API server, and prints the command that gets the key back.
+  private String recoverWithSavedKeyFile() {
     long began = System.currentTimeMillis();
     List<LoggedProcess> calls = new ArrayList<>();
     for (Machine machine : plane.machines) {
@@ -395,13 +407,26 @@ class KubeadmIT {
               "fireweed node recover%s 2>/var/lib/said && exit 1; cat /var/lib/said; sh -c \"$(grep -o 'fireweed files restore.*' /var/lib/said)\"; fireweed node recover%<s"
                   .formatted(KIT)));
     }
-    assertThat(finish(calls))
-        .contains(
-            "encrypted with the aesgcm key k1",
-            "undone: deleted 1 deployment: shop/web",
-            "undone: created 1 namespace: later",
-            "undone: deleted 3 pods");
+    String said = finish(calls);
+    assertThat(said).contains("encrypted with the aesgcm key k1");
     requireBarrier(began);
+    return said;
+  }
+
+  /// The API servers keep running with the key that they have read. Only earlier files have it.
+  private void keyFileOverwritten() throws IOException {
+    for (Machine machine : plane.machines) {
+      Files.writeString(
+          machine.file(Plane.ENCRYPTION),
+          ApiServerKey.configuration(new ApiServerKey("aesgcm", "k1", 1)));
+    }
+    backUp();
+    assertThat(m1.attempt("fireweed doctor" + KIT).requireExit(3).out())
+        .contains("has another key of that name", "fireweed files restore");
+    for (Machine machine : plane.machines) {
+      machine.run("fireweed node stop; rm -r /var/lib/etcd/member");
+    }
+    recoverWithSavedKeyFile();
   }
 
   private void newAddresses() throws IOException {

@@ -95,7 +95,8 @@ class ReferencePagesTest {
     Throwable refusal =
         catchThrowable(() -> SettingsFile.read(file, Map.of(), _ -> Optional.empty()));
     Matcher choices = CHOICES.matcher(String.valueOf(refusal));
-    if (!choices.find()) {
+    // Each item of `clusters` has the settings of `cluster`.
+    if (!choices.find() || section.equals(List.of("clusters"))) {
       return List.of(String.join(".", section));
     }
     List<String> settings = new ArrayList<>();

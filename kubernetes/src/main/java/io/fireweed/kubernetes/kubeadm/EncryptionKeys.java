@@ -1,59 +1,129 @@
 package io.fireweed.kubernetes.kubeadm;
 
+import io.fireweed.format.fault.RefusedException;
+import io.fireweed.format.text.HumanText;
+import io.fireweed.format.wire.Bytes;
+import io.fireweed.kubernetes.cipher.EncryptedValue;
+import io.fireweed.kubernetes.cipher.Provider;
+import io.fireweed.kubernetes.key.ObjectKey;
 import io.fireweed.kubernetes.meta.Encryption;
 import java.io.IOException;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.HashMap;
-import java.util.HashSet;
+import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
+import java.util.Locale;
 
 /// The keys in a file of `--encryption-provider-config`. For a KMS, which keeps its keys itself,
 /// only the name is known.
 public final class EncryptionKeys {
-  public static final EncryptionKeys NONE = new EncryptionKeys(Map.of());
+  public static final EncryptionKeys NONE = new EncryptionKeys(List.of());
 
-  private final Map<Encryption, Set<String>> secrets;
+  private final List<Key> keys;
 
-  private EncryptionKeys(Map<Encryption, Set<String>> secrets) {
-    this.secrets = secrets;
+  /// @param resources those that the key is listed for, such as `secrets` or `*.apps`
+  private record Key(List<String> resources, Encryption name, Bytes secret) {
+    boolean reads(EncryptedValue value) {
+      return value.findName().map(this::appliesTo).orElse(true)
+          && Provider.find(name.provider())
+              .map(provider -> provider.decrypts(value, name.keyName(), secret))
+              .orElseGet(() -> name.equals(value.encryption()));
+    }
+
+    /// The key of a built-in object does not show its group, so any group counts for it.
+    private boolean appliesTo(ObjectKey object) {
+      return resources.stream()
+          .map(resource -> resource.split("\\.", 2))
+          .anyMatch(
+              parts ->
+                  List.of("*", object.resource()).contains(parts[0])
+                      && (object.group().isEmpty()
+                          || (parts.length == 2
+                              && List.of("*", object.group()).contains(parts[1]))));
+    }
+
+    @Override
+    public String toString() {
+      return name.told();
+    }
   }
 
+  private EncryptionKeys(List<Key> keys) {
+    this.keys = List.copyOf(keys);
+  }
+
+  /// {@return the keys that an API server would get from a file at its next start} It gets none
+  /// from a file that is missing or is not YAML.
   public static EncryptionKeys read(Path file) throws IOException {
-    return parse(YamlPart.read(file), file);
+    try {
+      return parse(YamlPart.read(file), file);
+    } catch (NoSuchFileException | RefusedException unusable) {
+      return NONE;
+    }
   }
 
-  /// {@return none if the text is something else}
-  public static EncryptionKeys parse(String text, Path file) {
-    Map<Encryption, Set<String>> secrets = new HashMap<>();
-    for (YamlPart resource : YamlPart.parse(text, file).at("resources").items()) {
-      for (YamlPart providers : resource.at("providers").items()) {
+  /// {@return the keys in a file of any kind; none if it is no encryption configuration}
+  public static EncryptionKeys in(Bytes content, Path file) {
+    String text = HumanText.decodeLeniently(content.toArray());
+    try {
+      return text.contains("providers") ? parse(text, file) : NONE;
+    } catch (RefusedException otherFile) {
+      return NONE;
+    }
+  }
+
+  private static EncryptionKeys parse(String text, Path file) {
+    List<Key> keys = new ArrayList<>();
+    for (YamlPart entry : YamlPart.parse(text, file).at("resources").items()) {
+      List<String> resources =
+          entry.at("resources").items().stream()
+              .map(resource -> resource.text().toLowerCase(Locale.ROOT))
+              .toList();
+      for (YamlPart providers : entry.at("providers").items()) {
         providers
             .fields()
             .forEach(
                 (provider, part) -> {
                   for (YamlPart key :
                       provider.equals("kms") ? List.of(part) : part.at("keys").items()) {
-                    secrets
-                        .computeIfAbsent(
-                            new Encryption(provider, key.at("name").text()), _ -> new HashSet<>())
-                        .add(key.at("secret").text().strip());
+                    keys.add(
+                        new Key(
+                            resources,
+                            new Encryption(provider, key.at("name").text()),
+                            secret(key.at("secret").text())));
                   }
                 });
       }
     }
-    return new EncryptionKeys(secrets);
+    return new EncryptionKeys(keys);
   }
 
-  public boolean has(Encryption key) {
-    return secrets.containsKey(key);
+  private static Bytes secret(String base64) {
+    try {
+      return Bytes.of(Base64.getDecoder().decode(base64.replaceAll("[\r\n]", "")));
+    } catch (IllegalArgumentException noKey) {
+      return Bytes.EMPTY;
+    }
   }
 
-  /// {@return whether these decrypt all that the others decrypt with the key of that name}
-  public boolean hasSame(Encryption key, EncryptionKeys others) {
-    return secrets
-        .getOrDefault(key, Set.of())
-        .containsAll(others.secrets.getOrDefault(key, Set.of()));
+  public boolean isEmpty() {
+    return keys.isEmpty();
+  }
+
+  /// {@return whether the file itself holds a key, and not only names a KMS}
+  public boolean holdsSecrets() {
+    return keys.stream().anyMatch(key -> !key.secret().isEmpty());
+  }
+
+  /// {@return whether any key has that name, which says nothing about its secret}
+  public boolean has(Encryption name) {
+    return keys.stream().anyMatch(key -> key.name().equals(name));
+  }
+
+  /// {@return whether an API server with these keys can read a value} The value is decrypted for
+  /// this, unless it is a KMS's, whose plugin must only be listed.
+  public boolean canRead(EncryptedValue value) {
+    return keys.stream().anyMatch(key -> key.reads(value));
   }
 }

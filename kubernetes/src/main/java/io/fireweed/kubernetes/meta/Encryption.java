@@ -28,6 +28,11 @@ public record Encryption(String provider, String keyName) {
     return parts.length < 4 ? Optional.empty() : Optional.of(new Encryption(parts[0], parts[2]));
   }
 
+  /// {@return such as `the aesgcm key k1`, fit for a terminal}
+  public String told() {
+    return "the " + Bytes.ofUtf8(provider) + " key " + Bytes.ofUtf8(keyName);
+  }
+
   /// {@return the id of the plugin's key, if a whole value is encrypted with KMS v2}
   public static Optional<String> findKmsKeyId(Bytes value) {
     return find(value)

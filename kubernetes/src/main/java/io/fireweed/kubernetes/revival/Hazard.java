@@ -1,12 +1,13 @@
 package io.fireweed.kubernetes.revival;
 
+import io.fireweed.format.fault.Advice;
 import java.util.Optional;
 
 /// Something that will hurt.
 ///
 /// @param text with names as they are stored, so not yet fit for a terminal
 /// @param remedy how to avoid it, if its cause is not something to remove
-public record Hazard(Weight weight, String text, Optional<String> remedy) {
+public record Hazard(Weight weight, String text, Optional<Advice> remedy) {
   public Hazard(Weight weight, String text) {
     this(weight, text, Optional.empty());
   }

@@ -3,11 +3,9 @@ package io.fireweed.kubernetes.revival;
 import io.fireweed.format.schema.KeyValue;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.kubernetes.key.ObjectKey;
-import io.fireweed.kubernetes.meta.Encryption;
 import io.fireweed.kubernetes.meta.Metadata;
 import java.util.ArrayList;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -19,12 +17,9 @@ import java.util.TreeSet;
 /// Compares the values that are about to be written with the existing objects of one tenant. The
 /// API server would check these things, and does not see the writes.
 public final class Hazards {
-  /// @param key in words, such as `aesgcm key k1`
-  private record Cipher(Bytes resourcePrefix, String key) {}
-
   private final Keyspace living;
   private final Map<String, ObjectKey> addresses = new TreeMap<>();
-  private final Map<Cipher, ObjectKey> ciphers = new LinkedHashMap<>();
+  private final KeyHazards keys;
   private final Volumes volumes;
   private final Set<ObjectKey> namespaces = new LinkedHashSet<>();
 
@@ -33,7 +28,8 @@ public final class Hazards {
   /// The objects that are written or deleted.
   private final Set<ObjectKey> touched = new HashSet<>();
 
-  public Hazards(Keyspace living) {
+  public Hazards(Keyspace living, PresentKeys present) {
+    this.keys = new KeyHazards(living, present);
     this.living = living;
     this.volumes = new Volumes(living);
     this.displacement = new Displacement(living, volumes);
@@ -49,9 +45,7 @@ public final class Hazards {
     old.ifPresent(row -> displacement.note(name, row, value));
     volumes.note(name, value, oldValue);
     touched.add(name);
-    findEncryptionKey(value)
-        .ifPresent(
-            encryption -> ciphers.putIfAbsent(new Cipher(name.resourcePrefix(), encryption), name));
+    keys.note(name, value);
     if (Metadata.find(value).isEmpty()) {
       return;
     }
@@ -67,7 +61,7 @@ public final class Hazards {
     addTerminatingNamespaces(hazards);
     addTakenAddresses(hazards);
     hazards.addAll(volumes.find(touched));
-    ciphers.forEach((cipher, example) -> findUnusedKey(cipher, example).ifPresent(hazards::add));
+    hazards.addAll(keys.find());
     return hazards;
   }
 
@@ -120,35 +114,6 @@ public final class Hazards {
     spec.items("ports").forEach(port -> all.add("NodePort " + port.number("nodePort")));
     all.removeAll(Set.of("NodePort 0", "ClusterIP ", "ClusterIP None"));
     return all;
-  }
-
-  private static Optional<String> findEncryptionKey(Bytes value) {
-    return Encryption.find(value)
-        .map(
-            found ->
-                found.provider()
-                    + " key "
-                    + Encryption.findKmsKeyId(value).map(id -> id + " of ").orElse("")
-                    + found.keyName());
-  }
-
-  /// One value that the API server cannot decrypt makes every list of its resource fail.
-  private Optional<Hazard> findUnusedKey(Cipher cipher, ObjectKey example) {
-    Set<Optional<String>> used = new HashSet<>();
-    living.scan(
-        cipher.resourcePrefix(),
-        row -> {
-          used.add(findEncryptionKey(row.value()));
-          return !used.contains(Optional.of(cipher.key()));
-        });
-    if (used.contains(Optional.of(cipher.key()))) {
-      return Optional.empty();
-    }
-    return Optional.of(
-        new Hazard(
-            used.isEmpty() ? Hazard.Weight.WARNING : Hazard.Weight.GRAVE,
-            "%s is encrypted with the %s, which none of the existing %s uses; if the API server no longer has that key, it cannot list them at all"
-                .formatted(told(example), cipher.key(), example.resource())));
   }
 
   static String told(ObjectKey name) {

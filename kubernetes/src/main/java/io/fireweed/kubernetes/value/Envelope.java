@@ -30,7 +30,19 @@ final class Envelope {
     return value.startsWith(SECRET);
   }
 
+  /// An envelope whose object is not yet decoded.
+  record Opened(String apiVersion, String kind, Span object) {}
+
   static StoredValue.Decoded read(Bytes value) {
+    Opened opened = open(value);
+    return new StoredValue.Decoded(
+        opened.kind(),
+        ProtoTree.read(opened.object(), opened.apiVersion(), opened.kind())
+            .with("apiVersion", new Node.Text(opened.apiVersion()))
+            .with("kind", new Node.Text(opened.kind())));
+  }
+
+  static Opened open(Bytes value) {
     Span whole = new Span(MemorySegment.ofArray(value.toArray()).asSlice(MAGIC.length()));
     String apiVersion = "";
     String kind = "";
@@ -59,10 +71,6 @@ final class Envelope {
     if (object == null || kind.isEmpty()) {
       throw new CorruptException("the protobuf envelope lacks its kind or its object");
     }
-    return new StoredValue.Decoded(
-        kind,
-        ProtoTree.read(object, apiVersion, kind)
-            .with("apiVersion", new Node.Text(apiVersion))
-            .with("kind", new Node.Text(kind)));
+    return new Opened(apiVersion, kind, object);
   }
 }

@@ -1,7 +1,8 @@
 /// The values that Kubernetes stores, as `kubectl get` would show them.
 ///
 /// Start at [StoredValue], which tells what a value is and holds its tree of [Node]s. [Yaml] and
-/// [JsonText] write a tree, and [FieldChanges] compares two.
+/// [JsonText] write a tree, and [FieldChanges] compares two. [ObjectSyntax] only checks that a
+/// value parses.
 ///
 /// `Envelope`, `ProtoTree`, `JsonTree` and `CborTree` read the encodings, within one `Budget`.
 /// Protobuf has no names: `Schema` knows them, and what it does not know is left to

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fireweed.fixtures.KubeadmManifests;
 import io.fireweed.format.fault.RefusedException;
-import io.fireweed.kubernetes.meta.Encryption;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -85,18 +84,5 @@ class StaticPodTest {
         assertThat(refusal).hasMessageContaining("etcd.yaml");
       }
     }
-  }
-
-  @Test
-  void keysOfOneNameMayDiffer() {
-    String text =
-        "resources: [{providers: [aesgcm: {keys: [{name: k1, secret: %s}]}, kms: {name: vault}, identity: {}]}]";
-    EncryptionKeys one = EncryptionKeys.parse(text.formatted("AA=="), folder);
-    Encryption key = new Encryption("aesgcm", "k1");
-
-    assertThat(one.has(new Encryption("kms", "vault"))).isTrue();
-    assertThat(one.has(new Encryption("aescbc", "k1"))).isFalse();
-    assertThat(one.hasSame(key, one)).isTrue();
-    assertThat(EncryptionKeys.parse(text.formatted("BB=="), folder).hasSame(key, one)).isFalse();
   }
 }

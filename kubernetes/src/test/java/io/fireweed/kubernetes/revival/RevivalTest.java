@@ -234,7 +234,7 @@ class RevivalTest {
 
   @Test
   void aKeyThatNoLivingValueUsesIsGraveWhereOthersWouldSuffer() {
-    Hazards hazards = new Hazards(living);
+    Hazards hazards = new Hazards(living, PresentKeys.UNKNOWN);
     hazards.note(
         ObjectKey.find(key(SECRET)).orElseThrow(),
         past.rows.get(key(SECRET)).value(),
@@ -379,7 +379,7 @@ class RevivalTest {
 
   /// {@return whether it takes `--force` to make some keys what they are in the point}
   private boolean isGrave(String... names) {
-    Hazards hazards = new Hazards(living);
+    Hazards hazards = new Hazards(living, PresentKeys.UNKNOWN);
     for (String name : names) {
       hazards.note(
           ObjectKey.find(key(name)).orElseThrow(),

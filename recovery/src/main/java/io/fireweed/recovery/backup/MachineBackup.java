@@ -15,6 +15,7 @@ import io.fireweed.recovery.machine.LocalQuota;
 import io.fireweed.recovery.machine.Machine;
 import io.fireweed.recovery.settings.SettingAlarms;
 import io.fireweed.recovery.settings.SettingsCheck;
+import io.fireweed.restore.secrets.SavedKeys;
 import io.fireweed.settings.Settings;
 import io.fireweed.store.ObjectStore;
 import io.fireweed.store.Persistence;
@@ -89,7 +90,13 @@ public record MachineBackup(
     return new MachineCheck() {
       @Override
       public Head inspect(Head before, MemberListing seen) throws IOException {
-        Head head = inspection.inspect(before, seen).withNotes(Head.MEMBER_ID, unnamedMember(seen));
+        Head head =
+            inspection
+                .inspect(before, seen)
+                .withNotes(Head.MEMBER_ID, unnamedMember(seen))
+                .withNotes(
+                    SavedKeys.NOTE,
+                    cluster.keysElsewhere() ? List.of(SavedKeys.ELSEWHERE) : List.of());
         SettingAlarms.withPending(head).forEach(mistakes);
         // Only the place of the plans must be the same on every machine.
         return isSecond ? head.withAlarms(Alarm.Kind.UNSHARED, List.of()) : head;

@@ -24,9 +24,8 @@ import io.fireweed.format.schema.RevisionKey;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.kubernetes.key.NetChanges;
 import io.fireweed.kubernetes.kubeadm.KubeadmFolder;
-import io.fireweed.kubernetes.meta.Encryption;
 import io.fireweed.recovery.context.ClientNotes;
-import io.fireweed.recovery.kubeadm.SecretKeys;
+import io.fireweed.recovery.kubeadm.SigningKeys;
 import io.fireweed.recovery.kubeadm.Units;
 import io.fireweed.recovery.saved.Backups;
 import io.fireweed.restore.cluster.KubernetesRestarts;
@@ -41,24 +40,22 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 
-/// Examines a restore point as Kubernetes will see it: whether its Secrets can be decrypted, and
+/// Examines a restore point as Kubernetes will see it: whether its tokens are still accepted, and
 /// which changes of objects it lacks.
 record KubernetesReview(
     LocalDbOperations dbOperations, KubeadmFolder folder, Plan plan, Verdict verdict) {
   ClientNotes carryOut(Optional<MemberDir> late) throws IOException {
     Backups backups = dbOperations.backups();
     long revision = verdict.offer().revision();
-    Set<Encryption> used = dbOperations.planDb().encryptions(plan, verdict);
     ClusterGenerations generations = new ClusterGenerations(backups.catalog());
     ClusterGeneration generation =
         generations.choose(
             new Moment.AtRevision(revision), plan.opening().findHistoryToName(generations));
     List<Advice> warnings =
         new ArrayList<>(
-            new SecretKeys(folder, MachineFiles.all(backups.catalog(), generation), revision)
-                .check(used));
+            new SigningKeys(folder, MachineFiles.all(backups.catalog(), generation), revision)
+                .check());
     List<String> lost = new ArrayList<>();
     if (plan.opening().at().isPresent()) {
       undone(warnings).forEach(text -> lost.add("undone: " + text));

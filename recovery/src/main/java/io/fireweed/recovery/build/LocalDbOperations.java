@@ -22,6 +22,7 @@ import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.FailureText;
 import io.fireweed.format.fault.Fault;
+import io.fireweed.format.fault.Finding;
 import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.fault.UnavailableException;
@@ -37,7 +38,6 @@ import io.fireweed.format.wal.RestoreRelease;
 import io.fireweed.format.wal.WalMetadata;
 import io.fireweed.format.wal.WalWriter;
 import io.fireweed.kubernetes.kubeadm.KubeadmFolder;
-import io.fireweed.kubernetes.meta.Encryption;
 import io.fireweed.recovery.context.ClientNotes;
 import io.fireweed.recovery.context.DbOperations;
 import io.fireweed.recovery.context.Node;
@@ -63,13 +63,13 @@ import io.fireweed.restore.salvage.Salvage;
 import io.fireweed.restore.salvage.SalvagePlan;
 import io.fireweed.restore.salvage.Survivor;
 import io.fireweed.restore.salvage.UncommittedTail;
+import io.fireweed.restore.secrets.PointSecrets;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Set;
 
 /// Performs a recovery's work on dbs and logs, using the real files of this machine.
 public record LocalDbOperations(
@@ -381,11 +381,8 @@ public record LocalDbOperations(
     RestoreReport _ =
         restoreOf(point).execute(disk, restore, backups.scratch(), backups.progress());
     planDb.noteStaged(plan, point, stage);
-    if (machine.findKubeadm().isPresent()) {
-      // The kinds of Secret encryption are read and cached now, because the Kubernetes review needs
-      // them when etcd already runs on the restore point's file.
-      Set<Encryption> _ = planDb.encryptions(plan, verdict);
-    }
+    // The sample is taken now, because it is tried when etcd already runs on the point's file.
+    PointSecrets _ = planDb.secrets(plan, verdict);
     new RecoveryMark(plan.id(), machine.name(), machine.id(), plan.expected()).write(disk, stage);
     return new Staged(
         stage,
@@ -485,6 +482,11 @@ public record LocalDbOperations(
                       plan.opening().time());
               return point;
             });
+  }
+
+  @Override
+  public Optional<Finding> checkSecrets(Plan plan, Verdict verdict) throws IOException {
+    return new SecretsReview(node, backups, planDb).carryOut(plan, verdict);
   }
 
   @Override

@@ -5,12 +5,11 @@ import io.fireweed.format.bbolt.DbFile;
 import io.fireweed.format.bbolt.Meta;
 import io.fireweed.format.bbolt.ReadTx;
 import io.fireweed.format.datadir.MemberDir;
-import io.fireweed.kubernetes.meta.Encryption;
 import io.fireweed.recovery.directory.Directories;
-import io.fireweed.recovery.kubeadm.SecretKeys;
 import io.fireweed.recovery.saved.Backups;
 import io.fireweed.restore.plan.Plan;
 import io.fireweed.restore.plan.Verdict;
+import io.fireweed.restore.secrets.PointSecrets;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,7 +18,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 
 /// Reads the db of a plan's restore point, even after its file has become the new member's db.
 ///
@@ -29,7 +27,7 @@ import java.util.Set;
 public final class PlanDb {
   private final Backups backups;
   private final Directories directories;
-  private final Map<String, Set<Encryption>> encryptionsByPlan = new HashMap<>();
+  private final Map<String, PointSecrets> secretsByPlan = new HashMap<>();
   private Optional<Moved> moved = Optional.empty();
 
   /// A restore point whose file has become a new member's db.
@@ -73,15 +71,15 @@ public final class PlanDb {
     }
   }
 
-  /// Returns the kinds of encryption that the Kubernetes objects in a restore point use. The answer
-  /// is cached for each plan.
-  Set<Encryption> encryptions(Plan plan, Verdict verdict) throws IOException {
-    Set<Encryption> used = encryptionsByPlan.get(plan.id());
-    if (used == null) {
-      used = read(plan, verdict, (_, rows) -> SecretKeys.usedBy(rows));
-      encryptionsByPlan.put(plan.id(), used);
+  /// Returns a sample of the values that Kubernetes has encrypted in a restore point. The answer is
+  /// cached for each plan.
+  PointSecrets secrets(Plan plan, Verdict verdict) throws IOException {
+    PointSecrets secrets = secretsByPlan.get(plan.id());
+    if (secrets == null) {
+      secrets = read(plan, verdict, (_, rows) -> PointSecrets.of(rows));
+      secretsByPlan.put(plan.id(), secrets);
     }
-    return used;
+    return secrets;
   }
 
   /// A service manager may start etcd at any moment, so the new member's db is checked for changes

@@ -9,6 +9,7 @@
 /// | Does a restore point or a cluster have all writes of a directory? | [DiskComparison] |
 /// | Where is the db of that point or cluster read from? | [PlanDb], [ClusterSnapshot] |
 /// | Which kubeadm files does a replaced machine need? | [NewMachine] |
+/// | Can Kubernetes decrypt its Secrets? | [SecretsReview] |
 /// | Can Kubernetes work with the restore point, and what is lost? | [KubernetesReview] |
 @NullMarked
 package io.fireweed.recovery.build;

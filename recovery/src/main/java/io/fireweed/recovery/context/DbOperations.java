@@ -5,6 +5,7 @@ import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.rows.Ancestry;
 import io.fireweed.archive.rows.Users;
 import io.fireweed.format.datadir.MemberDir;
+import io.fireweed.format.fault.Finding;
 import io.fireweed.format.peers.NewCluster;
 import io.fireweed.format.peers.NewMember;
 import io.fireweed.format.schema.ClusterId;
@@ -103,10 +104,17 @@ public interface DbOperations {
   /// Builds directories that hold only a member id and a cluster id, in a staging folder.
   MemberDir stageEmpty(WalMetadata identity) throws IOException;
 
-  /// Looks at the restored point as this machine's clients will, and refuses if they cannot work.
+  /// Looks at the restored point as this machine's clients will.
   ///
   /// @param late an old directory with writes beyond the point
   ClientNotes review(Plan plan, Verdict verdict, Optional<MemberDir> late) throws IOException;
+
+  /// {@return why Kubernetes cannot decrypt the Secrets of a plan's point} Lesser findings are
+  /// warned of.
+  ///
+  /// @throws io.fireweed.format.fault.RefusedException if kubeadm's API server must first get a key
+  ///     from the saved files
+  Optional<Finding> checkSecrets(Plan plan, Verdict verdict) throws IOException;
 
   /// Records the recovered cluster in the repository, once, so that its backups continue the
   /// history from which it was restored.

@@ -595,11 +595,12 @@ public final class Readiness {
           State.WARNING,
           new Finding(
               Code.KEYS_NEEDED,
-              "the backups are encrypted, and were not opened: a recovery needs the recovery kit",
+              "the backups are encrypted, and were not opened, so Kubernetes' Secrets were not checked either: a recovery needs the recovery kit",
               "to try it, run this command again with --identity"));
     } else {
+      Backups backups = new Backups(catalog, machine.cluster().name(), scratch, progress);
       OpenPhase.Draft draft =
-          new OpenPhase(new Backups(catalog, machine.cluster().name(), scratch, progress), plans)
+          new OpenPhase(backups, plans)
               .draft(new Moment.Latest(), history, Optional.empty(), Optional.empty(), now);
       dbBytes = draft.dbBytes();
       draft
@@ -622,6 +623,11 @@ public final class Readiness {
               + draft.revision()
               + " was built, for "
               + Peer.names(draft.opening().members()));
+      attempt(
+          Part.KEYS,
+          () ->
+              items.addAll(
+                  SecretsReadiness.examine(machine, backups, backups.build(draft.opening()))));
     }
     long size = dbBytes;
     QuotaCheck quota = QuotaCheck.of(catalog);

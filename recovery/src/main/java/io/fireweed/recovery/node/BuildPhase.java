@@ -262,6 +262,10 @@ final class BuildPhase {
   private RecoveryOutcome finish(Part part, HashAgreement atStart, List<Advice> missing)
       throws IOException {
     HashAgreement agreement = atStart;
+    // A repeated call has to build the point again for this, which only Kubernetes is worth.
+    if (staged.isPresent() || holdsKubernetes) {
+      dbOperations.checkSecrets(part.plan(), part.verdict()).ifPresent(this::noteProblem);
+    }
     Optional<ClientNotes> clientNotes = Optional.empty();
     if (node.clients().isPresent()) {
       // The warnings come first, since they may explain why the clients fail to start.

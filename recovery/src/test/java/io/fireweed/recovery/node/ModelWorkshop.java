@@ -7,6 +7,7 @@ import io.fireweed.archive.rows.Ancestry;
 import io.fireweed.archive.rows.Users;
 import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.datadir.RecoveryMark;
+import io.fireweed.format.fault.Finding;
 import io.fireweed.format.peers.NewCluster;
 import io.fireweed.format.peers.NewMember;
 import io.fireweed.format.schema.ClusterId;
@@ -210,6 +211,11 @@ record ModelWorkshop(Node node, ModelMachine machine) implements DbOperations {
 
   @Override
   public void requireUnchanged(Verdict verdict, long hash, OptionalLong usersAndLeases) {}
+
+  @Override
+  public Optional<Finding> checkSecrets(Plan plan, Verdict verdict) {
+    return Optional.empty();
+  }
 
   @Override
   public ClientNotes review(Plan plan, Verdict verdict, Optional<MemberDir> late) {

@@ -2,6 +2,7 @@ package io.fireweed.restore.drill;
 
 import io.fireweed.client.UserLogin;
 import io.fireweed.host.verify.CheckedDb;
+import io.fireweed.restore.secrets.SavedKeys;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -44,7 +45,9 @@ public record DrillPlan(
     }
 
     /// A point that was just built from a repository, with the SHA-256 of every object checked.
-    record Point(CheckedDb db) implements Source {}
+    ///
+    /// @param keys must decrypt what Kubernetes has encrypted in it
+    record Point(CheckedDb db, SavedKeys keys) implements Source {}
 
     /// A cluster that is started for it, takes load, is saved and destroyed. Where no etcd can be
     /// started, the built-in snapshot.

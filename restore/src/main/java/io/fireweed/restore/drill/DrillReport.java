@@ -1,9 +1,11 @@
 package io.fireweed.restore.drill;
 
+import io.fireweed.restore.secrets.SecretsReport;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// What a drill has shown.
 ///
@@ -28,6 +30,8 @@ public record DrillReport(
     DIFFERENT,
     /// A member did not become healthy.
     UNHEALTHY,
+    /// etcd comes back, but no saved key decrypts some of Kubernetes' values.
+    UNREADABLE,
     /// All files are equal; no etcd was started on them, or not everything could be asked of it.
     PROVEN_ON_FILES,
     /// All files are equal, and a running cluster served the same.
@@ -44,6 +48,17 @@ public record DrillReport(
     return new DrillReport(other, facts, etcd, steps, adjusted, kept, took);
   }
 
+  /// {@return why Kubernetes could not read what came back}
+  public Optional<SecretsReport> findUnreadable() {
+    return steps.stream()
+        .flatMap(
+            step ->
+                step.result() instanceof StepResult.Unreadable(SecretsReport secrets)
+                    ? Stream.of(secrets)
+                    : Stream.empty())
+        .findFirst();
+  }
+
   public Verdict verdict() {
     return steps.stream()
         .map(step -> verdict(step.result()))
@@ -57,7 +72,8 @@ public record DrillReport(
       case StepResult.Different _ -> Verdict.DIFFERENT;
       case StepResult.Unhealthy _ -> Verdict.UNHEALTHY;
       case StepResult.Skipped _ -> Verdict.PROVEN_ON_FILES;
-      case StepResult.Passed _ -> Verdict.PROVEN;
+      case StepResult.Unreadable _ -> Verdict.UNREADABLE;
+      case StepResult.Passed _, StepResult.NotChecked _ -> Verdict.PROVEN;
     };
   }
 }

@@ -13,6 +13,7 @@ import io.fireweed.format.schema.EtcdRelease;
 import io.fireweed.format.schema.SnapshotImage.Digest;
 import io.fireweed.format.schema.check.SchemaFinding;
 import io.fireweed.format.schema.hash.StatusHash;
+import io.fireweed.format.text.Humanize;
 import io.fireweed.host.verify.CheckedDb;
 import io.fireweed.host.verify.Verification;
 import io.fireweed.host.verify.VerifyReport;
@@ -24,6 +25,9 @@ import io.fireweed.restore.cluster.RestoreOutcome;
 import io.fireweed.restore.cluster.RestorePlan;
 import io.fireweed.restore.cluster.SourceUse;
 import io.fireweed.restore.directory.DirectoryState;
+import io.fireweed.restore.secrets.SavedKeys;
+import io.fireweed.restore.secrets.SecretsCheck;
+import io.fireweed.restore.secrets.SecretsReport;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -85,6 +89,7 @@ final class DrillRun {
               verified.isDigestProven() || plan.source() instanceof DrillPlan.Source.Point);
       facts = Optional.of(told);
       add(DrillStep.Kind.VERIFY, "", judge(told), start);
+      decrypt(tx);
       Proof proof = told.digestProven() ? Proof.DIGEST : Proof.STRUCTURE;
       switch (search) {
         case EtcdProgram.Search.Unusable(String reason) -> {
@@ -97,6 +102,31 @@ final class DrillRun {
       }
     }
     return report();
+  }
+
+  /// Adds a step only if the source has values that Kubernetes has encrypted.
+  private void decrypt(ReadTx tx) throws IOException {
+    long start = System.nanoTime();
+    SecretsReport secrets =
+        SecretsCheck.ofAll(
+            tx,
+            plan.source() instanceof DrillPlan.Source.Point(_, SavedKeys keys)
+                ? keys
+                : SavedKeys.none());
+    List<StepResult> results = new ArrayList<>();
+    if (secrets.decryptedCount() > 0) {
+      results.add(
+          new StepResult.Passed(
+              Humanize.count(secrets.decryptedCount(), "value")
+                  + (secrets.findOutdated().isPresent()
+                      ? "; some need a key that only earlier files have"
+                      : ", with the saved keys")));
+    }
+    secrets.unchecked().forEach(what -> results.add(new StepResult.NotChecked(what)));
+    if (!secrets.keyless().isEmpty()) {
+      results.add(new StepResult.Unreadable(secrets));
+    }
+    results.forEach(result -> add(DrillStep.Kind.DECRYPT, "", result, start));
   }
 
   private DrillReport report() {
@@ -113,7 +143,7 @@ final class DrillRun {
   private Optional<Path> placeSource() throws IOException {
     return switch (plan.source()) {
       case DrillPlan.Source.Given given -> Optional.of(placeGiven(given));
-      case DrillPlan.Source.Point(CheckedDb db) ->
+      case DrillPlan.Source.Point(CheckedDb db, _) ->
           Optional.of(placeGiven(new DrillPlan.Source.Given(db.file())));
       case DrillPlan.Source.BuiltIn() -> Optional.of(placeBuiltIn());
       case DrillPlan.Source.Lost(Duration load) ->
@@ -212,7 +242,7 @@ final class DrillRun {
     disk.createDirectories(membersDirectory(restore));
     Restore restorer = new Restore(disk, watch);
     RestoreOutcome outcome =
-        plan.source() instanceof DrillPlan.Source.Point(CheckedDb db)
+        plan.source() instanceof DrillPlan.Source.Point(CheckedDb db, _)
             ? new RestoreOutcome.Restored(restorer.execute(restore, db, SourceUse.COPY))
             : restorer.execute(restore);
     if (!(outcome instanceof RestoreOutcome.Restored(var report))) {

@@ -13,6 +13,7 @@ public record DrillStep(Kind kind, String member, StepResult result, Duration to
     SAVE("save a snapshot"),
     DESTROY("destroy the three members"),
     VERIFY("verify the snapshot"),
+    DECRYPT("decrypt the Secrets"),
     RESTORE("restore three members"),
     READ_FILES("compare every row"),
     READ_LOG("compare the log"),

@@ -1,5 +1,6 @@
 package io.fireweed.restore.drill;
 
+import io.fireweed.restore.secrets.SecretsReport;
 import java.util.List;
 
 /// How a step of a drill ended.
@@ -19,6 +20,12 @@ public sealed interface StepResult {
 
   /// Not done, for a reason that is no fault of the snapshot.
   record Skipped(String reason) implements StepResult {}
+
+  /// Something lies outside what the source can show. The verdict stands, and names it.
+  record NotChecked(String what) implements StepResult {}
+
+  /// The keys come back, but Kubernetes could not read some of their values.
+  record Unreadable(SecretsReport secrets) implements StepResult {}
 
   /// The source is damaged, so that nothing can be rehearsed.
   ///

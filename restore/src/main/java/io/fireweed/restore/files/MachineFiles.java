@@ -108,6 +108,13 @@ public record MachineFiles(
     return last(name -> name.to() <= revision);
   }
 
+  /// {@return a moment that gives one of these sets} Several may have been saved at one revision.
+  public Moment momentOf(StoredSet set) {
+    return at(set.name().to()).isLike(set)
+        ? new Moment.AtRevision(set.name().to())
+        : new Moment.AtTime(set.name().timeOrEpoch());
+  }
+
   StoredSet at(Instant time) {
     return last(name -> !name.isAfter(time));
   }

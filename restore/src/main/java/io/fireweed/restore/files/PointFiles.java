@@ -1,6 +1,7 @@
 package io.fireweed.restore.files;
 
 import io.fireweed.archive.catalog.Catalog;
+import io.fireweed.archive.catalog.ClusterGeneration;
 import io.fireweed.archive.catalog.ClusterGenerations;
 import io.fireweed.archive.catalog.Moment;
 import io.fireweed.archive.files.FileSet;
@@ -34,12 +35,7 @@ public record PointFiles(String machine, StoredSet stored, FileSet set, List<Str
       Catalog catalog, Moment moment, Optional<String> history, Optional<String> wanted)
       throws IOException {
     ClusterGenerations generations = new ClusterGenerations(catalog);
-    // The newest files must be at hand however the data is damaged.
-    ResolvedPoint bearing =
-        moment instanceof Moment.Latest
-            ? new ResolvedPoint(
-                generations.choose(moment, history), Long.MAX_VALUE, List.of(), List.of())
-            : ResolvedPoint.of(catalog, generations, moment, history);
+    ResolvedPoint bearing = resolve(catalog, generations, moment, history);
     List<MachineFiles> machines = MachineFiles.all(catalog, bearing.generation());
     if (machines.isEmpty()) {
       throw new NotFoundException(
@@ -57,6 +53,29 @@ public record PointFiles(String machine, StoredSet stored, FileSet set, List<Str
       all.add(of(machine, moment, bearing.revision()));
     }
     return wanted.isEmpty() ? all : List.of(choose(all, wanted.get()));
+  }
+
+  /// The newest files must be at hand however the data is damaged. So must a set that is named by
+  /// its history and its own revision or time, since it may outlast the data of that moment.
+  private static ResolvedPoint resolve(
+      Catalog catalog, ClusterGenerations generations, Moment moment, Optional<String> history)
+      throws IOException {
+    if (moment instanceof Moment.Latest) {
+      return new ResolvedPoint(
+          generations.choose(moment, history), Long.MAX_VALUE, List.of(), List.of());
+    }
+    if (history.isPresent()) {
+      ClusterGeneration generation = generations.choose(new Moment.Latest(), history);
+      for (MachineFiles machine : MachineFiles.all(catalog, generation)) {
+        for (StoredSet set : machine.sets()) {
+          if (moment.equals(new Moment.AtRevision(set.name().to()))
+              || moment.equals(new Moment.AtTime(set.name().timeOrEpoch()))) {
+            return new ResolvedPoint(generation, set.name().to(), List.of(), List.of());
+          }
+        }
+      }
+    }
+    return ResolvedPoint.of(catalog, generations, moment, history);
   }
 
   private static PointFiles of(MachineFiles machine, Moment moment, long revision)

@@ -89,6 +89,12 @@ public sealed interface PointRemark {
   /// The restored db leaves its members little or no room to write.
   record NearQuota(Finding finding) implements PointRemark {}
 
+  /// No saved key decrypts some of Kubernetes' values.
+  record KeyMissing(Finding finding) implements PointRemark {}
+
+  /// Whether some of Kubernetes' values can be decrypted is not known.
+  record SecretsUnchecked(String text) implements PointRemark {}
+
   /// The members stand, but the repository does not know of them: their backups will count as
   /// another history.
   record NotRecorded(Exception cause) implements PointRemark {}

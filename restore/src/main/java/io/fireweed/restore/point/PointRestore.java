@@ -14,8 +14,10 @@ import io.fireweed.format.bbolt.ReadTx;
 import io.fireweed.format.datadir.InUse;
 import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.fault.Advice;
+import io.fireweed.format.fault.FailureText;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.RefusedException;
+import io.fireweed.format.fault.UnavailableException;
 import io.fireweed.format.peers.NewCluster;
 import io.fireweed.format.schema.hash.HashKv;
 import io.fireweed.format.wal.WalWriter;
@@ -30,6 +32,9 @@ import io.fireweed.restore.cluster.RestoreReport;
 import io.fireweed.restore.directory.RevisionCeiling;
 import io.fireweed.restore.locks.LockPolicy;
 import io.fireweed.restore.locks.LockSearch;
+import io.fireweed.restore.secrets.PointSecrets;
+import io.fireweed.restore.secrets.SecretsCheck;
+import io.fireweed.restore.secrets.SecretsReport;
 import io.fireweed.settings.Settings;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -108,6 +113,7 @@ public final class PointRestore implements AutoCloseable {
       QuotaCheck.of(point.catalog())
           .findWarning(point.built())
           .ifPresent(full -> opener.listener().hear(new PointRemark.NearQuota(full)));
+      trySecrets(opener, point);
       RepositoryRestore restore = restoreOf(point);
       long surviving = given.isEmpty() && source.hasEvidence() ? source.ceiling().proven() : 0;
       Instant now = opener.clock().instant();
@@ -150,6 +156,22 @@ public final class PointRestore implements AutoCloseable {
     } catch (IOException | RuntimeException failure) {
       point.close();
       throw failure;
+    }
+  }
+
+  /// A missing key is only a warning here, so that a script goes on to start the members.
+  private static void trySecrets(PointOpener opener, RepositoryPoint point) throws IOException {
+    PointListener listener = opener.listener();
+    try {
+      SecretsReport report =
+          SecretsCheck.ofSample(
+              PointSecrets.of(opener.disk(), point.built().file()), point.savedKeys());
+      report.findLack().ifPresent(lack -> listener.hear(new PointRemark.KeyMissing(lack)));
+      report.unchecked().forEach(text -> listener.hear(new PointRemark.SecretsUnchecked(text)));
+    } catch (UnavailableException ofStore) {
+      listener.hear(
+          new PointRemark.SecretsUnchecked(
+              "Kubernetes' Secrets were not checked: " + FailureText.of(ofStore)));
     }
   }
 

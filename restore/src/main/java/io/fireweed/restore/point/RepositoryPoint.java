@@ -7,6 +7,8 @@ import io.fireweed.archive.point.replay.Scratch;
 import io.fireweed.archive.point.write.BuiltPoint;
 import io.fireweed.format.fault.Advice;
 import io.fireweed.restore.repository.OpenRepository;
+import io.fireweed.restore.secrets.SavedKeys;
+import io.fireweed.settings.Settings;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,6 +24,15 @@ public record RepositoryPoint(
     implements AutoCloseable {
   RepositoryPoint lacking(List<Advice> more) {
     return new RepositoryPoint(repository, catalog, scratch, built.lacking(more));
+  }
+
+  /// {@return the API server keys that were saved for its cluster}
+  public SavedKeys savedKeys() {
+    return SavedKeys.of(
+        catalog,
+        repository.keysElsewhere().contains(built.chain().folder().cluster())
+            ? Settings.ApiServerKeys.ELSEWHERE
+            : Settings.ApiServerKeys.SAVED);
   }
 
   /// {@return the ids of its cluster, and of those that were restored from it and have backups}

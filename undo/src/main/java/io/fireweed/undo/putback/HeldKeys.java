@@ -1,5 +1,6 @@
 package io.fireweed.undo.putback;
 
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.schema.KeyValue;
 import io.fireweed.format.text.Humanize;
 import io.fireweed.format.wire.Bytes;
@@ -49,6 +50,7 @@ final class HeldKeys {
                 + (count == 1 ? " is" : " and " + Humanize.count(count - 1, "more key") + " are")
                 + " held by another living lease than at that point; a client that loses such a key can lose its lock or its leadership",
             Optional.of(
-                "to leave such keys alone, select the other keys with --key or a narrower --prefix")));
+                Advice.of(
+                    "to leave such keys alone, select the other keys with --key or a narrower --prefix"))));
   }
 }

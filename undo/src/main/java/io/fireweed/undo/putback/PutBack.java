@@ -9,6 +9,7 @@ import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.kubernetes.revival.Hazard;
+import io.fireweed.kubernetes.revival.PresentKeys;
 import io.fireweed.restore.history.Moment;
 import io.fireweed.restore.plan.Plan;
 import io.fireweed.restore.point.OpenPoint;
@@ -31,6 +32,7 @@ import java.util.stream.Stream;
 public final class PutBack {
   private final EtcdClient client;
   private final LivingKeys living;
+  private final PresentKeys keys;
   private final Scratch scratch;
   private final PutBackListener listener;
 
@@ -70,9 +72,10 @@ public final class PutBack {
   }
 
   /// @param scratch holds the plan, and must stay open
-  public PutBack(EtcdClient client, Scratch scratch, PutBackListener listener) {
+  public PutBack(EtcdClient client, PresentKeys keys, Scratch scratch, PutBackListener listener) {
     this.client = client;
     this.living = new LivingKeys(client);
+    this.keys = keys;
     this.scratch = scratch;
     this.listener = listener;
   }
@@ -157,7 +160,7 @@ public final class PutBack {
             new PlanWriter(scratch.fresh("plan"), head.apply(PlanFile.Order.FORWARDS));
         PlanWriter undo =
             new PlanWriter(scratch.fresh("undo"), head.apply(PlanFile.Order.BACKWARDS))) {
-      Survey survey = new Survey(living, plan, undo, tally);
+      Survey survey = new Survey(living, keys, plan, undo, tally);
       Batches batches = new Batches(survey::look);
       List<Hazard> hazards = new ArrayList<>(wishes.apply(batches::add, tally));
       batches.flush();

@@ -8,6 +8,7 @@ import io.fireweed.kubernetes.meta.Ownership;
 import io.fireweed.kubernetes.revival.Hazard;
 import io.fireweed.kubernetes.revival.Hazards;
 import io.fireweed.kubernetes.revival.Manner;
+import io.fireweed.kubernetes.revival.PresentKeys;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -23,6 +24,7 @@ final class Survey {
       Set.of(Manner.GATE, Manner.RESCUED, Manner.AFTER_SHUTDOWN);
 
   private final LivingKeys living;
+  private final PresentKeys keys;
   private final PlanWriter plan;
   private final PlanWriter undo;
   private final Tally tally;
@@ -30,8 +32,9 @@ final class Survey {
   private final HeldKeys held = new HeldKeys();
   private long seenCount;
 
-  Survey(LivingKeys living, PlanWriter plan, PlanWriter undo, Tally tally) {
+  Survey(LivingKeys living, PresentKeys keys, PlanWriter plan, PlanWriter undo, Tally tally) {
     this.living = living;
+    this.keys = keys;
     this.plan = plan;
     this.undo = undo;
     this.tally = tally;
@@ -63,7 +66,7 @@ final class Survey {
             .ifPresent(
                 name ->
                     hazardsByTenant
-                        .computeIfAbsent(name.tenant(), _ -> new Hazards(living))
+                        .computeIfAbsent(name.tenant(), _ -> new Hazards(living, keys))
                         .note(name, wish.value(), row));
       } else if (verdict == Verdict.SAME && wish.isWritten(Manner.RESCUED)) {
         // The deletion of its namespace may yet remove it.

@@ -8,6 +8,7 @@ import io.fireweed.cli.command.ExitCode;
 import io.fireweed.cli.command.Flag;
 import io.fireweed.cli.command.Invocation;
 import io.fireweed.cli.fireweed.flags.Configuration;
+import io.fireweed.cli.fireweed.flags.KeysFlag;
 import io.fireweed.cli.fireweed.flags.MachineFlag;
 import io.fireweed.cli.fireweed.flags.PointFlags;
 import io.fireweed.cli.fireweed.output.WriteOut;
@@ -56,6 +57,7 @@ public final class DoctorVerb implements Action {
         DETAILS + "\n" + ReadinessVerb.DETAILS,
         PointFlags.flags(
             Flag.string("wal-dir", "", "the WAL directory, if it is elsewhere"),
+            KeysFlag.flag(),
             MachineFlag.flag()),
         new Command.Body.Leaf(new ArgumentCount.Between(0, 1), new DoctorVerb()));
   }

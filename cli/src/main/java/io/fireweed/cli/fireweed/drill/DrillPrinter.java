@@ -3,8 +3,10 @@ package io.fireweed.cli.fireweed.drill;
 import io.fireweed.cli.fireweed.output.WriteOut;
 import io.fireweed.cli.print.Table;
 import io.fireweed.format.fault.Advice;
+import io.fireweed.format.fault.Code;
 import io.fireweed.format.text.Humanize;
 import io.fireweed.format.text.Json;
+import io.fireweed.format.text.Printable;
 import io.fireweed.format.text.ShellWord;
 import io.fireweed.restore.drill.Difference;
 import io.fireweed.restore.drill.DrillReport;
@@ -12,21 +14,24 @@ import io.fireweed.restore.drill.DrillStep;
 import io.fireweed.restore.drill.EtcdProgram;
 import io.fireweed.restore.drill.SourceFacts;
 import io.fireweed.restore.drill.StepResult;
+import io.fireweed.restore.secrets.SecretsReport;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 
 /// Prints what a drill has shown.
 ///
-/// JSON, stable: `verdict` (`proven`, `proven_on_files`, `different`, `unhealthy`, `damaged`),
-/// `source {origin, revision, compact_revision, hashkv, hash, keys, rows, leases, alarms, users,
-/// bytes, sha256_proven, auth_enabled}` (only `origin` if damaged), `etcd {path, version,
-/// maker}` if one was used, `adjusted[]`, `steps[] {step, member, result, detail, seconds, count,
-/// lines[]}` with `result` one of `passed`, `different`, `skipped`, `damaged`, `unhealthy`, `kept`
-/// if so asked, and `seconds`.
+/// JSON, stable: `verdict` (`proven`, `proven_on_files`, `different`, `unhealthy`, `damaged`,
+/// `unreadable`), `source {origin, revision, compact_revision, hashkv, hash, keys, rows, leases,
+/// alarms, users, bytes, sha256_proven, auth_enabled}` (only `origin` if damaged), `etcd {path,
+/// version, maker}` if one was used, `adjusted[]`, `steps[] {step, member, result, detail, seconds,
+/// count, lines[]}` with `result` one of `passed`, `different`, `skipped`, `not_checked`,
+/// `unreadable`, `damaged`, `unhealthy`, `kept` if so asked, and `seconds`.
 final class DrillPrinter {
   private static final double NANOS_PER_SECOND = 1e9;
+  private static final int EXAMPLE_COUNT = 3;
 
   private final PrintStream out;
   private final WriteOut format;
@@ -70,6 +75,9 @@ final class DrillPrinter {
     }
     report.kept().ifPresent(path -> out.println("kept      " + path));
     out.println("verdict   " + verdict(report));
+    report
+        .findUnreadable()
+        .ifPresent(_ -> out.println(Advice.of("hint: ").and(SecretsReport.SAVING)));
   }
 
   private static String server(EtcdProgram etcd) {
@@ -93,16 +101,22 @@ final class DrillPrinter {
   private static String verdict(DrillReport report) {
     String time = " (" + seconds(report.took()) + " s in all)";
     return (switch (report.verdict()) {
-          case PROVEN -> Advice.of("PROVEN: " + proven(report) + time);
+          case PROVEN -> Advice.of("PROVEN: " + proven(report) + unchecked(report) + time);
           case PROVEN_ON_FILES ->
               Advice.of(
                   "PROVEN ON FILES: three members were built, and every row is equal; "
                       + skipped(report)
+                      + unchecked(report)
                       + time);
           case DIFFERENT ->
               Advice.of("NOT PROVEN: something did not come back as it was; see above" + time);
           case UNHEALTHY ->
               Advice.of("NOT PROVEN: the members did not become a healthy cluster" + time);
+          case UNREADABLE ->
+              Advice.of(
+                  Code.API_SERVER_KEY_MISSING.tag(
+                          "etcd would come back, but Kubernetes could not read all its values")
+                      + time);
           case DAMAGED ->
               Advice.of("DAMAGED: do not rely on this file; look at it with: ")
                   .run("fireweed verify " + ShellWord.of(report.origin()));
@@ -127,6 +141,12 @@ final class DrillPrinter {
         + " Restoring and starting took "
         + seconds(away)
         + " s";
+  }
+
+  private static String unchecked(DrillReport report) {
+    return report.steps().stream().anyMatch(step -> step.result() instanceof StepResult.NotChecked)
+        ? "; whether Kubernetes can decrypt all its values was not checked"
+        : "";
   }
 
   private static String skipped(DrillReport report) {
@@ -193,6 +213,8 @@ final class DrillPrinter {
       case StepResult.Passed _ -> "passed";
       case StepResult.Different _ -> "different";
       case StepResult.Skipped _ -> "skipped";
+      case StepResult.NotChecked _ -> "not_checked";
+      case StepResult.Unreadable _ -> "unreadable";
       case StepResult.Damaged _ -> "damaged";
       case StepResult.Unhealthy _ -> "unhealthy";
     };
@@ -201,10 +223,10 @@ final class DrillPrinter {
   /// The word before the detail, where the detail does not say it itself.
   private static String word(StepResult result) {
     return switch (result) {
-      case StepResult.Passed _, StepResult.Damaged _ -> "";
+      case StepResult.Passed _, StepResult.Damaged _, StepResult.NotChecked _ -> "";
       case StepResult.Different _ -> "DIFFERENT: ";
       case StepResult.Skipped _ -> "skipped: ";
-      case StepResult.Unhealthy _ -> "FAILED: ";
+      case StepResult.Unhealthy _, StepResult.Unreadable _ -> "FAILED: ";
     };
   }
 
@@ -213,6 +235,8 @@ final class DrillPrinter {
       case StepResult.Passed(String detail) -> detail;
       case StepResult.Different(_, long count) -> count + " found";
       case StepResult.Skipped(String reason) -> reason;
+      case StepResult.NotChecked _ -> "not checked";
+      case StepResult.Unreadable _ -> "a key is in no saved file";
       case StepResult.Damaged(String reason, _) -> reason;
       case StepResult.Unhealthy(String reason, _) -> reason;
     };
@@ -221,6 +245,14 @@ final class DrillPrinter {
   private static List<String> lines(StepResult result) {
     return switch (result) {
       case StepResult.Passed _, StepResult.Skipped _ -> List.of();
+      case StepResult.NotChecked(String what) -> List.of(what);
+      case StepResult.Unreadable(SecretsReport secrets) ->
+          Stream.concat(
+                  Stream.of(secrets.lack()),
+                  secrets.keyless().stream()
+                      .limit(EXAMPLE_COUNT)
+                      .map(value -> "such as " + Printable.text(value.key())))
+              .toList();
       case StepResult.Different(List<Difference> differences, _) ->
           differences.stream().map(Difference::message).toList();
       case StepResult.Damaged(_, List<String> findings) -> findings;

@@ -7,6 +7,7 @@ import io.fireweed.cli.command.CommandFailure;
 import io.fireweed.cli.command.ExitCode;
 import io.fireweed.cli.command.Flag;
 import io.fireweed.cli.command.Invocation;
+import io.fireweed.cli.fireweed.flags.KeysFlag;
 import io.fireweed.cli.fireweed.flags.PointFlags;
 import io.fireweed.cli.fireweed.output.PointQuality;
 import io.fireweed.cli.fireweed.output.StoredText;
@@ -20,6 +21,8 @@ import io.fireweed.restore.drill.DrillReport;
 import io.fireweed.restore.folder.FetchedFile;
 import io.fireweed.restore.point.PointName;
 import io.fireweed.restore.point.RepositoryPoint;
+import io.fireweed.restore.secrets.SavedKeys;
+import io.fireweed.settings.Settings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -55,7 +58,10 @@ public final class DrillVerb implements Action {
       With authentication in the snapshot, --user is needed to read back through the API. Rows that
       the installed etcd could not open are changed in the copies, and every change is told.
 
-      Exit codes: 0 everything came back equal; 3 something did not, or the snapshot is damaged;
+      Every value that Kubernetes has encrypted is decrypted with the keys in the saved files.
+
+      Exit codes: 0 everything came back equal; 3 something did not, the snapshot is damaged, or no
+      saved file has the key of a Secret;
       4 POINT is in use, or its log holds more than its db (salvage it first); 5 POINT or the etcd
       of --etcd is not there; 6 the members did not become healthy.
       """;
@@ -79,6 +85,7 @@ public final class DrillVerb implements Action {
             Flag.string("work-dir", "", "make the work directory in this one, not in TMPDIR"),
             Flag.onOff("keep", "leave the work directory in place, and say where it is"),
             Flag.string("user", "", "read back as `name:password`, if the snapshot asks for one"),
+            KeysFlag.flag(),
             Flag.span("wait", "2m", "how long the members may take to become healthy")),
         new Command.Body.Leaf(
             new ArgumentCount.Between(0, 1), PointFlags.unpacking(DrillVerb::new)));
@@ -111,7 +118,14 @@ public final class DrillVerb implements Action {
   private ExitCode drill(Invocation call, WriteOut format, PointName.InRepository name)
       throws IOException {
     try (RepositoryPoint point = PointFlags.opener(disk, call).buildForCheck(name)) {
-      DrillReport report = drill(call, new DrillPlan.Source.Point(point.built().db()));
+      DrillReport report =
+          drill(
+              call,
+              new DrillPlan.Source.Point(
+                  point.built().db(),
+                  KeysFlag.isOn(call)
+                      ? SavedKeys.of(point.catalog(), Settings.ApiServerKeys.ELSEWHERE)
+                      : point.savedKeys()));
       return PointQuality.exitCode(
           Optional.of(point.built()),
           tell(call, format, report.withOrigin(call.arguments().getFirst())));
@@ -129,7 +143,7 @@ public final class DrillVerb implements Action {
     new DrillPrinter(call.terminal().out(), format).print(report);
     return switch (report.verdict()) {
       case PROVEN, PROVEN_ON_FILES -> ExitCode.DONE;
-      case DIFFERENT, DAMAGED -> ExitCode.DAMAGED;
+      case DIFFERENT, DAMAGED, UNREADABLE -> ExitCode.DAMAGED;
       case UNHEALTHY -> ExitCode.UNAVAILABLE;
     };
   }

@@ -132,8 +132,7 @@ public record ClusterFlags(String keyFlag) {
     if (parts.length == 2 && call.isGiven("user")) {
       throw new CommandFailure(
           ExitCode.USAGE,
-          "--user must not include the password, because every user of this machine could read it\n"
-              + "hint: put it into ETCDCTL_PASSWORD");
+          "--user must not include the password, because every user of this machine could read it\nhint: put it into ETCDCTL_PASSWORD");
     }
     return new UserLogin(
         parts[0],

@@ -2,7 +2,6 @@ package io.fireweed.cli.fireweed.flags;
 
 import io.fireweed.cli.command.Flag;
 import io.fireweed.cli.command.Invocation;
-import io.fireweed.restore.repository.OpenRepository;
 import io.fireweed.settings.Settings;
 
 /// The flag `--keys-elsewhere`, which does for one call what `cluster.api-server-keys` does.
@@ -21,15 +20,7 @@ public final class KeysFlag {
     return isOn(call) ? cluster.withKeysElsewhere() : cluster;
   }
 
-  /// {@return where the flag and the settings of a repository put the keys of one of its clusters}
-  public static Settings.ApiServerKeys place(
-      Invocation call, OpenRepository repository, String cluster) {
-    return isOn(call) || repository.keysElsewhere().contains(cluster)
-        ? Settings.ApiServerKeys.ELSEWHERE
-        : Settings.ApiServerKeys.SAVED;
-  }
-
-  private static boolean isOn(Invocation call) {
+  public static boolean isOn(Invocation call) {
     return call.isGiven(NAME) && call.isOn(NAME);
   }
 }

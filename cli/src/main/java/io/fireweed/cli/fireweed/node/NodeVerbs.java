@@ -12,6 +12,7 @@ import io.fireweed.cli.command.Flag;
 import io.fireweed.cli.command.Invocation;
 import io.fireweed.cli.command.ProgressLine;
 import io.fireweed.cli.fireweed.flags.Configuration;
+import io.fireweed.cli.fireweed.flags.KeysFlag;
 import io.fireweed.cli.fireweed.flags.MachineFlag;
 import io.fireweed.cli.fireweed.flags.PointFlags;
 import io.fireweed.cli.fireweed.flags.RepositoryFlags;
@@ -161,6 +162,7 @@ public final class NodeVerbs {
                 "peer-urls",
                 "",
                 "this machine's peer `URLs`, if neither the cluster nor the plan knows them"),
+            KeysFlag.flag(),
             timeoutFlag(),
             MachineFlag.flag());
     return new Command(
@@ -198,7 +200,7 @@ public final class NodeVerbs {
     Settings.Cluster cluster = RepositoryFlags.clusterOfMember(call, settings);
     return new Machine(
         MachineFlag.id(call, settings),
-        cluster,
+        KeysFlag.applyTo(call, cluster),
         KubeadmSettings.requireManifest(settings)
             .member()
             .orElseThrow(() -> incomplete(call, settings)),

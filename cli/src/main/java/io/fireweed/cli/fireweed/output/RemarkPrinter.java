@@ -127,6 +127,8 @@ public final class RemarkPrinter implements PointListener {
       case PointRemark.TokenIgnoresBump() ->
           Advice.of(
               "warning: start all members from this one call: another may bump differently under the same token");
+      case PointRemark.KeyMissing(Finding finding) -> finding.asWarning();
+      case PointRemark.SecretsUnchecked(String text) -> Advice.of("note: " + text);
       case PointRemark.NearQuota(Finding finding) -> finding.asWarning();
       case PointRemark.NotRecorded(Exception cause) ->
           Advice.of(

@@ -18,6 +18,7 @@ import io.fireweed.cli.fireweed.flags.RepositoryFlags;
 import io.fireweed.client.ClientOptions;
 import io.fireweed.client.EtcdClient;
 import io.fireweed.format.disk.Disk;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.RefusedException;
@@ -147,10 +148,17 @@ public final class PutBackVerb implements Action {
             "name a new file with --" + flag);
       }
     }
-    try (EtcdClient client = EtcdClient.open(cluster(call));
+    Optional<Settings> settings =
+        isConfigured(call) ? Optional.of(Configuration.read(call)) : Optional.empty();
+    ClientOptions cluster =
+        settings.isPresent()
+            ? ClusterFlags.BESIDE_KEYS.configured(call, settings.get()).client()
+            : ClusterFlags.BESIDE_KEYS.unconfigured(call);
+    try (EtcdClient client = EtcdClient.open(cluster);
+        KeySources keys = new KeySources(call, cluster, settings);
         Scratch scratch = PointFlags.folders(call).newScratch();
         PutBackPrinter printer = new PutBackPrinter(call)) {
-      PutBack putBack = new PutBack(client, scratch, printer);
+      PutBack putBack = new PutBack(client, keys.evidence(), scratch, printer);
       if (selection.isEmpty()) {
         PutBack.Preview planned = putBack.preview(call.pathFlag(PLAN), liberties(call));
         requireNotReplaced(call, planned, Optional.empty());
@@ -280,11 +288,8 @@ public final class PutBackVerb implements Action {
           "nothing was written, because " + told(harm.get()),
           harm.get()
               .remedy()
-              .map(
-                  own ->
-                      own + "; or accept every risk that the preview marks as grave with --force")
-              .orElse(
-                  "remove the cause of that risk, or accept every risk that the preview marks as grave with --force"));
+              .orElse(Advice.of("remove the cause of that risk"))
+              .and("; or accept every risk that the preview marks as grave with --force"));
     }
   }
 
@@ -328,12 +333,6 @@ public final class PutBackVerb implements Action {
     return command
         + (liberties(call).contains(Liberty.OTHER_CLUSTER) ? " --other-cluster" : "")
         + " --confirm";
-  }
-
-  private static ClientOptions cluster(Invocation call) throws IOException {
-    return isConfigured(call)
-        ? ClusterFlags.BESIDE_KEYS.configured(call, Configuration.read(call)).client()
-        : ClusterFlags.BESIDE_KEYS.unconfigured(call);
   }
 
   private static boolean isConfigured(Invocation call) throws IOException {

@@ -1,0 +1,121 @@
+package io.fireweed.it.kubernetes;
+
+import static io.fireweed.fixtures.ApiServerKey.configuration;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fireweed.archive.object.Keys;
+import io.fireweed.fixtures.ApiServerKey;
+import io.fireweed.fixtures.ProgramRun;
+import io.fireweed.fixtures.Slow;
+import io.fireweed.it.undo.Desk;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// A real API server encrypts Secrets, and judges what Fireweed has said about their keys.
+@Slow
+class EncryptedSecretsIT {
+  @TempDir Path folder;
+
+  private ControlPlane plane;
+  private Desk desk;
+
+  private void configure() throws IOException {
+    Keys.Pair pair = Keys.newPair();
+    Files.writeString(folder.resolve("kit"), pair.identity());
+    Files.writeString(
+        folder.resolve("fireweed.yaml"),
+        """
+        repository: repo
+        machine-id: m1
+        cluster: {name: prod, endpoints: '%s'}
+        backup: {work-dir: work}
+        encryption: {recipients: [%s], link-key: %s, identity-file: kit}
+        files: [keys.yaml]
+        """
+            .formatted(plane.etcd().clientUrl(), pair.recipient(), Keys.newLinkKey()));
+    Files.createDirectories(folder.resolve("repo"));
+  }
+
+  private ProgramRun fireweed(String words) {
+    return desk.fireweed(List.of((words + " -c " + folder.resolve("fireweed.yaml")).split(" ")));
+  }
+
+  private void restartWith(ApiServerKey... keys) throws IOException {
+    Path file = Files.writeString(folder.resolve("keys.yaml"), configuration(keys));
+    plane.restartWith("--encryption-provider-config=" + file);
+  }
+
+  private void create(String name) {
+    plane.kubectl("create", "secret", "generic", name, "--from-literal", "word=sesame");
+  }
+
+  @Test
+  void theValuesOfEachProviderAreDecrypted() throws IOException {
+    try (ControlPlane started = ControlPlane.start(folder);
+        Desk opened = new Desk(folder, started.etcd())) {
+      plane = started;
+      desk = opened;
+      configure();
+      List<ApiServerKey> keys = new ArrayList<>();
+      for (String provider : List.of("aescbc", "aesgcm", "secretbox")) {
+        keys.addFirst(new ApiServerKey(provider, "k1", 1));
+        restartWith(keys.toArray(ApiServerKey[]::new));
+        create(provider);
+      }
+      Files.writeString(
+          folder.resolve("keys.yaml"),
+          configuration(
+              keys.stream()
+                  .map(key -> new ApiServerKey(key.provider(), key.name(), 2))
+                  .toArray(ApiServerKey[]::new)));
+      fireweed("backup").requireSuccess();
+      assertThat(fireweed("drill @latest --etcd none").requireExit(3).out())
+          .contains("the aescbc key k1, the aesgcm key k1, the secretbox key k1");
+
+      Files.writeString(
+          folder.resolve("keys.yaml"), configuration(keys.toArray(ApiServerKey[]::new)));
+      fireweed("backup").requireSuccess();
+      assertThat(fireweed("drill @latest --etcd none").requireSuccess().out())
+          .contains("3 values, with the saved keys")
+          .doesNotContain("sesame");
+    }
+  }
+
+  @Test
+  void putBackAfterARotationUnderTheSameNameNeedsTheOldKey() throws IOException {
+    ApiServerKey old = new ApiServerKey("secretbox", "key1", 1);
+    ApiServerKey namesake = new ApiServerKey("secretbox", "key1", 2);
+    try (ControlPlane started = ControlPlane.start(folder);
+        Desk opened = new Desk(folder, started.etcd())) {
+      plane = started;
+      desk = opened;
+      configure();
+      restartWith(old);
+      create("old");
+      fireweed("backup").requireSuccess();
+      fireweed("pin @latest --name before").requireSuccess();
+      plane.kubectl("delete", "secret/old");
+      restartWith(namesake);
+      create("new");
+      String putBack = "put-back @pin:before secret/old --confirm --undo-file ";
+
+      assertThat(fireweed(putBack + desk.newFile()).requireExit(4).err())
+          .contains("has another key of that name", "fireweed files restore");
+      String undo = desk.newFile();
+      fireweed(putBack + undo + " --force").requireSuccess();
+      assertThat(plane.attempt("get", "secret/old").exitCode()).as("the judge").isNotZero();
+      fireweed("put-back --confirm --plan " + undo + " --undo-file " + desk.newFile())
+          .requireSuccess();
+
+      restartWith(namesake, old);
+      fireweed(putBack + desk.newFile()).requireSuccess();
+      assertThat(plane.kubectl("get", "secrets", "-o", "jsonpath={..data.word}"))
+          .isEqualTo("c2VzYW1l c2VzYW1l");
+    }
+  }
+}

@@ -1,0 +1,89 @@
+package io.fireweed.kubernetes.cipher;
+
+import io.fireweed.format.wire.Bytes;
+import io.fireweed.kubernetes.meta.Encryption;
+import io.fireweed.kubernetes.value.ObjectSyntax;
+import java.security.GeneralSecurityException;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.Stream;
+import javax.crypto.Cipher;
+import javax.crypto.spec.GCMParameterSpec;
+import javax.crypto.spec.IvParameterSpec;
+import javax.crypto.spec.SecretKeySpec;
+
+/// The providers of an encryption configuration whose keys stand in that file.
+///
+/// | provider | what follows `k8s:enc:PROVIDER:v1:KEY:` |
+/// |---|---|
+/// | `aescbc` | 16 bytes of IV, and AES-CBC with PKCS#7 padding |
+/// | `aesgcm` | 12 bytes of nonce, and AES-GCM that also authenticates the etcd key |
+/// | `secretbox` | a [SecretBox] |
+///
+/// Source: kube-apiserver 1.34.
+public enum Provider {
+  AESCBC,
+  AESGCM,
+  SECRETBOX;
+
+  private static final int IV_BYTES = 16;
+  private static final int NONCE_BYTES = 12;
+  private static final int TAG_BYTES = 16;
+
+  public static Optional<Provider> find(String word) {
+    return Stream.of(values()).filter(provider -> provider.word().equals(word)).findFirst();
+  }
+
+  private String word() {
+    return name().toLowerCase(Locale.ROOT);
+  }
+
+  /// {@return whether a key turns the value into an object} The object must parse, because one in
+  /// 256 wrong keys gives a valid padding under `aescbc`.
+  public boolean decrypts(EncryptedValue stored, String keyName, Bytes secret) {
+    Bytes head = Encryption.MAGIC.plus(Bytes.ofUtf8(word() + ":v1:" + keyName + ":"));
+    if (secret.isEmpty() || !stored.value().startsWith(head)) {
+      return false;
+    }
+    byte[] body = stored.value().slice(head.length(), stored.value().length()).toArray();
+    try {
+      Optional<byte[]> plain =
+          switch (this) {
+            case AESCBC -> openCbc(body, secret);
+            case AESGCM -> openGcm(body, secret, stored.key());
+            case SECRETBOX -> SecretBox.open(body, secret.toArray());
+          };
+      return plain.map(Bytes::of).filter(ObjectSyntax::isWhole).isPresent();
+    } catch (GeneralSecurityException wrongKey) {
+      return false;
+    }
+  }
+
+  private static Optional<byte[]> openCbc(byte[] body, Bytes secret)
+      throws GeneralSecurityException {
+    if (body.length <= IV_BYTES) {
+      return Optional.empty();
+    }
+    Cipher cipher = Cipher.getInstance("AES/CBC/PKCS5Padding");
+    cipher.init(Cipher.DECRYPT_MODE, aes(secret), new IvParameterSpec(body, 0, IV_BYTES));
+    return Optional.of(cipher.doFinal(body, IV_BYTES, body.length - IV_BYTES));
+  }
+
+  private static Optional<byte[]> openGcm(byte[] body, Bytes secret, Bytes etcdKey)
+      throws GeneralSecurityException {
+    if (body.length < NONCE_BYTES + TAG_BYTES) {
+      return Optional.empty();
+    }
+    Cipher cipher = Cipher.getInstance("AES/GCM/NoPadding");
+    cipher.init(
+        Cipher.DECRYPT_MODE,
+        aes(secret),
+        new GCMParameterSpec(TAG_BYTES * Byte.SIZE, body, 0, NONCE_BYTES));
+    cipher.updateAAD(etcdKey.toArray());
+    return Optional.of(cipher.doFinal(body, NONCE_BYTES, body.length - NONCE_BYTES));
+  }
+
+  private static SecretKeySpec aes(Bytes secret) {
+    return new SecretKeySpec(secret.toArray(), "AES");
+  }
+}

@@ -1,0 +1,103 @@
+package io.fireweed.kubernetes.revival;
+
+import io.fireweed.format.fault.Advice;
+import io.fireweed.format.schema.KeyValue;
+import io.fireweed.format.wire.Bytes;
+import io.fireweed.kubernetes.cipher.EncryptedValue;
+import io.fireweed.kubernetes.cipher.ValueSample;
+import io.fireweed.kubernetes.key.ObjectKey;
+import io.fireweed.kubernetes.meta.Encryption;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/// Looks for values whose encryption key is gone. One value that the API server cannot decrypt
+/// makes every list of its resource fail, and keeps a restarted API server from becoming ready.
+final class KeyHazards {
+  /// How many existing values with the same key's name are compared.
+  private static final int NAMESAKE_COUNT = 16;
+
+  private final Keyspace living;
+  private final PresentKeys present;
+  private final Map<Cipher, ValueSample> written = new LinkedHashMap<>();
+
+  /// @param key in words, such as `aesgcm key k1`
+  private record Cipher(Bytes resourcePrefix, String key) {}
+
+  KeyHazards(Keyspace living, PresentKeys present) {
+    this.living = living;
+    this.present = present;
+  }
+
+  void note(ObjectKey name, Bytes value) {
+    EncryptedValue.find(name.key(), value)
+        .ifPresent(
+            found ->
+                written
+                    .computeIfAbsent(
+                        new Cipher(name.resourcePrefix(), keyOf(found)), _ -> new ValueSample())
+                    .add(found));
+  }
+
+  List<Hazard> find() {
+    return written.entrySet().stream()
+        .flatMap(one -> find(one.getKey(), one.getValue().values()).stream())
+        .toList();
+  }
+
+  private static String keyOf(EncryptedValue value) {
+    return value.encryption().provider()
+        + " key "
+        + Encryption.findKmsKeyId(value.value()).map(id -> id + " of ").orElse("")
+        + value.encryption().keyName();
+  }
+
+  private Optional<Hazard> find(Cipher cipher, List<EncryptedValue> values) {
+    Existing existing = new Existing(cipher);
+    living.scan(cipher.resourcePrefix(), existing::add);
+    ObjectKey example = values.getFirst().findName().orElseThrow();
+    return switch (present.examine(values, existing.sample.values())) {
+      case PresentKeys.Answer.Readable() -> Optional.empty();
+      case PresentKeys.Answer.Unreadable(String evidence, Optional<Advice> remedy) ->
+          Optional.of(
+              new Hazard(
+                  Hazard.Weight.GRAVE,
+                  "%s; after this write, no %s could be listed"
+                      .formatted(evidence, example.resource()),
+                  remedy));
+      case PresentKeys.Answer.Unknown(Optional<Advice> remedy) ->
+          existing.namesakeCount > 0
+              ? Optional.empty()
+              : Optional.of(
+                  new Hazard(
+                      existing.isEmpty ? Hazard.Weight.WARNING : Hazard.Weight.GRAVE,
+                      "%s is encrypted with the %s, which none of the existing %s uses; if the API server no longer has that key, it cannot list them at all"
+                          .formatted(Hazards.told(example), cipher.key(), example.resource()),
+                      remedy));
+    };
+  }
+
+  /// What a resource holds now.
+  private static final class Existing {
+    private final Cipher cipher;
+    private final ValueSample sample = new ValueSample();
+    private boolean isEmpty = true;
+    private int namesakeCount;
+
+    Existing(Cipher cipher) {
+      this.cipher = cipher;
+    }
+
+    /// {@return whether more are wanted}
+    boolean add(KeyValue row) {
+      isEmpty = false;
+      Optional<EncryptedValue> value = EncryptedValue.find(row.key(), row.value());
+      value.ifPresent(sample::add);
+      if (value.map(KeyHazards::keyOf).equals(Optional.of(cipher.key()))) {
+        namesakeCount++;
+      }
+      return namesakeCount < NAMESAKE_COUNT;
+    }
+  }
+}

@@ -1,0 +1,25 @@
+package io.fireweed.kubernetes.revival;
+
+import io.fireweed.format.fault.Advice;
+import io.fireweed.kubernetes.cipher.EncryptedValue;
+import java.util.List;
+import java.util.Optional;
+
+/// Knows something about the keys that the API servers of a living cluster have.
+public interface PresentKeys {
+  PresentKeys UNKNOWN = (_, _) -> new Answer.Unknown(Optional.empty());
+
+  /// Whether the API servers can read some values.
+  sealed interface Answer {
+    record Readable() implements Answer {}
+
+    /// @param remedy how to get the key, if that is known
+    record Unreadable(String evidence, Optional<Advice> remedy) implements Answer {}
+
+    record Unknown(Optional<Advice> remedy) implements Answer {}
+  }
+
+  /// @param written a sample of what is to be written to one resource, under one key's name
+  /// @param living a sample of the encrypted values that this resource has now
+  Answer examine(List<EncryptedValue> written, List<EncryptedValue> living);
+}

@@ -1,0 +1,102 @@
+package io.fireweed.kubernetes.kubeadm;
+
+import static io.fireweed.fixtures.ApiServerKey.configuration;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fireweed.fixtures.ApiServerKey;
+import io.fireweed.format.wire.Bytes;
+import io.fireweed.kubernetes.cipher.EncryptedValue;
+import io.fireweed.kubernetes.cipher.Provider;
+import java.nio.charset.Charset;
+import java.nio.file.Path;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class EncryptionKeysTest {
+  private static final String SECRET = "/registry/secrets/default/a";
+
+  private static EncryptionKeys keys(String text) {
+    return EncryptionKeys.in(Bytes.ofUtf8(text), Path.of("keys.yaml"));
+  }
+
+  private static EncryptedValue stored(String key, Bytes value) {
+    return EncryptedValue.find(Bytes.ofUtf8(key), value).orElseThrow();
+  }
+
+  private static EncryptedValue encrypted(String key, ApiServerKey with) {
+    return stored(key, Bytes.of(with.encrypt(key)));
+  }
+
+  @Test
+  void noWrongKeyPassesForAescbcAlthoughSomeGiveAValidPadding() {
+    EncryptedValue value = encrypted(SECRET, new ApiServerKey("aescbc", "k1", 0));
+
+    assertThat(
+            IntStream.range(0, 2000)
+                .filter(
+                    seed ->
+                        Provider.AESCBC.decrypts(
+                            value, "k1", Bytes.of(new ApiServerKey("", "", seed).secret()))))
+        .containsExactly(0);
+  }
+
+  @Test
+  void aesgcmBindsAValueToItsEtcdKey() {
+    ApiServerKey key = new ApiServerKey("aesgcm", "k1", 1);
+    EncryptedValue value = encrypted(SECRET, key);
+
+    assertThat(keys(configuration(key)).canRead(value)).isTrue();
+    assertThat(keys(configuration(key)).canRead(stored(SECRET + "b", value.value()))).isFalse();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "secrets, /registry/secrets/a/b, true",
+    "configmaps, /registry/secrets/a/b, false",
+    "*.*, /registry/example.com/widgets/a/b, true",
+    "*., /registry/secrets/a/b, true",
+    "*., /registry/example.com/widgets/a/b, false",
+    "*.example.com, /registry/example.com/widgets/a/b, true",
+    "widgets.example.com, /registry/example.com/widgets/a/b, true",
+    "widgets.other.com, /registry/example.com/widgets/a/b, false",
+    "deployments.apps, /registry/deployments/a/b, true",
+    "services, /registry/services/specs/a/b, true"
+  })
+  void aKeyCountsOnlyForItsResources(String resource, String etcdKey, boolean isRead) {
+    ApiServerKey key = new ApiServerKey("aesgcm", "k1", 1);
+
+    assertThat(
+            keys(configuration(key).replace("[secrets]", "['" + resource + "']"))
+                .canRead(encrypted(etcdKey, key)))
+        .isEqualTo(isRead);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"UTF-8", "UTF-16"})
+  void aFileFromWindowsHasTheSameKeys(String charset) {
+    ApiServerKey key = new ApiServerKey("aescbc", "k1", 1);
+    byte[] file = configuration(key).replace("\n", "\r\n").getBytes(Charset.forName(charset));
+
+    assertThat(EncryptionKeys.in(Bytes.of(file), Path.of("k")).canRead(encrypted(SECRET, key)))
+        .isTrue();
+  }
+
+  @Test
+  void aKmsIsKnownOnlyByItsName() {
+    EncryptionKeys keys =
+        keys("resources: [{resources: [secrets], providers: [kms: {name: vault}, identity: {}]}]");
+
+    assertThat(keys.holdsSecrets()).isFalse();
+    assertThat(keys.canRead(stored(SECRET, Bytes.ofUtf8("k8s:enc:kms:v2:vault:x")))).isTrue();
+    assertThat(keys.canRead(stored(SECRET, Bytes.ofUtf8("k8s:enc:kms:v2:other:x")))).isFalse();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "providers: [", "providers: 1", "resources: [{providers: x}]"})
+  void otherFilesHaveNoKeys(String text) {
+    assertThat(keys(text).isEmpty()).isTrue();
+  }
+}

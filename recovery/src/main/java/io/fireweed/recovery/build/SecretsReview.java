@@ -1,0 +1,118 @@
+package io.fireweed.recovery.build;
+
+import io.fireweed.format.fault.Advice;
+import io.fireweed.format.fault.Code;
+import io.fireweed.format.fault.FailureText;
+import io.fireweed.format.fault.Fault;
+import io.fireweed.format.fault.Finding;
+import io.fireweed.format.fault.RefusedException;
+import io.fireweed.format.text.Printable;
+import io.fireweed.kubernetes.cipher.EncryptedValue;
+import io.fireweed.recovery.context.Node;
+import io.fireweed.recovery.machine.Machine;
+import io.fireweed.recovery.saved.Backups;
+import io.fireweed.restore.plan.Plan;
+import io.fireweed.restore.plan.Verdict;
+import io.fireweed.restore.secrets.KeyFile;
+import io.fireweed.restore.secrets.LocalKeys;
+import io.fireweed.restore.secrets.PointSecrets;
+import io.fireweed.restore.secrets.SavedKeys;
+import io.fireweed.restore.secrets.SecretsCheck;
+import io.fireweed.restore.secrets.SecretsReport;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.util.List;
+import java.util.Optional;
+
+/// Tries the saved keys, and those of this machine's API server, on the point that a recovery has
+/// restored. It runs when etcd is back, so no finding keeps etcd away.
+record SecretsReview(Node node, Backups backups, PlanDb planDb) {
+  /// What the keys have shown.
+  private record Trial(
+      SavedKeys saved,
+      SecretsReport report,
+      Optional<LocalKeys> local,
+      Optional<LocalKeys.Misfit> misfit) {
+    /// {@return the values whose key is neither saved nor on this machine}
+    List<EncryptedValue> lost() {
+      return report.keyless().stream()
+          .filter(value -> local.filter(here -> here.keys().canRead(value)).isEmpty())
+          .toList();
+    }
+  }
+
+  Optional<Finding> carryOut(Plan plan, Verdict verdict) throws IOException {
+    Optional<Trial> trial;
+    try {
+      trial = tryKeys(planDb.secrets(plan, verdict));
+    } catch (InterruptedIOException interrupted) {
+      throw interrupted;
+    } catch (Fault | IOException unread) {
+      node.waiter()
+          .warn(
+              Code.CHECK_SKIPPED,
+              "Kubernetes' Secrets, if there are any, were not checked: " + FailureText.of(unread));
+      return Optional.empty();
+    }
+    return trial.flatMap(this::judge);
+  }
+
+  private Optional<Trial> tryKeys(PointSecrets secrets) throws IOException {
+    if (secrets.sample().isEmpty()) {
+      return Optional.empty();
+    }
+    Machine machine = node.machine();
+    SavedKeys saved = SavedKeys.of(backups.catalog(), machine.cluster().apiServerKeys());
+    Optional<LocalKeys> local = LocalKeys.find(machine.findKubeadm(), machine.cluster().client());
+    return Optional.of(
+        new Trial(
+            saved,
+            SecretsCheck.ofSample(secrets, saved),
+            local,
+            local.isPresent() ? local.get().findMisfit(secrets, saved) : Optional.empty()));
+  }
+
+  private Optional<Finding> judge(Trial trial) {
+    trial.report().unchecked().forEach(text -> node.waiter().say("note: " + text));
+    if (!trial.lost().isEmpty()) {
+      return Optional.of(
+          new Finding(
+              Code.API_SERVER_KEY_MISSING,
+              "etcd runs, but "
+                  + trial.report().lack()
+                  + ", such as "
+                  + Printable.text(trial.lost().getFirst().key()),
+              "give each API server the file of --encryption-provider-config from wherever it has survived, and list that file under files:. If the API servers still have it, they can read the Secrets"));
+    }
+    trial.report().findLack().ifPresent(node.waiter()::warn);
+    if (trial.local().isEmpty()) {
+      trial.report().used().forEach(this::sayWhere);
+    }
+    return trial.misfit().flatMap(this::judge);
+  }
+
+  private Optional<Finding> judge(LocalKeys.Misfit misfit) {
+    Finding finding = new Finding(Code.CLIENTS_NEED_ATTENTION, misfit.statement(), misfit.remedy());
+    if (misfit.source().isEmpty()) {
+      node.waiter().warn(finding);
+      return Optional.empty();
+    }
+    if (node.machine().findKubeadm().isPresent()) {
+      throw new RefusedException(
+          finding.code(),
+          finding.message() + ". etcd runs, and the API server was not started",
+          finding.hint().and("; then run this command again"));
+    }
+    return Optional.of(finding.withHint(finding.hint().and("; then restart the API server")));
+  }
+
+  private void sayWhere(KeyFile file) {
+    node.waiter()
+        .say(
+            Advice.of(
+                    "note: the Secrets need a key in "
+                        + file.told()
+                        + ". If an API server has lost it, run on its machine: ")
+                .and(file.restoring()));
+  }
+}

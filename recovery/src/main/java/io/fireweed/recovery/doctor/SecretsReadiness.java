@@ -1,0 +1,99 @@
+package io.fireweed.recovery.doctor;
+
+import io.fireweed.archive.point.write.BuiltPoint;
+import io.fireweed.format.fault.Code;
+import io.fireweed.format.fault.Finding;
+import io.fireweed.recovery.doctor.Readiness.Item;
+import io.fireweed.recovery.doctor.Readiness.Part;
+import io.fireweed.recovery.doctor.Readiness.State;
+import io.fireweed.recovery.machine.Machine;
+import io.fireweed.recovery.saved.Backups;
+import io.fireweed.restore.secrets.KeyFile;
+import io.fireweed.restore.secrets.LocalKeys;
+import io.fireweed.restore.secrets.PointSecrets;
+import io.fireweed.restore.secrets.SavedKeys;
+import io.fireweed.restore.secrets.SecretsCheck;
+import io.fireweed.restore.secrets.SecretsReport;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/// Checks whether Kubernetes could decrypt the newest point after a recovery: with the saved keys,
+/// and with those of this machine's API server.
+final class SecretsReadiness {
+  private SecretsReadiness() {}
+
+  /// {@return nothing if the point has no encrypted values}
+  static List<Item> examine(Machine machine, Backups backups, BuiltPoint point) throws IOException {
+    PointSecrets secrets = PointSecrets.of(backups.scratch().disk(), point.file());
+    if (secrets.sample().isEmpty()) {
+      return List.of();
+    }
+    SavedKeys saved = SavedKeys.of(backups.catalog(), machine.cluster().apiServerKeys());
+    SecretsReport report = SecretsCheck.ofSample(secrets, saved);
+    Optional<LocalKeys> local = LocalKeys.find(machine.findKubeadm(), machine.cluster().client());
+    Optional<LocalKeys.Misfit> misfit =
+        local.isPresent() ? local.get().findMisfit(secrets, saved) : Optional.empty();
+    List<Item> items = new ArrayList<>();
+    report.findLack().ifPresent(lack -> items.add(failed(withOwnFile(lack, report, local))));
+    misfit.ifPresent(found -> items.add(ofMisfit(found)));
+    if (items.isEmpty() && report.decryptedCount() > 0) {
+      items.add(
+          report
+              .findOutdated()
+              .map(SecretsReadiness::ofOutdated)
+              .orElse(
+                  Item.ok(Part.KEYS, "the saved keys decrypt a sample of Kubernetes' Secrets")));
+    }
+    for (String unchecked : report.unchecked()) {
+      items.add(
+          saved.areElsewhere()
+              ? Item.ok(Part.KEYS, unchecked)
+              : Item.warning(
+                  Part.KEYS,
+                  new Finding(
+                      Code.CHECK_SKIPPED,
+                      unchecked,
+                      "make sure that those keys outlive the cluster, and then set cluster.api-server-keys: elsewhere")));
+    }
+    return items;
+  }
+
+  /// Names the file to save, if this machine has it.
+  private static Finding withOwnFile(
+      Finding lack, SecretsReport report, Optional<LocalKeys> local) {
+    return local
+        .filter(here -> report.keyless().stream().allMatch(here.keys()::canRead))
+        .flatMap(LocalKeys::file)
+        .map(file -> lack.withMessage(lack.message() + "; this machine has the key in " + file))
+        .orElse(lack);
+  }
+
+  /// A recovery stops for this only if the backups have the key.
+  private static Item ofMisfit(LocalKeys.Misfit misfit) {
+    Finding finding =
+        new Finding(
+            Code.CLIENTS_NEED_ATTENTION, "after a restart, " + misfit.statement(), misfit.remedy());
+    return misfit.source().isPresent() ? failed(finding) : Item.warning(Part.KEYS, finding);
+  }
+
+  private static Item ofOutdated(KeyFile file) {
+    return Item.warning(
+        Part.KEYS,
+        new Finding(
+            Code.API_SERVER_KEY_MISSING,
+            "some of Kubernetes' values need a key that is only in earlier files, which will expire: "
+                + file.told(),
+            file.adding()));
+  }
+
+  private static Item failed(Finding finding) {
+    return new Item(
+        Part.KEYS,
+        State.FAILED,
+        Optional.of(finding.code()),
+        finding.message(),
+        Optional.of(finding.hint()));
+  }
+}

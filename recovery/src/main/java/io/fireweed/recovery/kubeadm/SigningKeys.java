@@ -1,0 +1,94 @@
+package io.fireweed.recovery.kubeadm;
+
+import io.fireweed.archive.files.FileSet;
+import io.fireweed.archive.files.StoredSet;
+import io.fireweed.format.fault.Advice;
+import io.fireweed.format.fault.CorruptException;
+import io.fireweed.format.fault.RefusedException;
+import io.fireweed.format.text.ShellWord;
+import io.fireweed.format.wire.Bytes;
+import io.fireweed.kubernetes.kubeadm.Component;
+import io.fireweed.kubernetes.kubeadm.KubeadmFolder;
+import io.fireweed.kubernetes.kubeadm.StaticPod;
+import io.fireweed.restore.files.MachineFiles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/// Compares this machine's service-account key and client authority with those of a restored point.
+///
+/// @param saved the files of the machines in the point's history
+public record SigningKeys(KubeadmFolder folder, List<MachineFiles> saved, long revision) {
+  /// The files of one machine, and the command that brings one of them back.
+  private record Source(MachineFiles machine, StoredSet stored, FileSet set) {
+    Advice restoring(Path file) {
+      return Advice.toRun(
+          "fireweed files restore REPO@rev:%d %s --root / --overwrite --machine %s --history %s"
+              .formatted(
+                  stored.name().to(),
+                  ShellWord.of(file),
+                  ShellWord.of(machine.machine()),
+                  ShellWord.of(String.valueOf(Path.of(stored.history()).getFileName()))));
+    }
+  }
+
+  public SigningKeys {
+    saved = List.copyOf(saved);
+  }
+
+  /// {@return a warning for each that was replaced}
+  public List<Advice> check() throws IOException {
+    List<Advice> warnings = new ArrayList<>();
+    List<Source> sources = sources(warnings);
+    Optional<StaticPod> server = folder.find(Component.API_SERVER);
+    for (String flag : List.of("service-account-signing-key-file", "client-ca-file")) {
+      Optional<Path> own =
+          server.flatMap(pod -> folder.findPath(pod, flag)).filter(Files::isRegularFile);
+      if (own.isPresent()) {
+        findReplaced(own.get(), sources).ifPresent(warnings::add);
+      }
+    }
+    return warnings;
+  }
+
+  /// Those at the point first, then those that may have replaced them just before it.
+  private List<Source> sources(List<Advice> warnings) throws IOException {
+    List<Source> sources = new ArrayList<>();
+    for (boolean isNext : List.of(false, true)) {
+      for (MachineFiles machine : saved) {
+        Optional<StoredSet> stored =
+            isNext ? machine.findChangeAround(revision) : Optional.of(machine.at(revision));
+        try {
+          if (stored.isPresent()) {
+            sources.add(new Source(machine, stored.get(), machine.read(stored.get())));
+          }
+        } catch (CorruptException | RefusedException unread) {
+          warnings.add(
+              Advice.of(
+                  "this machine's keys were not compared with saved ones: " + unread.getMessage()));
+        }
+      }
+    }
+    return sources;
+  }
+
+  private static Optional<Advice> findReplaced(Path file, List<Source> sources) throws IOException {
+    Bytes now = Bytes.of(Files.readAllBytes(file));
+    List<Source> having =
+        sources.stream().filter(source -> source.set().find(file).isPresent()).toList();
+    return having.stream()
+            .anyMatch(source -> source.set().find(file).orElseThrow().content().equals(now))
+        ? Optional.empty()
+        : having.stream()
+            .findFirst()
+            .map(
+                source ->
+                    Advice.of(
+                            file
+                                + " is another than at that point, so tokens or certificates from then may be refused; to get it back: ")
+                        .and(source.restoring(file)));
+  }
+}

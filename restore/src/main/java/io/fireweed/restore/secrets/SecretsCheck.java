@@ -1,0 +1,102 @@
+package io.fireweed.restore.secrets;
+
+import io.fireweed.format.bbolt.ReadTx;
+import io.fireweed.kubernetes.cipher.EncryptedValue;
+import io.fireweed.kubernetes.cipher.ValueSample;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/// Decrypts the values of a restore point with the saved keys.
+public final class SecretsCheck {
+  private final SavedKeys saved;
+  private final Set<KeyFile> used = new LinkedHashSet<>();
+  private final ValueSample unread = new ValueSample();
+  private long decryptedCount;
+
+  private SecretsCheck(SavedKeys saved) {
+    this.saved = saved;
+  }
+
+  /// Tries every value that is alive in a db.
+  public static SecretsReport ofAll(ReadTx tx, SavedKeys saved) throws IOException {
+    SecretsCheck check = new SecretsCheck(saved);
+    try {
+      return check.report(EncryptedRows.forEach(tx, check::attempt));
+    } catch (UncheckedIOException ofStore) {
+      throw ofStore.getCause();
+    }
+  }
+
+  public static SecretsReport ofSample(PointSecrets point, SavedKeys saved) throws IOException {
+    SecretsCheck check = new SecretsCheck(saved);
+    try {
+      point.sample().forEach(check::attempt);
+      return check.report(point.hasKeysInside());
+    } catch (UncheckedIOException ofStore) {
+      throw ofStore.getCause();
+    }
+  }
+
+  private void attempt(EncryptedValue value) {
+    Optional<KeyFile> reader =
+        value.canBeTried() ? saved.findReader(List.of(value)) : Optional.empty();
+    if (reader.isPresent()) {
+      used.add(reader.get());
+      decryptedCount++;
+    } else {
+      unread.add(value);
+    }
+  }
+
+  private SecretsReport report(boolean hasKeysInside) {
+    Optional<String> common =
+        hasKeysInside
+            ? Optional.of("their keys are inside the db, as under k3s, RKE2 and OpenShift")
+            : saved.findExcuse();
+    Map<String, List<EncryptedValue>> unchecked = new LinkedHashMap<>();
+    List<EncryptedValue> keyless = new ArrayList<>();
+    for (EncryptedValue value : unread.values()) {
+      findOwnExcuse(value)
+          .or(() -> common)
+          .map(excuse -> unchecked.computeIfAbsent(excuse, _ -> new ArrayList<>()))
+          .orElse(keyless)
+          .add(value);
+    }
+    return new SecretsReport(
+        decryptedCount,
+        List.copyOf(used),
+        unchecked.entrySet().stream()
+            .map(
+                one ->
+                    "%s were not checked: %s"
+                        .formatted(SecretsReport.describe(one.getValue()), one.getKey()))
+            .toList(),
+        keyless,
+        keyless.isEmpty() ? "" : explain(keyless));
+  }
+
+  private static Optional<String> findOwnExcuse(EncryptedValue value) {
+    if (!value.canBeTried()) {
+      return Optional.of("only the API server's plugin can decrypt them");
+    }
+    return value.hasDefaultRoot()
+        ? Optional.empty()
+        : Optional.of("they lie outside /registry, as a tenant's do, and no saved key fits");
+  }
+
+  private String explain(List<EncryptedValue> keyless) {
+    return "no saved file has the key of "
+        + SecretsReport.describe(keyless)
+        + (keyless.stream().anyMatch(value -> saved.hasName(value.encryption()))
+            ? "; the saved key of that name does not decrypt them"
+            : "")
+        + saved.findFailure().map(why -> "; some saved files cannot be read: " + why).orElse("");
+  }
+}

@@ -1,0 +1,105 @@
+package io.fireweed.undo.putback;
+
+import io.fireweed.format.fault.Advice;
+import io.fireweed.kubernetes.cipher.EncryptedValue;
+import io.fireweed.kubernetes.kubeadm.EncryptionKeys;
+import io.fireweed.kubernetes.revival.PresentKeys;
+import io.fireweed.restore.secrets.KeyFile;
+import io.fireweed.restore.secrets.LocalKeys;
+import io.fireweed.restore.secrets.SavedKeys;
+import io.fireweed.restore.secrets.SecretsReport;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/// Finds out by decrypting whether the API servers have the key of values that are to be put back.
+///
+/// The best evidence is the configuration of this machine's API server. The next best is what the
+/// machines have saved last. Without either, the old key can still show that the existing values
+/// use another key of the same name.
+public final class KeyEvidence implements PresentKeys {
+  private final Supplier<Optional<LocalKeys>> local;
+  private final Supplier<SavedKeys> saved;
+  private final Instant now;
+
+  /// The suppliers are asked only if an encrypted value is to be written.
+  public KeyEvidence(Supplier<Optional<LocalKeys>> local, Supplier<SavedKeys> saved, Instant now) {
+    this.local = local;
+    this.saved = saved;
+    this.now = now;
+  }
+
+  @Override
+  public Answer examine(List<EncryptedValue> written, List<EncryptedValue> living) {
+    if (!written.getFirst().canBeTried()) {
+      return new Answer.Unknown(Optional.empty());
+    }
+    Optional<LocalKeys> here = local.get().filter(_ -> written.getFirst().hasDefaultRoot());
+    if (here.isPresent()) {
+      List<EncryptedValue> unread = unreadBy(here.get().keys(), written);
+      return unread.isEmpty()
+          ? new Answer.Readable()
+          : new Answer.Unreadable(here.get().whyNot(unread), findRemedy(unread));
+    }
+    return findBySavedFiles(written, living)
+        .or(() -> findByOldKey(written, living))
+        .orElseGet(() -> new Answer.Unknown(findRemedy(written)));
+  }
+
+  /// A file that cannot read the existing values is outdated, or is another API server's. A machine
+  /// may also have saved a copy beside the real file, so all its files must agree.
+  private Optional<Answer> findBySavedFiles(
+      List<EncryptedValue> written, List<EncryptedValue> living) {
+    List<KeyFile> files =
+        saved.get().present(now).stream()
+            .filter(_ -> written.getFirst().hasDefaultRoot() || !living.isEmpty())
+            .filter(file -> unreadBy(file.keys(), living).isEmpty())
+            .toList();
+    List<KeyFile> unfit =
+        files.stream().filter(file -> !unreadBy(file.keys(), written).isEmpty()).toList();
+    if (!files.isEmpty() && unfit.isEmpty()) {
+      return Optional.of(new Answer.Readable());
+    }
+    return unfit.stream()
+        .filter(
+            file ->
+                files.stream()
+                    .filter(other -> other.set().equals(file.set()))
+                    .allMatch(unfit::contains))
+        .findFirst()
+        .map(
+            file -> {
+              List<EncryptedValue> unread = unreadBy(file.keys(), written);
+              return new Answer.Unreadable(
+                  "the present keys cannot decrypt %s: see %s"
+                      .formatted(SecretsReport.describe(unread), file.told()),
+                  findRemedy(unread));
+            });
+  }
+
+  private Optional<Answer> findByOldKey(List<EncryptedValue> written, List<EncryptedValue> living) {
+    List<EncryptedValue> namesakes =
+        living.stream()
+            .filter(value -> value.encryption().equals(written.getFirst().encryption()))
+            .toList();
+    return saved
+        .get()
+        .findReader(written.subList(0, 1))
+        .filter(old -> !namesakes.isEmpty() && namesakes.stream().noneMatch(old.keys()::canRead))
+        .map(
+            old ->
+                new Answer.Unreadable(
+                    SecretsReport.describe(written)
+                        + " need an older key of that name than the existing ones",
+                    Optional.of(old.adding())));
+  }
+
+  private Optional<Advice> findRemedy(List<EncryptedValue> unread) {
+    return saved.get().findReader(unread.subList(0, 1)).map(KeyFile::adding);
+  }
+
+  private static List<EncryptedValue> unreadBy(EncryptionKeys keys, List<EncryptedValue> values) {
+    return values.stream().filter(value -> !keys.canRead(value)).toList();
+  }
+}
