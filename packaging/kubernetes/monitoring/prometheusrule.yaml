@@ -88,6 +88,13 @@ spec:
           annotations:
             summary: "The agent on {{ $labels.instance }} cannot use all of its configuration"
             description: "After a change, it goes on with the old settings until its next start. fireweed status says more, and gives the next command."
+        - alert: FireweedCertificateExpiring
+          expr: max by (cluster, instance) (fireweed_etcd_warning{kind="certificate"}) == 1
+          for: 5m
+          labels: {severity: warning}
+          annotations:
+            summary: "A certificate of {{ $labels.cluster }} on {{ $labels.instance }} expires soon, or cannot be used"
+            description: "fireweed status on that machine names the file. Open connections go on, but a restart or a recovery would fail."
 
     # Every agent of a cluster sees these, so each alerts once.
     - name: fireweed-cluster

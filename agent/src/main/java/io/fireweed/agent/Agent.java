@@ -27,6 +27,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -39,6 +40,7 @@ import java.util.function.Supplier;
 /// The service: backs up every configured cluster all the time, and says when it does not.
 public final class Agent {
   private static final Duration MAIL = Duration.ofMillis(250);
+  private static final Duration LONGEST_CERTIFICATE_PAUSE = Duration.ofMinutes(1);
   private static final int MAILS_A_SECOND = 4;
 
   private final Host host;
@@ -47,6 +49,8 @@ public final class Agent {
   private final Metrics metrics;
   private final PageProcess page;
   private final Optional<CopyLoops> copy;
+  private final Worker certificates =
+      new Worker("certificates", this::lookAtCertificates, () -> {});
   private final AtomicBoolean mustReload = new AtomicBoolean();
   private final CountDownLatch stopping = new CountDownLatch(1);
   private final AtomicBoolean mustBackUp = new AtomicBoolean();
@@ -114,7 +118,9 @@ public final class Agent {
     this.setup = new Setup(settings);
     this.notifier =
         new Notifier(host.machine(), () -> setup.settings(), text -> host.log().accept("", text));
-    this.metrics = new Metrics(() -> fleet().coverages(), notifier, host.clock());
+    this.metrics =
+        new Metrics(
+            () -> fleet().coverages(), () -> fleet().certificateEnds(), notifier, host.clock());
     this.page = new PageProcess(file, () -> setup, host);
     this.copy =
         settings
@@ -152,6 +158,7 @@ public final class Agent {
         }
         clusters().forEach(ServedCluster::start);
         copy.ifPresent(CopyLoops::start);
+        certificates.start();
         host.log()
             .accept(
                 "",
@@ -167,6 +174,7 @@ public final class Agent {
       } finally {
         supervisor.stopping();
         fleet().stop();
+        certificates.stop();
         page.stop();
         port.ifPresent(ListeningPorts::close);
       }
@@ -265,6 +273,12 @@ public final class Agent {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
+  }
+
+  /// It has a thread of its own, because a file may be on a disk that hangs.
+  private Duration lookAtCertificates() {
+    clusters().forEach(ServedCluster::lookAtCertificates);
+    return Collections.min(List.of(setup.settings().schedule().every(), LONGEST_CERTIFICATE_PAUSE));
   }
 
   private void followFolder() {

@@ -8,7 +8,9 @@ import io.fireweed.settings.ClusterFolder;
 import io.fireweed.settings.ConfiguredClusters;
 import io.fireweed.settings.Settings;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -16,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /// The clusters of an agent, which come and go with the files of its [ClusterFolder].
 ///
@@ -82,6 +85,12 @@ final class Fleet {
 
   List<Coverage> coverages() {
     return all().stream().flatMap(cluster -> cluster.coverages().stream()).toList();
+  }
+
+  /// {@return for each cluster, when its certificate files stop being valid}
+  Map<String, Map<Path, Instant>> certificateEnds() {
+    return all().stream()
+        .collect(Collectors.toMap(ServedCluster::name, ServedCluster::certificateEnds));
   }
 
   /// {@return an alarm for all clusters, while their folder cannot be read}

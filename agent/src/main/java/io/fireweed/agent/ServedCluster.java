@@ -13,10 +13,12 @@ import io.fireweed.format.fault.Finding;
 import io.fireweed.recovery.backup.ThisMachine;
 import io.fireweed.settings.Settings;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.function.Supplier;
@@ -25,7 +27,8 @@ import java.util.stream.Stream;
 /// One cluster of an agent: its settings, its loops for each repository, and its alarms. It has no
 /// loops until it has usable settings.
 ///
-/// Only the agent's main thread changes it. Any thread may ask for its [#coverages].
+/// Only the agent's main thread changes it. Any thread may ask for its [#coverages], and one
+/// more thread calls [#lookAtCertificates].
 final class ServedCluster {
   /// After its loops could not be opened, which can keep the main thread waiting for a lock.
   private static final Duration OPENING_PAUSE = Duration.ofSeconds(30);
@@ -33,6 +36,7 @@ final class ServedCluster {
   private final String name;
   private final Surroundings around;
   private final List<AlarmWatch> alarmWatches;
+  private final CertificateWatch certificates;
   private volatile Optional<ClusterSetup> setup = Optional.empty();
   private volatile List<ClusterLoops> loops = List.of();
   private volatile Optional<MaintenanceLoop> maintenance = Optional.empty();
@@ -66,6 +70,7 @@ final class ServedCluster {
   ServedCluster(String name, Surroundings around) {
     this.name = name;
     this.around = around;
+    this.certificates = new CertificateWatch(text -> log(around.destinations().getFirst(), text));
     this.alarmWatches = around.destinations().stream().map(_ -> new AlarmWatch()).toList();
   }
 
@@ -207,6 +212,22 @@ final class ServedCluster {
     maintenance.ifPresent(MaintenanceLoop::wake);
   }
 
+  /// An agent that makes no backups uses no certificates, and need not be beside a member.
+  void lookAtCertificates() {
+    setup
+        .filter(present -> present.shared().captures())
+        .ifPresent(
+            present ->
+                certificates.look(
+                    present.shared().settings().forCluster(name),
+                    present.cluster(),
+                    around.host().clock().instant()));
+  }
+
+  Map<Path, Instant> certificateEnds() {
+    return certificates.ends();
+  }
+
   void answerMail() {
     loops.forEach(one -> one.answerMail(() -> coverage(one)));
   }
@@ -246,7 +267,11 @@ final class ServedCluster {
     long listedNanos = one.listedNanos();
     return maintenance
         .orElseThrow()
-        .into(around.overlay().over(withCurrentWarnings(one), listedNanos).with(fileAlarms));
+        .into(
+            around
+                .overlay()
+                .over(certificates.into(withCurrentWarnings(one)), listedNanos)
+                .with(fileAlarms));
   }
 
   /// A repository that gets no backups has outdated warnings, so those of the other one count.

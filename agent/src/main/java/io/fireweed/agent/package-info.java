@@ -12,6 +12,7 @@
 /// | [DrillLoop] | runs a drill when one is due; [WatchedDrills] do so in a folder of snapshots |
 /// | [StandbyLoop] | keeps the standby up to date |
 /// | [MaintenanceLoop], one for each cluster | compacts, defragments and disarms NOSPACE |
+/// | one thread for all clusters | has each [CertificateWatch] look at its files |
 ///
 /// Once a second, `agent.status` turns what the loops know into a status with alarms, such as
 /// `behind`. The agent hands that status to `agent.monitor`.

@@ -20,6 +20,7 @@ import io.fireweed.net.port.ListeningPorts;
 import io.fireweed.net.port.PortOptions;
 import io.fireweed.net.port.WebRules;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -38,6 +39,7 @@ public final class Metrics {
 
   private final MetricRegistry registry = MetricRegistry.unlimited();
   private final Supplier<List<Coverage>> source;
+  private final Supplier<Map<String, Map<Path, Instant>>> certificateEnds;
   private final InstantSource clock;
 
   /// By cluster and repository.
@@ -73,6 +75,12 @@ public final class Metrics {
           "cluster",
           "kind",
           "repository");
+  private final MetricFamily<Gauge> expiries =
+      registry.gauges(
+          PREFIX + "certificate_expiry_timestamp_seconds",
+          "When a certificate that is used on this machine stops being valid.",
+          "cluster",
+          "file");
   private final MetricFamily<Counter> bursts =
       registry.counters(
           PREFIX + "delete_bursts_total",
@@ -81,7 +89,13 @@ public final class Metrics {
           "repository");
 
   /// @param source must answer at once
-  public Metrics(Supplier<List<Coverage>> source, Notifier notifier, InstantSource clock) {
+  /// @param certificateEnds by cluster and file; it must answer at once too
+  public Metrics(
+      Supplier<List<Coverage>> source,
+      Supplier<Map<String, Map<Path, Instant>>> certificateEnds,
+      Notifier notifier,
+      InstantSource clock) {
+    this.certificateEnds = certificateEnds;
     this.source = source;
     this.clock = clock;
     ofCapture(
@@ -181,9 +195,10 @@ public final class Metrics {
   }
 
   private void fill() {
-    Stream.concat(plain.keySet().stream(), Stream.of(revisions, ages, alarms, warnings))
+    Stream.concat(plain.keySet().stream(), Stream.of(revisions, ages, alarms, warnings, expiries))
         .forEach(MetricFamily::clear);
     bursts.clear();
+    certificateEnds.get().forEach(this::fillExpiries);
     for (Coverage coverage : source.get()) {
       String cluster = coverage.cluster();
       String repository = coverage.repository();
@@ -220,6 +235,11 @@ public final class Metrics {
           .with(cluster, repository)
           .add(burstCounts.getOrDefault(List.of(cluster, repository), 0L));
     }
+  }
+
+  private void fillExpiries(String cluster, Map<Path, Instant> ends) {
+    ends.forEach(
+        (file, end) -> expiries.with(cluster, file.toString()).set((double) end.getEpochSecond()));
   }
 
   private double age(Instant time) {

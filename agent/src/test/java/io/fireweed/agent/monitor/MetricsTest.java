@@ -16,6 +16,7 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 
@@ -33,7 +34,7 @@ class MetricsTest {
             .with(List.of(new AgentAlarm(AgentAlarm.Kind.BEHIND, "", ""))));
     try (Notifier notifier = new Notifier("machine", () -> null, _ -> {});
         ListeningPorts _ =
-            new Metrics(() -> clusters, notifier, InstantSource.system()).serve(address)) {
+            new Metrics(() -> clusters, Map::of, notifier, InstantSource.system()).serve(address)) {
       assertThat(get("/metrics").lines())
           .contains("fireweed_alarm{cluster=\"last\",kind=\"behind\",repository=\"repo\"} 1");
       assertThat(get("/healthz")).startsWith("503 last repo behind");

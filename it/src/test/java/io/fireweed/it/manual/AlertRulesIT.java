@@ -74,6 +74,8 @@ class AlertRulesIT {
             "QuotaForecast",
             "copy_expiry",
             "CopyLargeExpiry",
+            "certificate",
+            "CertificateExpiring",
             "maintenance",
             "MaintenanceBlocked")
         .forEach(

@@ -96,7 +96,12 @@ public final class LocalApiServer {
 
   /// {@return the file of `--encryption-provider-config`}
   public Optional<Path> findEncryptionConfiguration() {
-    return named(ENCRYPTION).reduce((_, later) -> later).flatMap(this::findOnMachine);
+    return findFile(ENCRYPTION);
+  }
+
+  /// {@return the file that a flag names}
+  public Optional<Path> findFile(String flag) {
+    return named(flag).reduce((_, later) -> later).flatMap(this::findOnMachine);
   }
 
   /// {@return `/proc/PID`, unless a static pod's manifest says how the server is started}

@@ -1,7 +1,8 @@
-/// Decides whether starting, joining or recovering a member would lose writes.
+/// Decides whether starting, joining or recovering a member would lose writes, or must fail.
 ///
 /// | question | decided by |
 /// |---|---|
+/// | Would this machine's commands and certificates bring its member back? | [MachinePreflight] |
 /// | Is a running cluster the cluster that this machine should belong to? | [ClusterCheck] |
 /// | Was the cluster rolled back during a gap in the backups? | [GapComparison] |
 /// | What is the advice if a recovery finds the cluster running? | [ServingCluster] |

@@ -6,6 +6,7 @@ import io.fireweed.format.fault.Finding;
 import io.fireweed.recovery.directory.Directories;
 import io.fireweed.recovery.machine.Machine;
 import io.fireweed.recovery.machine.Waiter;
+import io.fireweed.recovery.process.EtcdFlags;
 import io.fireweed.recovery.process.EtcdUser;
 import io.fireweed.recovery.process.RunningMember;
 import java.io.IOException;
@@ -42,6 +43,11 @@ public interface MemberProcess {
 
   /// {@return the quota with which the member would start, if its settings certainly show it}
   default Optional<Long> findQuotaBytes() throws IOException {
+    return Optional.empty();
+  }
+
+  /// {@return the flags with which a unit will start etcd, if they and their paths are certain}
+  default Optional<EtcdFlags> findUnitFlags() throws IOException {
     return Optional.empty();
   }
 

@@ -161,6 +161,15 @@ final class ShellProcess implements MemberProcess {
   }
 
   @Override
+  public Optional<EtcdFlags> findUnitFlags() throws IOException {
+    return startsOneUnit()
+        ? Optional.of(units().getFirst())
+            .filter(StartedUnit::areFlagsCertain)
+            .map(StartedUnit::flags)
+        : Optional.empty();
+  }
+
+  @Override
   public List<MemberDir> configuredDirectories() throws IOException {
     return settings().values().stream().flatMap(flags -> flags.findPlace().stream()).toList();
   }

@@ -40,7 +40,7 @@ record StartedUnit(String name, String shown, EtcdFlags flags) {
     return areFlagsCertain() ? LocalQuota.findIn(flags) : Optional.empty();
   }
 
-  private boolean areFlagsCertain() {
+  boolean areFlagsCertain() {
     return runsEtcdItself()
         && UnitSettings.isComplete(shown)
         && OTHER_PATHS.stream().noneMatch(setting -> find(setting).isPresent());

@@ -41,7 +41,10 @@ public final class FleetReadiness {
               "ignored, because the name is not NAME.yaml: "
                   + ListText.of(ignored.stream().map(Path::getFileName).toList())));
     }
-    clusters.broken().forEach(file -> items.add(failed(file.mistake())));
+    clusters
+        .broken()
+        .forEach(
+            file -> items.add(Readiness.Item.failure(Readiness.Part.SETTINGS, file.mistake())));
     items.addAll(examineOwnCluster(settings));
     Set<String> saved = Set.copyOf(catalog.clusters());
     List<String> unsaved = clusters.names().stream().filter(name -> !saved.contains(name)).toList();
@@ -68,15 +71,8 @@ public final class FleetReadiness {
   }
 
   private static List<Readiness.Item> examineOwnCluster(Settings settings) {
-    return OwnClusterCheck.flaws(settings).stream().map(flaw -> failed(flaw)).toList();
-  }
-
-  private static Readiness.Item failed(Finding flaw) {
-    return new Readiness.Item(
-        Readiness.Part.SETTINGS,
-        Readiness.State.FAILED,
-        Optional.of(flaw.code()),
-        flaw.message(),
-        Optional.of(flaw.hint()));
+    return OwnClusterCheck.flaws(settings).stream()
+        .map(flaw -> Readiness.Item.failure(Readiness.Part.SETTINGS, flaw))
+        .toList();
   }
 }

@@ -35,6 +35,7 @@ import io.fireweed.format.schema.ClusterId;
 import io.fireweed.host.Progress;
 import io.fireweed.kubernetes.kubeadm.Component;
 import io.fireweed.kubernetes.kubeadm.KubeadmFolder;
+import io.fireweed.recovery.certificates.SavedCertificates;
 import io.fireweed.recovery.check.ClusterCheck;
 import io.fireweed.recovery.context.NodeOptions;
 import io.fireweed.recovery.directory.DiskDirectories;
@@ -141,6 +142,15 @@ public final class Readiness {
           finding.message(),
           Optional.of(finding.hint()));
     }
+
+    public static Item failure(Part part, Finding finding) {
+      return new Item(
+          part,
+          State.FAILED,
+          Optional.of(finding.code()),
+          finding.message(),
+          Optional.of(finding.hint()));
+    }
   }
 
   /// Writes, reads, lists and deletes a small object.
@@ -189,6 +199,13 @@ public final class Readiness {
     Optional<Catalog> catalog = read.stream().findFirst();
     List<Peer> voters = new ArrayList<>();
     attempt(Part.CLUSTER, () -> voters.addAll(examineCluster(catalog, history)));
+    attempt(
+        Part.SETTINGS,
+        () ->
+            new StartReadiness(machine, voters)
+                .examine(
+                    catalog.map(all -> new SavedCertificates(machine, all, history)), scratch, now)
+                .forEach(this::addUnlessListed));
     if (catalog.isPresent()) {
       if (Peer.names(voters).contains(machine.name())
           && items.stream()
@@ -463,6 +480,12 @@ public final class Readiness {
               Waiter.collecting(this::warnUnlessListed),
               clock)
           .requireContained();
+    }
+  }
+
+  private void addUnlessListed(Item item) {
+    if (items.stream().noneMatch(listed -> listed.message().equals(item.message()))) {
+      items.add(item);
     }
   }
 

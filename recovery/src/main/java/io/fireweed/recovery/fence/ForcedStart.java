@@ -16,18 +16,25 @@ public final class ForcedStart {
   private ForcedStart() {}
 
   public static void requireNotSet(MemberProcess process) throws IOException {
-    Optional<String> settings = process.findForceFlag();
-    if (settings.isPresent()) {
-      throw new Finding(
-              Code.WRONG_SETTING,
-              "cannot start the member: --force-new-cluster in "
-                  + settings.get()
-                  + " would remove the other members",
-              Advice.of(
-                      "take the flag out, and run the command again. If the quorum is lost, then on each machine: ")
-                  .runAnywhere("fireweed node recover"))
-          .refusal();
+    Optional<Finding> flaw = findSet(process);
+    if (flaw.isPresent()) {
+      throw flaw.get().refusal();
     }
+  }
+
+  public static Optional<Finding> findSet(MemberProcess process) throws IOException {
+    return process
+        .findForceFlag()
+        .map(
+            settings ->
+                new Finding(
+                    Code.WRONG_SETTING,
+                    "cannot start the member: --force-new-cluster in "
+                        + settings
+                        + " would remove the other members",
+                    Advice.of(
+                            "take the flag out, and run the command again. If the quorum is lost, then on each machine: ")
+                        .runAnywhere("fireweed node recover")));
   }
 
   /// @param agreement of the member that was started

@@ -1,6 +1,5 @@
 package io.fireweed.recovery.kubeadm;
 
-import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.text.ShellWord;
@@ -16,8 +15,6 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
-import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -27,29 +24,10 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Holds the certificates of a control plane against the day, and against a new address.
+/// Compares the certificates of a control plane with a new address.
 public record Certificates(KubeadmFolder folder) {
   /// One that a program shows to its callers.
   private record Served(Path certificate, Path key) {}
-
-  /// Refuses those of etcd and its client that have expired: no member would hear another.
-  public void requireValid(Instant now) throws IOException {
-    List<Path> expired = new ArrayList<>();
-    for (Served served : served()) {
-      if (read(served.certificate()).getNotAfter().toInstant().isBefore(now)) {
-        expired.add(served.certificate());
-      }
-    }
-    if (!expired.isEmpty()) {
-      throw new RefusedException(
-          Code.CERTIFICATE_UNUSABLE,
-          "the control plane cannot start, because these certificates expired before "
-              + now.truncatedTo(ChronoUnit.SECONDS)
-              + ": "
-              + expired.stream().map(Path::toString).collect(Collectors.joining(", ")),
-          "if this machine's clock is right, run: kubeadm certs renew all; then this command again");
-    }
-  }
 
   /// Refuses manifests and certificates that are not for the address which a plan gives this
   /// member.
@@ -147,11 +125,7 @@ public record Certificates(KubeadmFolder folder) {
           "the certificate "
               + file
               + (unread instanceof NoSuchFileException ? " is missing" : " is damaged"),
-          Advice.of("issue it with kubeadm init phase certs, or get it back: ")
-              .run(
-                  "fireweed files restore REPO@latest "
-                      + ShellWord.of(file)
-                      + " --root / --overwrite"));
+          "issue it again with kubeadm init phase certs, or put a good copy there");
     }
   }
 

@@ -7,6 +7,7 @@ import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Finding;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.text.ShellWord;
+import io.fireweed.recovery.certificates.PeerHandshakes;
 import io.fireweed.recovery.check.ClusterCheck;
 import io.fireweed.recovery.check.JoinCheck;
 import io.fireweed.recovery.context.Node;
@@ -59,8 +60,17 @@ record JoinCommand(Node node) {
     IdentityCheck check = new IdentityCheck(node);
     check.requireOwn(own, members);
     check.requireDirectories(own);
+    PeerHandshakes handshakes =
+        new PeerHandshakes(
+            node.machine(),
+            node.process(),
+            node.waiter(),
+            Stream.concat(members.stream(), Stream.of(own))
+                .flatMap(one -> one.peerUrls().stream())
+                .toList());
     return Optional.of(
-        new BuildPhase(node, node.waiter()::pause)
+        new BuildPhase(
+                node, (code, what) -> node.waiter().pause(code, handshakes.explain(code, what)))
             .joinWithoutPlan(
                 serving.orElseThrow().clusterId(),
                 listed,

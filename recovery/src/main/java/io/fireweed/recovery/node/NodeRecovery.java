@@ -12,8 +12,10 @@ import io.fireweed.format.fault.Finding;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.text.RawWords;
 import io.fireweed.format.wal.WalMetadata;
+import io.fireweed.recovery.certificates.PeerHandshakes;
 import io.fireweed.recovery.check.CloneBackups;
 import io.fireweed.recovery.check.ForgottenPlan;
+import io.fireweed.recovery.check.MachinePreflight;
 import io.fireweed.recovery.check.ServingCluster;
 import io.fireweed.recovery.check.StartCheck;
 import io.fireweed.recovery.context.Node;
@@ -21,7 +23,6 @@ import io.fireweed.recovery.context.NodeOptions;
 import io.fireweed.recovery.directory.Directories;
 import io.fireweed.recovery.directory.DiskDirectories;
 import io.fireweed.recovery.evidence.SuccessorSearch;
-import io.fireweed.recovery.fence.ForcedStart;
 import io.fireweed.recovery.fence.OldQuorum;
 import io.fireweed.recovery.fence.PossibleMembers;
 import io.fireweed.recovery.kubeadm.Certificates;
@@ -134,12 +135,11 @@ public final class NodeRecovery {
   }
 
   private RecoveryOutcome joinOrRecover() throws IOException {
-    if (machine.findKubeadm().isPresent()) {
-      new Certificates(machine.findKubeadm().get()).requireValid(node.now());
-    }
-    new IdentityCheck(node).requireRestartable();
+    MachinePreflight preflight = MachinePreflight.of(node);
+    preflight.requireStartable(node.waiter());
+    new IdentityCheck(node).requireReleaseOfRunningMember();
     if (options.verb() == NodeOptions.Verb.JOIN) {
-      ForcedStart.requireNotSet(node.process());
+      preflight.requireFitForPeers();
     } else if (options.directory() != NodeOptions.Directory.IGNORE) {
       new StartCheck(node).claimExtract();
     }
@@ -284,15 +284,15 @@ public final class NodeRecovery {
         ReportPhase.requireNameInPlan(node, view);
       }
       options.decisions().requireFit(opening, first.names());
-      requireNotForced(opening);
+      requireFitForPeers(opening);
       new OldQuorum(node, probe, new ServingCluster(node)).requireNotAlive(opening.oldVoters());
       new MovedMember(node).requireHere(opening);
     }
   }
 
-  private void requireNotForced(Opening opening) throws IOException {
+  private void requireFitForPeers(Opening opening) throws IOException {
     if (opening.members().size() > 1 && opening.findMember(machine.name()).isPresent()) {
-      ForcedStart.requireNotSet(node.process());
+      MachinePreflight.of(node).requireFitForPeers();
     }
   }
 
@@ -359,7 +359,7 @@ public final class NodeRecovery {
     requireHistory(plan.opening());
     new ForgottenPlan(node, plan).requireNone();
     requireCertificates(plan.opening());
-    requireNotForced(plan.opening());
+    requireFitForPeers(plan.opening());
     Keys keys = node.backups().repository().keys();
     if (keys.hasLinkKey() && !keys.hasRecipient()) {
       throw new RefusedException(NO_RECIPIENTS);
@@ -376,10 +376,16 @@ public final class NodeRecovery {
         .findUnguarded()
         .ifPresent(text -> node.waiter().warn(Code.OLD_CLUSTER_NOT_GUARDED, text));
     PlanRole role = new ReportPhase(node, plan).carryOut();
+    PeerHandshakes handshakes =
+        new PeerHandshakes(
+            machine,
+            node.process(),
+            node.waiter(),
+            plan.opening().members().stream().flatMap(one -> one.peerUrls().stream()).toList());
     return new BuildPhase(
             node,
             (code, what) -> {
-              node.waiter().pause(code, what);
+              node.waiter().pause(code, handshakes.explain(code, what));
               node.refresh(plan);
             })
         .followPlan(plan, role.name());

@@ -40,12 +40,8 @@ public record IdentityCheck(Node node) {
           .and("; then join a cluster that runs, or write a plan with the new address: ")
           .run("fireweed recover REPO --members members.yaml");
 
-  /// Refuses settings with which its member would not come up again.
-  public void requireRestartable() throws IOException {
-    Optional<Finding> flaw = node.process().findFlaw();
-    if (flaw.isPresent()) {
-      throw flaw.get().refusal();
-    }
+  /// Refuses a `member.release` that is not the release of the running member.
+  public void requireReleaseOfRunningMember() throws IOException {
     if (node.machine().member().release().isPresent()
         && node.machine().findKubeadm().isEmpty()
         && node.directories().isInUse()) {

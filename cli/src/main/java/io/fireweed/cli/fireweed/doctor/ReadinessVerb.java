@@ -43,7 +43,8 @@ public final class ReadinessVerb {
       """
       Without DIR, it checks whether a recovery would work now. It compares the configuration with
       the running member, tests the storage, and builds the newest restore point. It also checks the
-      free disk space, the guard, and the alarms of the other machines. It never starts or stops etcd.
+      certificates, the free disk space, the guard, and the alarms of the other machines. It never
+      starts or stops etcd.
       It also estimates the repository's growth and the requests in a month, with their price.
       For encrypted backups, give --identity.
 

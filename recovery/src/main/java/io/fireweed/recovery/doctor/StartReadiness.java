@@ -1,0 +1,86 @@
+package io.fireweed.recovery.doctor;
+
+import io.fireweed.archive.point.replay.Scratch;
+import io.fireweed.format.disk.Disk;
+import io.fireweed.format.disk.LocalDisk;
+import io.fireweed.recovery.certificates.CertificateUse;
+import io.fireweed.recovery.certificates.SavedCertificates;
+import io.fireweed.recovery.certificates.UsedCertificates;
+import io.fireweed.recovery.check.MachinePreflight;
+import io.fireweed.recovery.control.MemberProcess;
+import io.fireweed.recovery.directory.DiskDirectories;
+import io.fireweed.recovery.doctor.Readiness.Item;
+import io.fireweed.recovery.doctor.Readiness.Part;
+import io.fireweed.recovery.machine.Machine;
+import io.fireweed.recovery.machine.Waiter;
+import io.fireweed.restore.plan.Peer;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/// Runs the [MachinePreflight] of a recovery for `doctor`.
+///
+/// @param voters none if the cluster did not answer
+record StartReadiness(Machine machine, List<Peer> voters) {
+  List<Item> examine(Optional<SavedCertificates> saved, Scratch scratch, Instant now)
+      throws IOException {
+    List<Item> items = new ArrayList<>();
+    MachinePreflight preflight =
+        MachinePreflight.run(
+            machine,
+            process(scratch, Waiter.collecting(one -> items.add(Item.warning(Part.SETTINGS, one)))),
+            UsedCertificates.besideMember(machine.cluster(), machine.member().kubeadm()),
+            saved,
+            now);
+    for (MachinePreflight.Flaw flaw : preflight.flaws()) {
+      boolean hasFailed =
+          switch (flaw.effect()) {
+            case STOPS_RECOVERY, HARMS_CLIENTS -> true;
+            case STOPS_RECOVERY_WITH_PEERS -> voters.size() != 1;
+            case NONE_YET -> false;
+          };
+      items.add(
+          hasFailed
+              ? Item.failure(Part.SETTINGS, flaw.finding())
+              : Item.warning(Part.SETTINGS, flaw.finding()));
+    }
+    if (voters.isEmpty()) {
+      // A line that says "ok" would hide that the other settings were not checked.
+      return items;
+    }
+    preflight
+        .certificates()
+        .findSummary()
+        .ifPresent(text -> items.add(Item.ok(Part.SETTINGS, text)));
+    if (!preflight.certificates().covers(CertificateUse.Role.ETCD_TO_PEERS) && hasPeerTls()) {
+      items.add(
+          Item.ok(
+              Part.SETTINGS,
+              "the peer certificate was not checked: no flag of etcd that can be read here names one"));
+    }
+    return items;
+  }
+
+  /// systemd's answers pass through the work directory, which this user may lack the right to
+  /// write, and which a recovery may be using.
+  private MemberProcess process(Scratch scratch, Waiter waiter) throws IOException {
+    Disk disk = new LocalDisk();
+    Path workDir = scratch.fresh("unit");
+    disk.createDirectories(workDir);
+    return MemberProcess.of(
+        new Machine(
+            machine.id(), machine.cluster(), machine.member(), workDir, machine.environment()),
+        disk,
+        new DiskDirectories(disk, machine.place()),
+        waiter);
+  }
+
+  private boolean hasPeerTls() {
+    return voters.stream()
+        .flatMap(voter -> voter.peerUrls().stream())
+        .anyMatch(url -> url.startsWith("https:"));
+  }
+}
