@@ -51,7 +51,7 @@ public final class LocalApiServer {
       List<String> etcdEndpoints, Path proc, KubeadmFolder kubeadm) {
     EtcdUrls etcd = new EtcdUrls(etcdEndpoints);
     Optional<LocalApiServer> pod =
-        findPod(kubeadm)
+        findPod(kubeadm, Component.API_SERVER)
             .filter(one -> etcd.isReachedAt(one.valuesOf(ETCD_SERVERS)))
             .map(
                 one ->
@@ -67,9 +67,9 @@ public final class LocalApiServer {
     return Stream.concat(pod.stream(), others).toList();
   }
 
-  private static Optional<StaticPod> findPod(KubeadmFolder kubeadm) {
+  private static Optional<StaticPod> findPod(KubeadmFolder kubeadm, Component component) {
     try {
-      return kubeadm.find(Component.API_SERVER);
+      return kubeadm.find(component);
     } catch (Fault | IOException unread) {
       return Optional.empty();
     }
@@ -111,7 +111,7 @@ public final class LocalApiServer {
 
   /// {@return the files and folders that a new machine needs to run it again} For a static pod,
   /// those are the files of the other pods and of the kubelet too.
-  public List<Path> files() throws IOException {
+  public List<Path> files() {
     List<Path> files = new ArrayList<>();
     allNamed().forEach(name -> findOnMachine(name).ifPresent(files::add));
     Stream.of("client-ca-file", "requestheader-client-ca-file")
@@ -135,16 +135,20 @@ public final class LocalApiServer {
         authority.toString().replaceFirst("\\.pem$", "-key.pem").replaceFirst("\\.crt$", ".key"));
   }
 
-  private static List<Path> filesOfControlPlane(KubeadmFolder folder) throws IOException {
+  private static List<Path> filesOfControlPlane(KubeadmFolder folder) {
     List<Path> files = new ArrayList<>(folder.otherFiles());
     for (Component component : Component.CLIENTS) {
-      Optional<StaticPod> pod = folder.find(component);
+      Optional<StaticPod> pod = findPod(folder, component);
       if (pod.isPresent()) {
         files.addAll(folder.neededBy(pod.get()));
         files.addAll(folder.settingsOf(pod.get()));
       }
     }
-    files.addAll(new KubeletService(folder).files());
+    try {
+      files.addAll(new KubeletService(folder).files());
+    } catch (Fault | IOException unread) {
+      // The kubelet's usual files are among the others.
+    }
     return files;
   }
 

@@ -46,11 +46,13 @@ final class Mounts {
         .flatMap(wanted -> others.pathsOf(wanted).findFirst());
   }
 
-  /// A whole disk comes before a folder of it that is mounted again, as the kubelet does for pods.
+  /// A folder that is mounted again has its usual name there, as `/var` has on an immutable system.
+  /// But the mounts that the kubelet makes for a pod are gone with that pod.
   private Stream<Path> pathsOf(Place place) {
     return mounts.stream()
         .filter(mount -> place.path().startsWith(mount.source().path()))
-        .sorted(Comparator.comparingInt(mount -> mount.source().path().getNameCount()))
+        .filter(mount -> !mount.point().toString().contains("/volume-subpaths/"))
+        .sorted(Comparator.comparingInt(mount -> -mount.source().path().getNameCount()))
         .map(mount -> mount.point().resolve(mount.source().path().relativize(place.path())))
         .filter(path -> findPlace(path).equals(Optional.of(place)));
   }

@@ -27,13 +27,15 @@ class LocalApiServerTest {
       1 0 8:1 / / rw - ext4 /dev/sda1 rw
       2 1 8:2 /pki /var/lib/kubelet/pods/1/volume-subpaths/0 rw - ext4 /dev/sda2 rw
       3 1 8:2 / /srv/my\\040disk rw - ext4 /dev/sda2 rw
+      5 1 8:3 / /sysroot ro - xfs /dev/sda3 rw
+      6 1 8:3 /deploy/etc /etc rw - xfs /dev/sda3 rw
       4 1 0:50 / /run/containers/1/rootfs rw - overlay overlay rw
       """;
   private static final String CONTAINER =
       """
       7 6 0:50 / / rw - overlay overlay rw
       8 7 8:2 /pki /etc/kubernetes/pki ro - ext4 /dev/sda2 rw
-      9 7 8:1 /etc/tokens.csv//deleted /tokens.csv ro - ext4 /dev/sda1 rw
+      9 7 8:3 /deploy/etc/tokens.csv//deleted /tokens.csv ro - xfs /dev/sda3 rw
       """;
 
   @TempDir Path root;
@@ -95,6 +97,7 @@ class LocalApiServerTest {
     assertThat(only().findEncryptionConfiguration()).contains(keys);
 
     start(CONTAINER, SERVERS, KEYS);
+    write("etc/kubernetes/manifests/kube-scheduler.yaml", "{ no manifest");
 
     assertThat(only().findProcess()).isEmpty();
     assertThat(only().files())
