@@ -94,6 +94,24 @@ class RestoredInitIT extends BackupScene {
         .contains("\"source\":\"file:" + moved, "\"destination\":\"file:" + second);
   }
 
+  @Test
+  void theCopierNotesThatTheKeysOfTheApiServersAreElsewhere() throws IOException {
+    repo.encrypted(Keys.newPair()).save(only("etcd").write(2), "a");
+    Path file = folder.resolve("copier.yaml");
+
+    onCopier(
+            "init",
+            folder.resolve("copy"),
+            "--copy-from",
+            repo.root,
+            "-c",
+            file,
+            "--keys-elsewhere")
+        .requireExit(0);
+
+    assertThat(file).content().contains("    api-server-keys: elsewhere\n");
+  }
+
   private FireweedRun onCopier(Object... words) {
     return FireweedRun.with(Map.of("STATE_DIRECTORY", folder.resolve("state").toString()), words);
   }

@@ -6,6 +6,7 @@ import io.fireweed.archive.object.Keys;
 import io.fireweed.fixtures.Authority;
 import io.fireweed.fixtures.EtcdPrograms;
 import io.fireweed.fixtures.KubeadmManifests;
+import io.fireweed.fixtures.ProgramRun;
 import io.fireweed.fixtures.Slow;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.fault.Code;
@@ -255,9 +256,12 @@ class DiscoverIT {
         "etcdctl --endpoints %s --cacert %sserver-ca.crt --cert %<sclient.crt --key %<sclient.key "
             .formatted(URL, tls);
     machine.run(etcdctl + "put /shop/a hello");
+    machine.run(etcdctl + "put /registry/namespaces/kube-system x");
+    machine.run(etcdctl + "put /bootstrap/0123456789ab x");
 
-    assertThat(machine.run(INIT + " -w json").out())
-        .contains("backup-only", "\"cluster\":\"" + program);
+    ProgramRun init = machine.run(INIT + " -w json");
+    assertThat(init.out()).contains("backup-only", "\"cluster\":\"" + program);
+    assertThat(init.err()).doesNotContain("API server");
     assertThat(configuration())
         .contains("cert: " + tls + "client.crt", "member:\n  data-dir: " + server + "db/etcd\n")
         .doesNotContain("node1-5f3a9c1e");

@@ -1,10 +1,8 @@
 package io.fireweed.setup.discover;
 
-import com.google.protobuf.ByteString;
 import io.fireweed.api.error.EtcdError;
 import io.fireweed.api.rpc.AuthUserListRequest;
 import io.fireweed.api.rpc.Member;
-import io.fireweed.api.rpc.RangeRequest;
 import io.fireweed.api.rpc.StatusResponse;
 import io.fireweed.client.CallWords;
 import io.fireweed.client.ClientOptions;
@@ -56,7 +54,7 @@ record AccessSearch(
       String name,
       String version,
       List<String> members,
-      boolean holdsKubernetes)
+      ClusterFacts cluster)
       implements Outcome {}
 
   private record Failure(Obstacle obstacle, String detail) implements Outcome {}
@@ -163,7 +161,7 @@ record AccessSearch(
                       own.getName(),
                       status.getVersion(),
                       members.stream().map(one -> ClientProbe.peerOf(one).name()).sorted().toList(),
-                      holdsKubernetes(client)))
+                      ClusterFacts.ask(client)))
           .orElseGet(
               () -> new Failure(Obstacle.ADDRESS, endpoint + " does not list it as a member"));
     } catch (Fault fault) {
@@ -176,18 +174,6 @@ record AccessSearch(
         Code.MEMBER_NOT_READY,
         "this machine's etcd is still a learner" + Finding.UNTOUCHED,
         "run this command again when it has been promoted. If it stays a learner, copy a voter's configuration here, correct member.name, and list both members in cluster.endpoints");
-  }
-
-  private static boolean holdsKubernetes(EtcdClient client) {
-    return client
-            .range(
-                RangeRequest.newBuilder()
-                    .setKey(ByteString.copyFromUtf8("/registry/namespaces/kube-system"))
-                    .setCountOnly(true)
-                    .setSerializable(true)
-                    .build())
-            .getCount()
-        > 0;
   }
 
   /// etcd has been reached, so another address or certificate cannot mend any other failure.

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /// The part of a new configuration that comes from this machine's etcd.
 ///
@@ -33,6 +34,12 @@ public record ConfigurationDraft(
   public static final List<String> KUBERNETES_HEARTBEATS =
       List.of(
           "/registry/leases/", "/registry/masterleases/", "/registry/events/", "compact_rev_key");
+
+  private static final String KEYS_ELSEWHERE =
+      """
+        # Fireweed 0.4.0 does not know this setting.
+        api-server-keys: elsewhere
+      """;
 
   /// How a lost cluster comes back.
   public enum Recovery {
@@ -65,6 +72,11 @@ public record ConfigurationDraft(
         KUBERNETES_HEARTBEATS);
   }
 
+  /// {@return this with the setting that the API server's keys are kept outside the backups}
+  public ConfigurationDraft withKeysElsewhere() {
+    return withAccess(access + KEYS_ELSEWHERE);
+  }
+
   ConfigurationDraft withAccess(String yaml) {
     return new ConfigurationDraft(recovery, usualName, place, member, yaml, files, mayWait);
   }
@@ -83,23 +95,28 @@ public record ConfigurationDraft(
     StringBuilder yaml = new StringBuilder(comment());
     yaml.append(line("repository", destination.repository())).append(member);
     yaml.append("cluster:\n").append(line("  name", destination.cluster())).append(access);
-    if (!mayWait.isEmpty()) {
-      yaml.append(
-          """
-          backup:
-            # Writes to these keys are saved within 8 seconds, which spares most requests to the store.
-            # Fireweed 0.2.0 does not know this setting.
-            may-wait: [%s]
-          """
-              .formatted(String.join(", ", mayWait)));
-    }
-    yaml.append("keep: {last: 4, daily: 7, weekly: 4}\n");
+    yaml.append(backupSections(mayWait));
     destination.machineId().ifPresent(id -> yaml.append(line("machine-id", id)));
-    if (!files.isEmpty()) {
-      yaml.append("files:\n");
-      files.forEach(file -> yaml.append("  - ").append(value(file)).append('\n'));
-    }
+    yaml.append(files.isEmpty() ? "" : "files:\n" + listItems(files));
     return yaml + environmentSection(destination.variables());
+  }
+
+  /// {@return the sections `backup` and `keep`}
+  static String backupSections(List<String> mayWait) {
+    String backup =
+        """
+        backup:
+          # Writes to these keys are saved within 8 seconds, which spares most requests to the store.
+          # Fireweed 0.2.0 does not know this setting.
+          may-wait: [%s]
+        """
+            .formatted(String.join(", ", mayWait));
+    return (mayWait.isEmpty() ? "" : backup) + "keep: {last: 4, daily: 7, weekly: 4}\n";
+  }
+
+  /// {@return the lines below `files`}
+  public static String listItems(List<Path> files) {
+    return files.stream().map(file -> "  - " + value(file) + "\n").collect(Collectors.joining());
   }
 
   /// {@return the section `environment`, or an empty text if there are no variables}

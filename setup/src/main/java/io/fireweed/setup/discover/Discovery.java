@@ -14,6 +14,7 @@ import io.fireweed.format.fault.UnavailableException;
 import io.fireweed.format.text.RawWords;
 import io.fireweed.format.wal.WalMetadata;
 import io.fireweed.kubernetes.kubeadm.KubeadmFolder;
+import io.fireweed.kubernetes.kubeadm.LocalApiServer;
 import io.fireweed.net.tls.TlsFiles;
 import io.fireweed.recovery.directory.DiskDirectories;
 import io.fireweed.recovery.kubeadm.KubeadmSettings;
@@ -99,7 +100,7 @@ public final class Discovery {
             + tlsYaml(access.tls())
             + loginYaml(),
         files,
-        etcd.layout().isRancher() || access.holdsKubernetes()
+        etcd.layout().isRancher() || access.cluster().holdsKubernetes()
             ? ConfigurationDraft.KUBERNETES_HEARTBEATS
             : List.of());
   }
@@ -258,7 +259,6 @@ public final class Discovery {
         : "none: etcd has no systemd unit of its own, and --start and --stop were not given";
   }
 
-  /// A listed file that goes missing raises an alarm, so those that a boot removes are left out.
   /// The token is listed even if it is missing, because the backups are useless without it.
   private List<Path> files(Access access, Optional<ServiceUnit> unit, Path configuration)
       throws IOException {
@@ -267,6 +267,7 @@ public final class Discovery {
       named.addAll(unit.get().files());
     }
     if (!etcd.layout().isRancher()) {
+      named.addAll(filesOfApiServers(access));
       access.tls().authority().ifPresent(named::add);
       access.tls().identity().ifPresent(one -> named.addAll(List.of(one.certificate(), one.key())));
     }
@@ -274,19 +275,17 @@ public final class Discovery {
     named.add(StoreVariables.OF_THE_UNITS);
     List<Path> files = new ArrayList<>(List.of(configuration));
     etcd.findToken().ifPresent(files::add);
-    for (Path path : named) {
-      boolean hasContent =
-          Files.isDirectory(path)
-              ? !new LocalDisk().list(path).isEmpty()
-              : Files.isRegularFile(path);
-      if (hasContent
-          && Files.isReadable(path)
-          && !path.startsWith("/run")
-          && !path.startsWith(etcd.readablePlace().dataDir())) {
-        files.add(path);
-      }
-    }
+    named.stream()
+        .filter(LastingFiles::isListable)
+        .filter(path -> !path.startsWith(etcd.readablePlace().dataDir()))
+        .forEach(files::add);
     return files.stream().distinct().sorted().toList();
+  }
+
+  private List<Path> filesOfApiServers(Access access) throws IOException {
+    List<LocalApiServer> servers = access.cluster().localApiServers(List.of(access.endpoint()));
+    servers.forEach(server -> facts.accept("apiserver", server.toString()));
+    return ApiServerFiles.of(servers, environment).listed();
   }
 
   private static Optional<Path> findSeparateWal(MemberDir place) {

@@ -7,6 +7,7 @@ import io.fireweed.format.fault.UnavailableException;
 import io.fireweed.format.text.ShellWord;
 import io.fireweed.host.Waiting;
 import io.fireweed.recovery.control.UnitSettings;
+import io.fireweed.recovery.process.RunningMember;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -14,6 +15,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -35,6 +37,21 @@ public record ServiceUnit(String name, Map<String, String> environment) {
 
   public ServiceUnit {
     environment = Map.copyOf(environment);
+  }
+
+  /// {@return the service whose main process has that folder in `/proc`}
+  static Optional<ServiceUnit> findOf(Path process, Map<String, String> environment)
+      throws IOException {
+    String groups;
+    try {
+      groups = Files.readString(process.resolve("cgroup"));
+    } catch (IOException ended) {
+      return Optional.empty();
+    }
+    Optional<ServiceUnit> unit =
+        RunningMember.findUnit(groups).map(name -> new ServiceUnit(name, environment));
+    long pid = Long.parseLong(String.valueOf(process.getFileName()));
+    return unit.isPresent() && unit.get().hasMainProcess(pid) ? unit : Optional.empty();
   }
 
   public static boolean isSystemdRunning() {
@@ -73,8 +90,11 @@ public record ServiceUnit(String name, Map<String, String> environment) {
   /// {@return whether the service exists to run an etcd that is in its control group} A service
   /// such as cron or a supervisor may only have launched it, and a recovery must not stop that.
   boolean isDedicatedTo(long pid) throws IOException {
-    return name.contains("etcd")
-        || systemctl("show -p MainPID").text().lines().anyMatch(("MainPID=" + pid)::equals);
+    return name.contains("etcd") || hasMainProcess(pid);
+  }
+
+  private boolean hasMainProcess(long pid) throws IOException {
+    return systemctl("show -p MainPID").text().lines().anyMatch(("MainPID=" + pid)::equals);
   }
 
   Overrides.Commands commands() {

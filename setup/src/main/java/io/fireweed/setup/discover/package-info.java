@@ -5,7 +5,10 @@
 /// 2. [AccessSearch] tries the addresses and certificates that its flags name, until that very
 ///    member answers with the rights of root.
 /// 3. [Discovery] puts both, and the operator's [Overrides], into a [ConfigurationDraft].
-///    [StoreVariables] adds the credentials of the repository.
+///    [ClusterFacts] lead to this machine's API servers, whose [ApiServerFiles] it lists too, as
+///    far as they are [LastingFiles]. [StoreVariables] adds the credentials of the repository.
+///
+/// [ApiServerAgent] is the configuration for an API server's machine that has no etcd.
 ///
 /// None of these steps writes a file.
 @NullMarked

@@ -40,12 +40,14 @@ public final class CopySetup {
   /// The copy to keep. Locations and paths are absolute.
   ///
   /// @param kit the recovery kit with which the agent drills the copy
+  /// @param keysElsewhere whether a new configuration says that of the API servers' keys
   /// @param mayReplace whether an existing configuration gets these two locations
   public record Request(
       String from,
       String to,
       Optional<Path> kit,
       Optional<String> machineId,
+      boolean keysElsewhere,
       boolean mayReplace,
       boolean enablesAgent) {}
 
@@ -262,7 +264,10 @@ public final class CopySetup {
             "name the recovery kit; if you use your own age key, append it to the kit");
       }
       Catalog catalog = source.recentCatalog();
-      catalog.clusters().forEach(name -> yaml.append(ConfigurationDraft.line("  - name", name)));
+      for (String name : catalog.clusters()) {
+        yaml.append(ConfigurationDraft.line("  - name", name))
+            .append(request.keysElsewhere() ? "    api-server-keys: elsewhere\n" : "");
+      }
       boolean isEncrypted =
           catalog.folders().stream()
               .flatMap(folder -> folder.findNewest().stream())

@@ -32,6 +32,9 @@ public sealed interface InitRemark {
   /// No guard keeps a blank disk from founding an empty cluster.
   record GuardMissing() implements InitRemark {}
 
+  /// The cluster holds Kubernetes, whose API servers need an agent with this configuration.
+  record ApiServersElsewhere(String configuration) implements InitRemark {}
+
   record Saved(long revision) implements InitRemark {}
 
   record AgentStarted() implements InitRemark {}

@@ -2,7 +2,8 @@
 ///
 /// - [RepositorySetup] makes only a repository and its recovery kit.
 /// - [MachineSetup] also writes the configuration of a member's machine. If the machine already has
-///   a configuration, [RepeatedSetup] checks it instead. [FirstBackup] and [InitCheck] follow.
+///   a configuration, [RepeatedSetup] checks it instead. [FirstBackup], [ApiServerCheck] and
+///   [InitCheck] follow.
 /// - [CopySetup] sets up a machine that keeps a protected copy.
 /// - [WatchSetup] sets up a machine that drills another tool's snapshots.
 /// - [MachineRestore] sets up a machine that takes the place of a lost machine.

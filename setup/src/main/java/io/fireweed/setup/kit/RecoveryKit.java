@@ -247,7 +247,7 @@ public record RecoveryKit(
                 fireweed node recover --identity %2$s
                 systemctl enable --now fireweed-agent
 
-              3. Let the clients in once this has ended:
+              3. Let the clients in, or start the API servers, once this has ended:
                 fireweed node wait --all --identity %2$s
               """
                 .formatted(point, file)
@@ -269,8 +269,8 @@ public record RecoveryKit(
       The backups hold the files that fireweed.yaml lists. Keep with this kit:
         - %s
         - the package or tarball of Fireweed
-        - for Kubernetes other than k3s and RKE2: the file of --encryption-provider-config or its
-          KMS key, the CAs and the service account key (/etc/kubernetes/pki)
+        - for Kubernetes: the key of a KMS; and if no machine of an API server is backed up, the
+          file of --encryption-provider-config, the CAs and the service account key
 
       """
         .formatted(location, steps, access);

@@ -14,6 +14,7 @@ import io.fireweed.format.fault.Advice;
 import io.fireweed.format.text.ShellWord;
 import io.fireweed.recovery.machine.Machine;
 import io.fireweed.settings.Settings;
+import io.fireweed.setup.init.ApiServerCheck;
 import io.fireweed.setup.init.FirstBackup;
 import io.fireweed.setup.init.InitContext;
 import java.io.IOException;
@@ -56,6 +57,14 @@ record ConfiguredInit(Invocation call, Settings settings) implements FirstBackup
             call.isOn(InitFlags.ENABLE));
     FirstBackup.Result result = new FirstBackup(InitTerminal.context(call), request, this).run();
     boolean hasChanged = isNew || result.agent() == FirstBackup.AgentState.STARTED;
+    if (call.isOn(InitFlags.KEYS_ELSEWHERE) && !cluster.keysElsewhere()) {
+      RemarkPrinter.note(
+          call,
+          "--keys-elsewhere applies only to this call; to keep it, set cluster.api-server-keys: elsewhere in "
+              + InitFlags.file(call));
+    } else {
+      new ApiServerCheck(InitTerminal.context(call), settings, cluster).run();
+    }
     ExitCode checked =
         call.isOn(InitFlags.DISCOVER)
             ? new InitVerdict(call, settings, cluster.name())

@@ -31,6 +31,7 @@ record CopyInit(Invocation call, WriteOut format) implements CopySetup.Caller {
       Set.of(
           InitFlags.ENABLE,
           InitFlags.REPLACE,
+          InitFlags.KEYS_ELSEWHERE,
           DryRunFlag.NAME,
           RepositoryFlags.IDENTITY,
           MachineFlag.ID);
@@ -59,6 +60,7 @@ record CopyInit(Invocation call, WriteOut format) implements CopySetup.Caller {
             RepositoryPlace.absolute(call.arguments().getFirst()),
             findKit(),
             call.findText(MachineFlag.ID),
+            call.isOn(InitFlags.KEYS_ELSEWHERE),
             call.isOn(InitFlags.REPLACE),
             call.isOn(InitFlags.ENABLE));
     CopySetup setup = new CopySetup(InitTerminal.context(call), request, this);

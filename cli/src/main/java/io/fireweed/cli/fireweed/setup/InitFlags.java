@@ -6,6 +6,7 @@ import io.fireweed.cli.command.Flag;
 import io.fireweed.cli.command.Invocation;
 import io.fireweed.cli.fireweed.flags.Configuration;
 import io.fireweed.cli.fireweed.flags.DryRunFlag;
+import io.fireweed.cli.fireweed.flags.KeysFlag;
 import io.fireweed.cli.fireweed.flags.MachineFlag;
 import io.fireweed.cli.fireweed.flags.RepositoryFlags;
 import io.fireweed.cli.fireweed.hint.CallContext;
@@ -30,6 +31,7 @@ final class InitFlags {
   static final String REPLACE = "replace";
   static final String OUTPUT = "output";
   static final String RECIPIENT = "recipient";
+  static final String KEYS_ELSEWHERE = KeysFlag.NAME;
   static final String ENCRYPT = "encrypt";
 
   private InitFlags() {}
@@ -54,6 +56,7 @@ final class InitFlags {
           call,
           Stream.of(
               ENABLE,
+              KEYS_ELSEWHERE,
               DryRunFlag.NAME,
               RepositoryFlags.IDENTITY,
               RepositoryFlags.CLUSTER,

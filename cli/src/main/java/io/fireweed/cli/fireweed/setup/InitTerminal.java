@@ -120,9 +120,29 @@ record InitTerminal(Invocation call) implements InitCaller {
       case InitRemark.MemberFound(Machine machine) -> Advice.of(describe(machine));
       case InitRemark.GuardEnabled() -> Advice.of("enabled " + Units.GUARD);
       case InitRemark.GuardMissing() -> Advice.of(ADD_GUARD.text());
+      case InitRemark.ApiServersElsewhere(String configuration) ->
+          Advice.of(stepsForApiServers(configuration));
       case InitRemark.Saved(long revision) -> Advice.of("saved revision " + revision);
       case InitRemark.AgentStarted() -> Advice.of("enabled and started " + InitContext.AGENT);
     };
+  }
+
+  private static String stepsForApiServers(String configuration) {
+    return """
+      note: this etcd holds Kubernetes, but no API server runs here, so this machine cannot save the
+      keys that decrypt its Secrets. Unless another machine saves them, install Fireweed on each machine
+      of an API server, and write this into its /etc/fireweed/fireweed.yaml:
+
+      %s
+
+      Give it this machine's access to the repository, copy the recovery kit there, and run:
+
+      sed -n 's/^#> //p' recovery-kit.txt >>/etc/fireweed/fireweed.yaml
+      systemctl enable --now fireweed-agent
+
+      If you keep those keys yourself, set cluster.api-server-keys: elsewhere on this machine instead.
+      """
+        .formatted(configuration.stripTrailing());
   }
 
   private static String describe(Machine machine) {

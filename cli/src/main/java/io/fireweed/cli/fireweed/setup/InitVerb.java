@@ -32,10 +32,11 @@ public final class InitVerb {
       age. A repository that exists stays as it is; if it has other keys, the exit code is 4.
 
       With --discover it finds the etcd that runs on this machine, writes the whole configuration,
-      encrypts, takes the first backup and runs the checks of doctor. On the other machines, add
-      --identity with the kit of the first. A configuration that exists is kept, so the command can
-      be repeated. Exit codes: 3 set up, but a check has failed; 4 a further flag is needed; 5 no
-      etcd runs here; 6 etcd or the store does not answer.
+      encrypts, takes the first backup and runs the checks of doctor. The keys and certificates of a
+      Kubernetes API server on this machine are saved too. On the other machines, add --identity with
+      the kit of the first. A configuration that exists is kept, so the command can be repeated.
+      Exit codes: 3 set up, but a check has failed; 4 a further flag is needed; 5 no etcd runs here;
+      6 etcd or the store does not answer.
 
       --kubeadm does the same from the manifests in DIR (default /etc/kubernetes), without the checks.
       --guard keeps a blank disk from founding an empty cluster; it restarts etcd on this machine
@@ -108,6 +109,9 @@ public final class InitVerb {
             InitFlags.KUBEADM,
             "write the configuration for this machine of a kubeadm control plane"),
         Flag.onOff(InitFlags.GUARD, "for kubeadm: enable the guard before the kubelet"),
+        Flag.onOff(
+            InitFlags.KEYS_ELSEWHERE,
+            "with --discover, --kubeadm or --copy-from: you keep the API server's encryption keys yourself"),
         Flag.repeated(
                 RepositoryFlags.IDENTITY,
                 "with --discover or --kubeadm: take the keys for writing from this recovery kit `file`; if repeated, from the last kit, and check with all identities. With --copy-from or --watch: drill with it. With --restore-machine: decrypt with it")

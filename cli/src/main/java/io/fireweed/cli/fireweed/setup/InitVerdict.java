@@ -110,7 +110,7 @@ record InitVerdict(Invocation call, Settings settings, String cluster) {
   private String commandForOthers() {
     List<String> words = new ArrayList<>(List.of("fireweed init"));
     words.add(CallContext.tellable(settings.repository()).map(ShellWord::of).orElse("REPO"));
-    Stream.of(InitFlags.DISCOVER, InitFlags.GUARD, InitFlags.ENABLE)
+    Stream.of(InitFlags.DISCOVER, InitFlags.GUARD, InitFlags.ENABLE, InitFlags.KEYS_ELSEWHERE)
         .filter(call::isOn)
         .forEach(flag -> words.add("--" + flag));
     Stream.concat(Stream.of(Configuration.FLAG), DiscoveryFlags.FOR_ALL_MACHINES.stream())

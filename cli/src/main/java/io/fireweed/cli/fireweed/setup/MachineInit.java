@@ -111,7 +111,7 @@ record MachineInit(Invocation call, WriteOut format) {
     boolean copiesVariables = call.isOn(InitFlags.DISCOVER) || call.isOn(InitFlags.ENABLE);
     return new MachineSetup.Request(
         call.arguments().getFirst(),
-        draft,
+        call.isOn(InitFlags.KEYS_ELSEWHERE) ? draft.withKeysElsewhere() : draft,
         findGiven(RepositoryFlags.CLUSTER),
         findGiven(MachineFlag.ID),
         copiesVariables);
