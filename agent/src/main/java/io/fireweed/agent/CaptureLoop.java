@@ -3,6 +3,7 @@ package io.fireweed.agent;
 import io.fireweed.agent.request.Answers;
 import io.fireweed.agent.request.Mailbox;
 import io.fireweed.agent.status.CaptureFacts;
+import io.fireweed.agent.status.Coverage;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.Label;
 import io.fireweed.backup.ContinuousCapture;
@@ -17,6 +18,7 @@ import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.fault.UnavailableException;
 import io.fireweed.host.Retry;
 import io.fireweed.host.Waiting;
+import io.fireweed.kubernetes.kubeadm.LocalApiServer;
 import io.fireweed.recovery.backup.MachineBackup;
 import io.fireweed.settings.Settings;
 import io.fireweed.store.ObjectStore;
@@ -26,6 +28,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
@@ -62,6 +65,7 @@ final class CaptureLoop {
   private final Worker copies = new Worker("copies", this::copyIfSilent, this::copyUntilTheEnd);
   private final Queue<Mailbox.Letter> letters = new ConcurrentLinkedQueue<>();
   private final FirstStep firstStep = new FirstStep(System::nanoTime);
+  private final UnsavedKeys unsavedKeys = new UnsavedKeys(LocalApiServer::find, System::nanoTime);
   private final FailureTracker stepping;
   private final FailureTracker ticking;
   private final FailureTracker copying;
@@ -140,6 +144,13 @@ final class CaptureLoop {
     Optional<ContinuousCapture.Standing> now = standing();
     boolean isAway = now.filter(one -> one.store() != ContinuousCapture.Store.THERE).isPresent();
     boolean isBlind = now.filter(ContinuousCapture.Standing::isWatching).isEmpty();
+    unsavedKeys.lookIfDue(
+        place.settings(),
+        place.clusterSetup().cluster(),
+        now.flatMap(ContinuousCapture.Standing::head)
+            .map(Head::addresses)
+            .orElse(Map.of())
+            .keySet());
     firstStep.ended();
     Duration pause = place.untilNextRound(every, start).minusNanos(System.nanoTime() - start);
     if (isCostly) {
@@ -361,8 +372,11 @@ final class CaptureLoop {
         .or(() -> own);
   }
 
-  CaptureFacts facts() {
+  /// {@return the coverage that was read from the repository, with what this loop knows}
+  Coverage over(Coverage listed) {
     Settings settings = place.settings();
-    return alarms.facts(standing(), settings.schedule().every(), settings.agent().tick());
+    CaptureFacts facts =
+        alarms.facts(standing(), settings.schedule().every(), settings.agent().tick());
+    return unsavedKeys.into(facts.over(listed, place.now()));
   }
 }

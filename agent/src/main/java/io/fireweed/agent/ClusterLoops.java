@@ -95,7 +95,7 @@ final class ClusterLoops {
       return RepositoryFacts.nothing(place.cluster(), repositoryLoop.coverage().repository());
     }
     Coverage listed = repositoryLoop.coverage().with(drills.alarms());
-    Coverage known = capture.map(loop -> loop.facts().over(listed, place.now())).orElse(listed);
+    Coverage known = capture.map(loop -> loop.over(listed)).orElse(listed);
     return standby.map(loop -> loop.into(known)).orElse(known);
   }
 

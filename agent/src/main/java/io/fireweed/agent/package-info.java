@@ -6,7 +6,7 @@
 ///
 /// | loop | job |
 /// |---|---|
-/// | [CaptureLoop] | backs up; its [CaptureAlarms] raise `failing`, `spool` and `cluster` |
+/// | [CaptureLoop] | backs up, raises [CaptureAlarms], and looks for [UnsavedKeys] |
 /// | [RepositoryLoop] | reads the repository, and updates the [BurstPins] |
 /// | [CopyLoops] | keep a protected copy; all clusters share them |
 /// | [DrillLoop] | runs a drill when one is due; [WatchedDrills] do so in a folder of snapshots |
