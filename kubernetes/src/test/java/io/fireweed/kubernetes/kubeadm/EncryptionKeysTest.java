@@ -7,8 +7,13 @@ import io.fireweed.fixtures.ApiServerKey;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.kubernetes.cipher.EncryptedValue;
 import io.fireweed.kubernetes.cipher.Provider;
+import java.io.IOException;
+import java.io.InputStream;
 import java.nio.charset.Charset;
 import java.nio.file.Path;
+import java.util.Base64;
+import java.util.List;
+import java.util.Objects;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,6 +33,30 @@ class EncryptionKeysTest {
 
   private static EncryptedValue encrypted(String key, ApiServerKey with) {
     return stored(key, Bytes.of(with.encrypt(key)));
+  }
+
+  /// The values are those that kube-apiserver 1.34.3 has stored with that configuration.
+  @Test
+  void theValuesOfARealApiServerAreReadUnlessTheyAreCut() throws IOException {
+    EncryptionKeys keys = keys(recorded("encryption.yaml"));
+    List<String> lines = recorded("values.txt").lines().toList();
+    assertThat(lines).hasSize(4);
+
+    for (String line : lines) {
+      String key = line.split(" ")[0];
+      Bytes value = Bytes.of(Base64.getDecoder().decode(line.split(" ")[1]));
+      assertThat(keys.canRead(stored(key, value))).as(key).isTrue();
+      for (int length = 0; length < value.length(); length++) {
+        assertThat(EncryptedValue.find(Bytes.ofUtf8(key), value.slice(0, length)))
+            .matches(cut -> cut.filter(keys::canRead).isEmpty());
+      }
+    }
+  }
+
+  private String recorded(String name) throws IOException {
+    try (InputStream in = getClass().getResourceAsStream("/encrypted/" + name)) {
+      return Bytes.of(Objects.requireNonNull(in).readAllBytes()).toUtf8();
+    }
   }
 
   @Test

@@ -1,8 +1,8 @@
 package io.fireweed.restore.secrets;
 
-import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.catalog.Moment;
 import io.fireweed.archive.files.StoredSet;
+import io.fireweed.archive.object.Head;
 import io.fireweed.format.fault.Advice;
 import io.fireweed.format.text.Printable;
 import io.fireweed.format.text.ShellWord;
@@ -10,21 +10,30 @@ import io.fireweed.format.wire.Bytes;
 import io.fireweed.kubernetes.kubeadm.EncryptionKeys;
 import java.nio.file.Path;
 import java.time.temporal.ChronoUnit;
+import java.util.Optional;
 
 /// An encryption configuration among the saved files of a machine.
 ///
-/// @param folder the history in which it was saved
+/// @param history the id of the history in which it was saved
+/// @param head the status file of that history
 /// @param moment at which `fireweed files restore` gives this file
 /// @param isNewest whether it is among the last files that its machine has saved
 public record KeyFile(
-    Folder folder, StoredSet set, Moment moment, boolean isNewest, Path path, EncryptionKeys keys) {
+    String machine,
+    String history,
+    Optional<Head> head,
+    StoredSet set,
+    Moment moment,
+    boolean isNewest,
+    Path path,
+    EncryptionKeys keys) {
 
   /// {@return its path, machine and time, fit for a terminal}
   public String told() {
     return "%s, as the machine %s saved it at %s"
         .formatted(
             Printable.text(Bytes.ofUtf8(path.toString())),
-            Bytes.ofUtf8(folder.machine()),
+            Bytes.ofUtf8(machine),
             set.name().timeOrEpoch().truncatedTo(ChronoUnit.SECONDS));
   }
 
@@ -48,7 +57,7 @@ public record KeyFile(
                 moment.word(),
                 ShellWord.of(path),
                 root,
-                ShellWord.of(folder.machine()),
-                ShellWord.of(folder.id())));
+                ShellWord.of(machine),
+                ShellWord.of(history)));
   }
 }

@@ -82,7 +82,7 @@ public final class SavedKeys {
     while (readMore(Unread::isNewest)) {}
     return files.stream()
         .filter(KeyFile::isNewest)
-        .filter(file -> file.folder().head().filter(head -> isRunning(head, now)).isPresent())
+        .filter(file -> file.head().filter(head -> isRunning(head, now)).isPresent())
         .toList();
   }
 
@@ -117,6 +117,9 @@ public final class SavedKeys {
     }
     if (areElsewhere()) {
       return Optional.of("their keys are kept outside these backups");
+    }
+    if (folders().allMatch(folder -> folder.head().filter(Head::isOfImport).isPresent())) {
+      return Optional.of("an imported snapshot has no saved files, so their keys are unknown");
     }
     if (folders()
         .flatMap(folder -> folder.all(ObjectKind.BASE).stream())
@@ -184,7 +187,9 @@ public final class SavedKeys {
         if (!keys.isEmpty()) {
           files.add(
               new KeyFile(
-                  one.folder(),
+                  one.folder().machine(),
+                  one.folder().id(),
+                  one.folder().head(),
                   one.set(),
                   one.machine().momentOf(one.set()),
                   one.isNewest(),

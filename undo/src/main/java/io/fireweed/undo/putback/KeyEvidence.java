@@ -11,6 +11,7 @@ import io.fireweed.restore.secrets.SecretsReport;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /// Finds out by decrypting whether the API servers have the key of values that are to be put back.
@@ -22,9 +23,17 @@ public final class KeyEvidence implements PresentKeys {
   private final Supplier<Optional<LocalKeys>> local;
   private final Supplier<SavedKeys> saved;
   private final Instant now;
+  private final Consumer<String> notes;
 
   /// The suppliers are asked only if an encrypted value is to be written.
-  public KeyEvidence(Supplier<Optional<LocalKeys>> local, Supplier<SavedKeys> saved, Instant now) {
+  ///
+  /// @param notes hears of the values that no known key decrypts, and that are not refused for it
+  public KeyEvidence(
+      Supplier<Optional<LocalKeys>> local,
+      Supplier<SavedKeys> saved,
+      Instant now,
+      Consumer<String> notes) {
+    this.notes = notes;
     this.local = local;
     this.saved = saved;
     this.now = now;
@@ -33,7 +42,7 @@ public final class KeyEvidence implements PresentKeys {
   @Override
   public Answer examine(List<EncryptedValue> written, List<EncryptedValue> living) {
     if (!written.getFirst().canBeTried()) {
-      return new Answer.Unknown(Optional.empty());
+      return unknown(written, Optional.empty());
     }
     Optional<LocalKeys> here = local.get().filter(_ -> written.getFirst().hasDefaultRoot());
     if (here.isPresent()) {
@@ -44,7 +53,16 @@ public final class KeyEvidence implements PresentKeys {
     }
     return findBySavedFiles(written, living)
         .or(() -> findByOldKey(written, living))
-        .orElseGet(() -> new Answer.Unknown(findRemedy(written)));
+        .orElseGet(() -> unknown(written, findRemedy(written)));
+  }
+
+  private Answer unknown(List<EncryptedValue> written, Optional<Advice> remedy) {
+    if (remedy.isEmpty()) {
+      notes.accept(
+          SecretsReport.describe(written)
+              + " were not checked: their key is neither on this machine nor in a saved file that this call can read");
+    }
+    return new Answer.Unknown(remedy);
   }
 
   /// A file that cannot read the existing values is outdated, or is another API server's. A machine

@@ -4,9 +4,8 @@ import io.fireweed.cli.command.CommandFailure;
 import io.fireweed.cli.command.Invocation;
 import io.fireweed.cli.fireweed.flags.PointFlags;
 import io.fireweed.cli.fireweed.flags.RepositoryFlags;
+import io.fireweed.cli.fireweed.output.RemarkPrinter;
 import io.fireweed.client.ClientOptions;
-import io.fireweed.format.fault.Code;
-import io.fireweed.format.fault.FailureText;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.kubernetes.kubeadm.KubeadmFolder;
 import io.fireweed.restore.point.PointName;
@@ -36,7 +35,8 @@ final class KeySources implements AutoCloseable {
   }
 
   KeyEvidence evidence() {
-    return new KeyEvidence(this::findLocal, this::saved, call.now());
+    return new KeyEvidence(
+        this::findLocal, this::saved, call.now(), text -> RemarkPrinter.note(call, text));
   }
 
   private Optional<LocalKeys> findLocal() {
@@ -71,13 +71,7 @@ final class KeySources implements AutoCloseable {
       return Optional.of(
           SavedKeys.of(repository.get().recentCatalogOfOne(), Settings.ApiServerKeys.SAVED));
     } catch (IOException | Fault | CommandFailure unread) {
-      call.terminal()
-          .err()
-          .println(
-              "warning: "
-                  + Code.CHECK_SKIPPED.tag(
-                      "the encrypted values were not tried with the saved keys: "
-                          + FailureText.of(unread)));
+      // The values are then noted as not checked.
       return Optional.empty();
     }
   }

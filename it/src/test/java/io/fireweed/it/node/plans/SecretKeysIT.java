@@ -199,13 +199,21 @@ class SecretKeysIT extends SuccessorScenarios {
   }
 
   @Test
-  void aSnapshotIsNotChecked() {
+  void aSnapshotIsNotCheckedEvenIfItWasImported() throws IOException {
     begin();
     put(SECRET, KEY);
     Path snapshot = site.folder.resolve("snapshot.db");
     m1.etcdctl("snapshot save " + snapshot).requireSuccess();
 
     m1.fireweed("drill --etcd none " + snapshot).ends(0, "PROVEN", "not checked", "a snapshot");
+    m1.delete(SECRET);
+    m1.fireweed(
+            "put-back %s --key %s --confirm --undo-file %s"
+                .formatted(snapshot, SECRET, site.folder.resolve("undo")))
+        .ends(0, "not checked");
+    m1.fireweed("init").ends(0);
+    m1.fireweed("import " + snapshot + " " + site.repository + identity).ends(0);
+    drill("").ends(0, "not checked", "an imported snapshot");
   }
 
   @Test
