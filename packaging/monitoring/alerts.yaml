@@ -174,6 +174,12 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} does not save the keys that decrypt the Secrets of {{ $labels.cluster }}"
           description: "fireweed status on that machine names the file."
+      - alert: FireweedSecretsUnreadable
+        expr: max by (cluster) (fireweed_etcd_warning{kind="secrets"}) == 1
+        labels: {severity: warning}
+        annotations:
+          summary: "No saved key decrypts some Secrets of {{ $labels.cluster }}"
+          description: "The last drill has found that. fireweed status names the key, and says how to save it."
       - alert: FireweedDeleteBurst
         expr: max by (cluster) (increase(fireweed_delete_bursts_total[15m])) > 0
         labels: {severity: warning}

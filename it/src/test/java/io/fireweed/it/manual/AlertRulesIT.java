@@ -72,6 +72,8 @@ class AlertRulesIT {
             "EtcdCorrupt",
             "quota_forecast",
             "QuotaForecast",
+            "secrets",
+            "SecretsUnreadable",
             "unsaved_keys",
             "UnsavedKeys",
             "copy_expiry",
