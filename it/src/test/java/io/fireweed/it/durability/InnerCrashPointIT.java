@@ -45,6 +45,7 @@ class InnerCrashPointIT {
       reached += points(phase, call);
     }
     System.out.printf("InnerCrashPointIT: %s: killed at %d points%n", phase, reached);
+    assertThat(reached).as("crash points that were reached in " + phase).isPositive();
   }
 
   /// One member, killed at one point after the other until the phase has no more of them.
@@ -98,12 +99,15 @@ class InnerCrashPointIT {
   /// Coming up repairs, cuts and creates: that may be interrupted as well, again and again.
   @Test
   void ofAStartLosesNothing() throws Exception {
+    int reached = 0;
     for (String call : List.of("fdatasync", "fsync", "pwrite64", "ftruncate")) {
-      starts(call);
+      reached += starts(call);
     }
+    assertThat(reached).as("crash points that were reached in a start").isPositive();
   }
 
-  private void starts(String call) throws Exception {
+  /// {@return how often a start was killed}
+  private int starts(String call) throws Exception {
     Path folder = Files.createTempDirectory(temporary, "start");
     Path data = folder.resolve("m1");
     Ledger ledger = new Ledger();
@@ -134,9 +138,10 @@ class InnerCrashPointIT {
         throw new AssertionError("start, " + call + " " + at + ": " + e.getMessage(), e);
       }
       if (!reached) {
-        return;
+        return at - 1;
       }
     }
+    return POINTS_MAX;
   }
 
   private static boolean isReady(RealEtcd server) {
