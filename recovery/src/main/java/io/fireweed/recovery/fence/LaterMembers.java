@@ -5,11 +5,13 @@ import io.fireweed.archive.object.Head;
 import io.fireweed.backup.workdir.KeptHead;
 import io.fireweed.recovery.context.Node;
 import io.fireweed.recovery.saved.FormerAddresses;
+import io.fireweed.recovery.settings.RemovedAddresses;
 import io.fireweed.restore.plan.Opening;
 import io.fireweed.restore.plan.Plan;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /// Members that the backups of a plan lack, and that another run has seen: on another machine, for
@@ -49,7 +51,17 @@ record LaterMembers(Node node) {
             && other.mayShareClusterWith(saved);
     List<String> known = saved.listedAddresses();
     return isLater
-        ? other.listedAddresses().stream().filter(url -> !known.contains(url))
+        ? other.listedAddresses().stream()
+            .filter(url -> !known.contains(url) && !isFromBeforeRemoval(url, saved, other))
         : Stream.empty();
+  }
+
+  /// A run that reads its revisions from a snapshot, as after a removal, leaves the raft index of
+  /// its head as it was. But a member that comes back at a removed address has a new id.
+  private static boolean isFromBeforeRemoval(String url, Head saved, Head other) {
+    Set<Long> listed = other.members().listed().keySet();
+    return RemovedAddresses.of(List.of(saved)).has(url)
+        && !listed.isEmpty()
+        && listed.stream().allMatch(saved.members()::knows);
   }
 }

@@ -3,6 +3,7 @@ package io.fireweed.recovery.settings;
 import io.fireweed.archive.compare.GracePeriods;
 import io.fireweed.archive.object.Head;
 import io.fireweed.backup.connect.MemberListing;
+import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.recovery.probe.ClientProbe;
 import io.fireweed.recovery.probe.KnownEndpoint;
 import io.fireweed.restore.plan.Address;
@@ -14,15 +15,18 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.BinaryOperator;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /// The client addresses of members that were removed in the ordinary way. No recovery waits for
 /// them.
 ///
 /// `--force-new-cluster` removes members too, and those may run on as a quorum. It leaves one of
-/// the earlier voters, so a removal is ordinary if it leaves at least two.
+/// the earlier voters, so a removal is ordinary if it leaves at least two. If it leaves one, only
+/// the log of this machine's member can show that it was ordinary.
 ///
 /// Such an address in `cluster.endpoints` raises no alarm.
 public record RemovedAddresses(Set<Address> addresses) {
@@ -52,7 +56,9 @@ public record RemovedAddresses(Set<Address> addresses) {
   }
 
   /// {@return the head of the run before, with the removals that this run sees}
-  static Head note(Head before, MemberListing seen) {
+  ///
+  /// @param place the directories of this machine's member, if it has one
+  static Head note(Head before, MemberListing seen, Optional<MemberDir> place) {
     List<Peer> members = seen.members().stream().map(ClientProbe::peerOf).toList();
     List<KnownEndpoint> endpoints = KnownEndpoint.all(before);
     List<Address> configured = Address.all(endpoints.stream().map(KnownEndpoint::url).toList());
@@ -63,7 +69,11 @@ public record RemovedAddresses(Set<Address> addresses) {
             one ->
                 !configured.contains(one.getKey())
                     && one.getValue().plus(GracePeriods.FORMER_ADDRESS).isBefore(before.reached()));
-    if (isOrdinaryRemoval(before, members)) {
+    if (isOrdinaryRemoval(
+        before,
+        members,
+        () ->
+            place.map(own -> LoggedRemovals.requestedIn(own, seen.clusterId())).orElse(Set.of()))) {
       List<String> names = Peer.names(members);
       Stream.concat(
               before.listedAddresses().stream(),
@@ -87,19 +97,21 @@ public record RemovedAddresses(Set<Address> addresses) {
 
   /// A member that had split from the cluster does not stop when it is removed, so its removal is
   /// not ordinary.
-  private static boolean isOrdinaryRemoval(Head before, List<Peer> members) {
+  private static boolean isOrdinaryRemoval(
+      Head before, List<Peer> members, Supplier<Set<Long>> requested) {
     Set<Long> earlier = SettingsCheck.checkedMembers(before);
     Set<Long> gone = new HashSet<>(earlier);
     members.forEach(member -> gone.remove(member.id()));
     return !gone.isEmpty()
         && Collections.disjoint(gone, before.apart())
-        && members.stream()
-                .filter(
-                    member ->
-                        earlier.contains(member.id())
-                            && before.notes(Head.VOTER).contains(member.name()))
-                .count()
-            >= 2;
+        && (members.stream()
+                    .filter(
+                        member ->
+                            earlier.contains(member.id())
+                                && before.notes(Head.VOTER).contains(member.name()))
+                    .count()
+                >= 2
+            || requested.get().containsAll(gone));
   }
 
   private static Map<Address, Instant> noted(Head head) {

@@ -95,7 +95,8 @@ public final class SettingsCheck implements MachineCheck {
   public Head inspect(Head before, MemberListing seen) throws IOException {
     Head head =
         KnownEndpoint.recordIn(
-                RemovedAddresses.note(before, seen), endpoints(KnownEndpoint.all(before), seen))
+                RemovedAddresses.note(before, seen, machine.map(Machine::place)),
+                endpoints(KnownEndpoint.all(before), seen))
             .withNotes(Head.VOTER, Peer.names(voters(seen)));
     List<Finding> flaws = new ArrayList<>();
     List<Finding> unshared = new ArrayList<>();

@@ -8,6 +8,7 @@
 /// | when the agent, `backup` or `doctor` reads a configuration | [OwnClusterCheck] |
 /// | in each backup run, and in `doctor` | [SettingsCheck], [MemberCheck], [SettingAlarms] |
 /// | the same, after a recovery without some machines | [LeftOutMembers] |
+/// | the same, after members were removed | [RemovedAddresses], with [LoggedRemovals] |
 /// | before a command acts for a member | [IdentityCheck], with [DirectoryCheck] and [Mounts] |
 /// | when a machine enters a plan | [PlanRole], with [MovedMember] and [MemberHosts] |
 ///

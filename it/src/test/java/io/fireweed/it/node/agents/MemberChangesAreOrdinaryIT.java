@@ -19,10 +19,13 @@ import io.fireweed.it.node.site.Site;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Members come, go and restart, and nobody is alarmed or refused for that.
 @Slow
@@ -62,12 +65,41 @@ class MemberChangesAreOrdinaryIT extends Scenarios {
     }
   }
 
-  @Test
-  void aRecoveryStillWaitsForTheMembersThatAForcedOneHasLeft() {
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void noRecoveryWaitsForTheMembersOfAClusterThatWasShrunkToOne(boolean isEachStepSaved)
+      throws IOException {
     site.begin();
+    site.clock.pass(site.now().plus(Duration.ofMinutes(5)));
+    List.of(m2, m3).forEach(site::backup);
+    m1.removeMember(m3.header().getMemberId());
+    m3.kill();
+    if (isEachStepSaved) {
+      List.of(m1, m2).forEach(site::backup);
+    }
+    m1.removeMember(m2.header().getMemberId());
+    m2.kill();
+    m1.listed = Optional.of(List.of(m1));
+    site.write("alone");
+    site.backup(m1);
+
+    site.lose(m1);
+    site.awaitStaleBackup();
+    m1.node("recover --timeout 20s").ends(0);
+    site.requireRecovered(List.of(m1));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aRecoveryStillWaitsForTheMembersThatAForcedOneHasLeft(boolean areEndpointsCorrected) {
+    site.begin();
+    site.backup(m2);
     m1.noteCommitted();
     site.all().forEach(Box::kill);
     m1.force();
+    if (areEndpointsCorrected) {
+      m1.listed = Optional.of(List.of(m1));
+    }
     site.backup(m1);
     site.lose(m1);
 

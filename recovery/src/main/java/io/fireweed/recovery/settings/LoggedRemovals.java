@@ -1,0 +1,74 @@
+package io.fireweed.recovery.settings;
+
+import io.fireweed.format.datadir.MemberDir;
+import io.fireweed.format.disk.Disk;
+import io.fireweed.format.disk.DiskFile;
+import io.fireweed.format.disk.LocalDisk;
+import io.fireweed.format.fault.Fault;
+import io.fireweed.format.raftlog.ConfChange;
+import io.fireweed.format.raftlog.ConfChangeType;
+import io.fireweed.format.raftlog.EntryType;
+import io.fireweed.format.wal.LenientWal;
+import io.fireweed.format.wal.WalRecord;
+import io.fireweed.format.wal.WalSurvey;
+import io.fireweed.format.wire.Origin;
+import java.io.IOException;
+import java.lang.foreign.MemorySegment;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/// Reads from a member's log which members were removed on request. Such a removal has the id of
+/// its request, and a removal by `--force-new-cluster` has none. The member may be running.
+final class LoggedRemovals {
+  /// A removal has only ids. A longer entry adds or updates a member.
+  private static final int MAX_REMOVAL_BYTES = 64;
+
+  private LoggedRemovals() {}
+
+  /// {@return the ids of those members; none if the log is unreadable or of another cluster}
+  static Set<Long> requestedIn(MemberDir place, long cluster) {
+    Disk disk = new LocalDisk();
+    List<WalRecord.EntryRecord> changes = new ArrayList<>();
+    Set<Long> requested = new HashSet<>();
+    Set<Long> forced = new HashSet<>();
+    try {
+      WalSurvey log =
+          LenientWal.scan(
+              disk,
+              place.walDir(),
+              record -> {
+                if (record instanceof WalRecord.EntryRecord entry
+                    && entry.type() == EntryType.CONF_CHANGE
+                    && entry.dataLength() <= MAX_REMOVAL_BYTES) {
+                  changes.add(entry);
+                }
+              });
+      if (log.metadata().filter(ids -> ids.clusterId() == cluster).isEmpty()) {
+        return Set.of();
+      }
+      for (WalRecord.EntryRecord entry : changes) {
+        ConfChange change = read(disk, entry);
+        if (change.type() == ConfChangeType.REMOVE_NODE) {
+          (change.id() == 0 ? forced : requested).add(change.nodeId());
+        }
+      }
+    } catch (Fault | IOException unreadable) {
+      return Set.of();
+    }
+    // A request that was never committed may have been followed by force.
+    requested.removeAll(forced);
+    return requested;
+  }
+
+  private static ConfChange read(Disk disk, WalRecord.EntryRecord entry) throws IOException {
+    ByteBuffer data = ByteBuffer.allocate((int) entry.dataLength());
+    try (DiskFile file = disk.openRead(entry.place().file())) {
+      file.readFully(data, entry.dataOffset());
+    }
+    return ConfChange.decode(
+        MemorySegment.ofArray(data.array()), new Origin("entry " + entry.index(), 0));
+  }
+}
