@@ -14,7 +14,7 @@
 ///    member, and what is built on them: locks and elections.
 /// 7. [ClusterCalls] and [CallFaults]: which failed calls may be repeated elsewhere, and what a
 ///    failed call becomes.
-/// 8. [MemberMetrics] and [PeerPort]: what a member tells over plain HTTP, and no call does.
+/// 8. [MemberMetrics], [MemberV2Api] and [PeerPort]: what a member tells only over plain HTTP.
 /// 9. [AdvertisedUrls]: where a member is reached that advertises no address of its own.
 ///
 /// Anyone above `api` may call this package. Invariants: every call has a limit in time; a write

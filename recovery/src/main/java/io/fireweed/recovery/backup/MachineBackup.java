@@ -13,6 +13,7 @@ import io.fireweed.format.fault.RefusedException;
 import io.fireweed.recovery.directory.DiskDirectories;
 import io.fireweed.recovery.machine.LocalQuota;
 import io.fireweed.recovery.machine.Machine;
+import io.fireweed.recovery.probe.V2KeysNote;
 import io.fireweed.recovery.settings.SettingAlarms;
 import io.fireweed.recovery.settings.SettingsCheck;
 import io.fireweed.restore.secrets.SavedKeys;
@@ -97,6 +98,7 @@ public record MachineBackup(
                 .withNotes(
                     SavedKeys.NOTE,
                     cluster.keysElsewhere() ? List.of(SavedKeys.ELSEWHERE) : List.of());
+        head = V2KeysNote.recordIn(head, seen, cluster.client().tls());
         SettingAlarms.withPending(head).forEach(mistakes);
         // Only the place of the plans must be the same on every machine.
         return isSecond ? head.withAlarms(Alarm.Kind.UNSHARED, List.of()) : head;

@@ -40,6 +40,7 @@ import io.fireweed.recovery.check.ClusterCheck;
 import io.fireweed.recovery.context.NodeOptions;
 import io.fireweed.recovery.directory.DiskDirectories;
 import io.fireweed.recovery.evidence.BackupLineage;
+import io.fireweed.recovery.evidence.V2Keys;
 import io.fireweed.recovery.guard.EmptyStartCheck;
 import io.fireweed.recovery.guard.Guard;
 import io.fireweed.recovery.guard.GuardUnit;
@@ -225,6 +226,9 @@ public final class Readiness {
       }
       attempt(Part.BACKUPS, () -> examineBackups(catalog.get(), history, scratch, progress));
       examineSpools();
+      V2Keys.of(catalog.get(), _ -> true, Optional.of(machine.place()))
+          .findUnsaved()
+          .ifPresent(finding -> add(Part.BACKUPS, State.WARNING, finding));
       attempt(Part.MACHINES, () -> examineMachines(catalog.get(), voters));
       if (!files.isEmpty()) {
         attempt(Part.FILES, () -> examineFiles(catalog.get(), history));

@@ -17,6 +17,7 @@
 /// | Do other backups have more than the restore point? | [LocalBackups], [RemoteBackups] |
 /// | Did a disk report more writes to an earlier plan? | [EarlierReports] |
 /// | Have old members run again since they were reported as stopped? | [RestartedMembers] |
+/// | Are there keys of the v2 API, which no backup has? | [V2Keys] |
 @NullMarked
 package io.fireweed.recovery.evidence;
 

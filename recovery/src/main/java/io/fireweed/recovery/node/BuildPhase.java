@@ -27,6 +27,7 @@ import io.fireweed.recovery.context.Node;
 import io.fireweed.recovery.context.NodeOptions;
 import io.fireweed.recovery.directory.Directories;
 import io.fireweed.recovery.evidence.OldDirectory;
+import io.fireweed.recovery.evidence.V2Keys;
 import io.fireweed.recovery.fence.ForcedStart;
 import io.fireweed.recovery.kubeadm.Units;
 import io.fireweed.recovery.machine.Machine;
@@ -274,6 +275,7 @@ final class BuildPhase {
       directories.deleteMark();
       startClients();
     }
+    findLostV2Keys(part.plan()).ifPresent(this::noteProblem);
     directories.finish();
     node.updateGuard();
     return new RecoveryOutcome(
@@ -293,6 +295,15 @@ final class BuildPhase {
   private void noteProblem(Finding problem) {
     problems.add(problem);
     node.waiter().warn(problem);
+  }
+
+  /// This reads the old log once more, so the clients do not wait for it.
+  private Optional<Finding> findLostV2Keys(Plan plan) throws IOException {
+    return V2Keys.of(
+            node.backups().catalog(),
+            plan.opening().oldClusters()::contains,
+            directories.findMovedAside(plan.id()))
+        .findLost();
   }
 
   private ClientNotes reviewForClients(Part part, List<Advice> missing) throws IOException {

@@ -92,6 +92,13 @@ public final class TreeRecovery {
     return salvage(new PaddingDisk(flat)).inquest(places, Optional.empty());
   }
 
+  /// {@return whether a member's directory has any key or directory of clients} The member may be
+  /// running, and its db is not read.
+  public static boolean hasKeys(Disk disk, MemberDir place) throws IOException {
+    Inquest inquest = inquest(new RunningDisk(disk, place), List.of(place));
+    return !of(inquest, UncommittedTail.KEEP).store().keys().children().isEmpty();
+  }
+
   static Salvage salvage(Disk disk) {
     return new Salvage(
         disk, new BcryptHasher(new SecureRandom(), BcryptHasher.DEFAULT_COST), Progress.NONE);

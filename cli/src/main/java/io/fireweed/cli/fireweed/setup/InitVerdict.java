@@ -13,6 +13,7 @@ import io.fireweed.format.fault.Advice;
 import io.fireweed.format.text.Json;
 import io.fireweed.format.text.ShellWord;
 import io.fireweed.recovery.doctor.Readiness;
+import io.fireweed.recovery.evidence.V2Keys;
 import io.fireweed.restore.repository.OpenRepository;
 import io.fireweed.settings.Settings;
 import io.fireweed.setup.init.InitCheck;
@@ -49,6 +50,9 @@ record InitVerdict(Invocation call, Settings settings, String cluster) {
         result.hasIdentity() ? call : Hints.with(Map.of(RepositoryFlags.IDENTITY, ""), call);
     List<Readiness.Item> shown = items.stream().map(item -> withWholeHint(item, hinting)).toList();
     if (result.isBackupOnly()) {
+      new V2Keys(Optional.empty(), settings.memberDir())
+          .findUnsaved()
+          .ifPresent(finding -> err.println(finding.asWarning()));
       json.name("verdict").value("backup-only").name("checks").beginArray().end();
       err.println(
           "verdict  ready for backups, undo and extract; node recover would need member.name, member.start and member.stop");
