@@ -45,8 +45,7 @@ public final class StaticPod {
                     new RefusedException(
                         Code.WRONG_SETTING,
                         file
-                            + " is not the manifest of a pod: it has no spec.containers with a"
-                            + " command",
+                            + " is not the manifest of a pod: it has no spec.containers with a command",
                         "kubeadm keeps earlier manifests in the folder tmp beside manifests"));
   }
 
@@ -134,8 +133,7 @@ public final class StaticPod {
                 new RefusedException(
                     Code.WRONG_SETTING,
                     file + " lacks the flag --" + name + ", which kubeadm always sets",
-                    "for an etcd that kubeadm has not set up, write member: by hand; see"
-                        + " docs/restore/prepare.md"));
+                    "for an etcd that kubeadm has not set up, write member: by hand; see docs/restore/prepare.md"));
   }
 
   /// {@return the path on the machine of one in the container, if a volume maps it}
