@@ -126,7 +126,11 @@ record DrillTrial(Place place, AgentSettings.Drill settings) {
     for (DrillStep step : report.steps()) {
       List<String> told =
           switch (step.result()) {
-            case StepResult.Passed _, StepResult.NotChecked _, StepResult.Unreadable _ -> List.of();
+            case StepResult.Passed _,
+                StepResult.Decrypted _,
+                StepResult.NotChecked _,
+                StepResult.Unreadable _ ->
+                List.of();
             case StepResult.Skipped(String reason) ->
                 List.of(
                     step.kind() == DrillStep.Kind.READ_API

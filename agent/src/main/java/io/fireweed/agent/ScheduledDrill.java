@@ -12,12 +12,12 @@ import io.fireweed.archive.point.replay.Scratch;
 import io.fireweed.archive.point.write.BuiltPoint;
 import io.fireweed.archive.point.write.QuotaCheck;
 import io.fireweed.format.fault.Advice;
+import io.fireweed.format.fault.Finding;
 import io.fireweed.host.Progress;
 import io.fireweed.restore.drill.DrillPlan;
 import io.fireweed.restore.drill.DrillReport;
 import io.fireweed.restore.repository.OpenRepository;
 import io.fireweed.restore.secrets.SavedKeys;
-import io.fireweed.restore.secrets.SecretsReport;
 import io.fireweed.settings.AgentSettings;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -57,7 +57,11 @@ record ScheduledDrill(Place place, AgentSettings.Drill settings, OpenRepository 
                     SavedKeys.of(catalog, place.clusterSetup().cluster().apiServerKeys())),
                 point.file(),
                 revision);
-        keyLack = report.findUnreadable().map(SecretsReport::lack);
+        keyLack =
+            report
+                .findSecrets()
+                .flatMap(secrets -> secrets.findLack().or(secrets::findOutdated))
+                .map(Finding::message);
         restoring = building.plus(DrillTrial.timeToServe(report));
         point.losses().forEach(text -> place.log().accept(Advice.of("drill: missing: ").and(text)));
         failure =

@@ -216,11 +216,17 @@ record Setting(Path file, Map<String, String> environment, String name, Node nod
     }
     // People paste a secret where the name of its file belongs.
     boolean isPath = text().matches("[.~]*/.{1,200}|.{1,200}\\.(pem|crt|key|conf|txt)");
-    throw mistake(
-        isPath ? "a readable file at " + path : "the name of a readable file in " + resolve(""),
-        Files.isDirectory(path)
-            ? "a directory"
-            : Files.notExists(path) ? "no such file" : "no permission");
+    RefusedException unreadable =
+        mistake(
+            isPath ? "a readable file at " + path : "the name of a readable file in " + resolve(""),
+            Files.isDirectory(path)
+                ? "a directory"
+                : Files.notExists(path) ? "no such file" : "no permission");
+    throw isPath && name.startsWith("cluster.") && Files.notExists(path)
+        ? new RefusedException(
+            String.valueOf(unreadable.getMessage()),
+            "if this machine has lost that file, restore it without this configuration, as docs/backup/files.md describes")
+        : unreadable;
   }
 
   /// {@return the text of the file that this names, without the end of its last line}

@@ -5,7 +5,6 @@ import io.fireweed.archive.object.Label;
 import io.fireweed.format.fault.Advice;
 import io.fireweed.format.text.DurationText;
 import io.fireweed.format.wire.Bytes;
-import io.fireweed.restore.secrets.SecretsReport;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -18,7 +17,8 @@ import java.util.Optional;
 /// @param pointAge how old the restored point was then
 /// @param restoring the time from the beginning until the member served
 /// @param failure why the drill failed; empty if it passed
-/// @param keyLack which of Kubernetes' values no saved key decrypts; this does not fail the drill
+/// @param keyLack which of Kubernetes' values the last saved keys do not decrypt; this does not
+///     fail the drill
 public record DrillRecord(
     String machine,
     Instant time,
@@ -85,7 +85,8 @@ public record DrillRecord(
             new EtcdWarning(
                 EtcdWarning.Kind.SECRETS,
                 "at the last drill, " + Bytes.ofUtf8(lack),
-                SecretsReport.SAVING));
+                Advice.of("see which values, and what to do: ")
+                    .runAnywhere("fireweed drill REPO@latest")));
   }
 
   /// {@return the alarm to raise if this is the last drill: it has failed, or is too old}

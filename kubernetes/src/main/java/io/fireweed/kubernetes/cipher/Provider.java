@@ -4,6 +4,7 @@ import io.fireweed.format.wire.Bytes;
 import io.fireweed.kubernetes.meta.Encryption;
 import io.fireweed.kubernetes.value.ObjectSyntax;
 import java.security.GeneralSecurityException;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -38,11 +39,16 @@ public enum Provider {
     return name().toLowerCase(Locale.ROOT);
   }
 
+  /// {@return whether an API server starts with such a key}
+  public boolean accepts(Bytes secret) {
+    return (this == SECRETBOX ? List.of(32) : List.of(16, 24, 32)).contains(secret.length());
+  }
+
   /// {@return whether a key turns the value into an object} The object must parse, because one in
   /// 256 wrong keys gives a valid padding under `aescbc`.
   public boolean decrypts(EncryptedValue stored, String keyName, Bytes secret) {
     Bytes head = Encryption.MAGIC.plus(Bytes.ofUtf8(word() + ":v1:" + keyName + ":"));
-    if (secret.isEmpty() || !stored.value().startsWith(head)) {
+    if (!accepts(secret) || !stored.value().startsWith(head)) {
       return false;
     }
     byte[] body = stored.value().slice(head.length(), stored.value().length()).toArray();

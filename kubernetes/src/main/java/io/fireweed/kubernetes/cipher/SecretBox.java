@@ -27,7 +27,7 @@ final class SecretBox {
 
   /// {@return the content; nothing if the key is wrong or the box is damaged}
   static Optional<byte[]> open(byte[] box, byte[] key) {
-    if (key.length != KEY_BYTES || box.length < TEXT_OFFSET) {
+    if (box.length < TEXT_OFFSET) {
       return Optional.empty();
     }
     XSalsa20Engine stream = new XSalsa20Engine();

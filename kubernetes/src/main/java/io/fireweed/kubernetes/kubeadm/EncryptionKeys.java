@@ -14,13 +14,19 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 
 /// The keys in a file of `--encryption-provider-config`. For a KMS, which keeps its keys itself,
 /// only the name is known.
 public final class EncryptionKeys {
   public static final EncryptionKeys NONE = new EncryptionKeys(List.of());
 
+  private static final String IDENTITY = "identity";
+
+  /// The provider `identity` is among them, as a key without a name.
   private final List<Key> keys;
+
+  private final Optional<Encryption> rejected;
 
   /// @param resources those that the key is listed for, such as `secrets` or `*.apps`
   private record Key(List<String> resources, Encryption name, Bytes secret) {
@@ -29,6 +35,21 @@ public final class EncryptionKeys {
           && Provider.find(name.provider())
               .map(provider -> provider.decrypts(value, name.keyName(), secret))
               .orElseGet(() -> name.equals(value.encryption()));
+    }
+
+    boolean isRejected() {
+      return Provider.find(name.provider()).filter(known -> !known.accepts(secret)).isPresent();
+    }
+
+    boolean isIdentity() {
+      return name.provider().equals(IDENTITY);
+    }
+
+    /// A wildcard also covers leftovers of resources that no API server reads any more.
+    boolean surelyAppliesTo(ObjectKey object) {
+      return resources.contains(
+              object.resource() + (object.group().isEmpty() ? "" : "." + object.group()))
+          || (object.isSecret() && (resources.contains("*.") || resources.contains("*.*")));
     }
 
     /// The key of a built-in object does not show its group, so any group counts for it.
@@ -51,6 +72,7 @@ public final class EncryptionKeys {
 
   private EncryptionKeys(List<Key> keys) {
     this.keys = List.copyOf(keys);
+    this.rejected = keys.stream().filter(Key::isRejected).map(Key::name).findFirst();
   }
 
   /// {@return the keys that an API server would get from a file at its next start} It gets none
@@ -86,7 +108,9 @@ public final class EncryptionKeys {
             .forEach(
                 (provider, part) -> {
                   for (YamlPart key :
-                      provider.equals("kms") ? List.of(part) : part.at("keys").items()) {
+                      List.of("kms", IDENTITY).contains(provider)
+                          ? List.of(part)
+                          : part.at("keys").items()) {
                     keys.add(
                         new Key(
                             resources,
@@ -124,6 +148,17 @@ public final class EncryptionKeys {
   /// {@return whether an API server with these keys can read a value} The value is decrypted for
   /// this, unless it is a KMS's, whose plugin must only be listed.
   public boolean canRead(EncryptedValue value) {
-    return keys.stream().anyMatch(key -> key.reads(value));
+    return rejected.isEmpty() && keys.stream().anyMatch(key -> key.reads(value));
+  }
+
+  /// {@return a key that is no base64 of a usable length} No API server starts with such a file.
+  public Optional<Encryption> findRejected() {
+    return rejected;
+  }
+
+  /// {@return whether an API server with these keys fails on an object that is not encrypted}
+  public boolean refusesPlain(ObjectKey object) {
+    return keys.stream().anyMatch(key -> key.surelyAppliesTo(object))
+        && keys.stream().noneMatch(key -> key.isIdentity() && key.appliesTo(object));
   }
 }

@@ -7,10 +7,12 @@ import io.fireweed.kubernetes.cipher.EncryptedValue;
 import io.fireweed.kubernetes.cipher.ValueSample;
 import io.fireweed.kubernetes.key.ObjectKey;
 import io.fireweed.kubernetes.meta.Encryption;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// Looks for values whose encryption key is gone. One value that the API server cannot decrypt
 /// makes every list of its resource fail, and keeps a restarted API server from becoming ready.
@@ -22,6 +24,9 @@ final class KeyHazards {
   private final PresentKeys present;
   private final Map<Cipher, ValueSample> written = new LinkedHashMap<>();
 
+  /// One object of each resource that gets values which are not encrypted.
+  private final Map<Bytes, ObjectKey> plain = new LinkedHashMap<>();
+
   /// @param key in words, such as `aesgcm key k1`
   private record Cipher(Bytes resourcePrefix, String key) {}
 
@@ -31,6 +36,11 @@ final class KeyHazards {
   }
 
   void note(ObjectKey name, Bytes value) {
+    if (!value.isEmpty()
+        && !value.startsWith(Encryption.MAGIC)
+        && name.root().equals(ObjectKey.DEFAULT_ROOT)) {
+      plain.putIfAbsent(name.resourcePrefix(), name);
+    }
     EncryptedValue.find(name.key(), value)
         .ifPresent(
             found ->
@@ -41,9 +51,29 @@ final class KeyHazards {
   }
 
   List<Hazard> find() {
-    return written.entrySet().stream()
-        .flatMap(one -> find(one.getKey(), one.getValue().values()).stream())
+    return Stream.concat(
+            written.entrySet().stream()
+                .flatMap(one -> find(one.getKey(), one.getValue().values()).stream()),
+            plain.values().stream()
+                .filter(this::mayBeEncryptedNow)
+                .flatMap(object -> present.findPlainRefusal(object).stream())
+                .map(
+                    found ->
+                        new Hazard(
+                            Hazard.Weight.GRAVE, found.message(), Optional.of(found.hint()))))
         .toList();
+  }
+
+  /// Most resources are not encrypted, and their first value shows that without any saved file.
+  private boolean mayBeEncryptedNow(ObjectKey object) {
+    List<Bytes> first = new ArrayList<>();
+    living.scan(
+        object.resourcePrefix(),
+        row -> {
+          first.add(row.value());
+          return false;
+        });
+    return first.isEmpty() ? object.isSecret() : first.getFirst().startsWith(Encryption.MAGIC);
   }
 
   private static String keyOf(EncryptedValue value) {

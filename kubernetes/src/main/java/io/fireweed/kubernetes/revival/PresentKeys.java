@@ -1,14 +1,14 @@
 package io.fireweed.kubernetes.revival;
 
 import io.fireweed.format.fault.Advice;
+import io.fireweed.format.fault.Finding;
 import io.fireweed.kubernetes.cipher.EncryptedValue;
+import io.fireweed.kubernetes.key.ObjectKey;
 import java.util.List;
 import java.util.Optional;
 
 /// Knows something about the keys that the API servers of a living cluster have.
 public interface PresentKeys {
-  PresentKeys UNKNOWN = (_, _) -> new Answer.Unknown(Optional.empty());
-
   /// Whether the API servers can read some values.
   sealed interface Answer {
     record Readable() implements Answer {}
@@ -22,4 +22,7 @@ public interface PresentKeys {
   /// @param written a sample of what is to be written to one resource, under one key's name
   /// @param living a sample of the encrypted values that this resource has now
   Answer examine(List<EncryptedValue> written, List<EncryptedValue> living);
+
+  /// {@return why the API servers would fail on an object that is not encrypted}
+  Optional<Finding> findPlainRefusal(ObjectKey object);
 }

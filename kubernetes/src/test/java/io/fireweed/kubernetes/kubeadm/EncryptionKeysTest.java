@@ -7,6 +7,7 @@ import io.fireweed.fixtures.ApiServerKey;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.kubernetes.cipher.EncryptedValue;
 import io.fireweed.kubernetes.cipher.Provider;
+import io.fireweed.kubernetes.key.ObjectKey;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.Charset;
@@ -111,6 +112,25 @@ class EncryptionKeysTest {
 
     assertThat(EncryptionKeys.in(Bytes.of(file), Path.of("k")).canRead(encrypted(SECRET, key)))
         .isTrue();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "secrets, '', /registry/secrets/a/b, true",
+    "secrets, ', identity: {}', /registry/secrets/a/b, false",
+    "secrets, '', /registry/configmaps/a/b, false",
+    "*.*, '', /registry/secrets/a/b, true",
+    "*.*, '', /registry/podsecuritypolicy/b, false",
+    "*.apps, '', /registry/secrets/a/b, false",
+    "widgets.example.com, '', /registry/example.com/widgets/a/b, true"
+  })
+  void aPlainObjectNeedsIdentity(String resource, String more, String etcdKey, boolean isRefused) {
+    String text = "resources: [{resources: ['%s'], providers: [kms: {name: vault}%s]}]";
+
+    assertThat(
+            keys(text.formatted(resource, more))
+                .refusesPlain(ObjectKey.find(Bytes.ofUtf8(etcdKey)).orElseThrow()))
+        .isEqualTo(isRefused);
   }
 
   @Test

@@ -2,8 +2,10 @@ package io.fireweed.kubernetes.revival;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fireweed.format.fault.Finding;
 import io.fireweed.format.schema.KeyValue;
 import io.fireweed.format.wire.Bytes;
+import io.fireweed.kubernetes.cipher.EncryptedValue;
 import io.fireweed.kubernetes.key.ObjectKey;
 import java.util.List;
 import java.util.Optional;
@@ -234,7 +236,7 @@ class RevivalTest {
 
   @Test
   void aKeyThatNoLivingValueUsesIsGraveWhereOthersWouldSuffer() {
-    Hazards hazards = new Hazards(living, PresentKeys.UNKNOWN);
+    Hazards hazards = new Hazards(living, new UnknownKeys());
     hazards.note(
         ObjectKey.find(key(SECRET)).orElseThrow(),
         past.rows.get(key(SECRET)).value(),
@@ -379,7 +381,7 @@ class RevivalTest {
 
   /// {@return whether it takes `--force` to make some keys what they are in the point}
   private boolean isGrave(String... names) {
-    Hazards hazards = new Hazards(living, PresentKeys.UNKNOWN);
+    Hazards hazards = new Hazards(living, new UnknownKeys());
     for (String name : names) {
       hazards.note(
           ObjectKey.find(key(name)).orElseThrow(),
@@ -387,5 +389,17 @@ class RevivalTest {
           living.find(key(name)));
     }
     return hazards.find().stream().anyMatch(hazard -> hazard.weight() == Hazard.Weight.GRAVE);
+  }
+
+  private static final class UnknownKeys implements PresentKeys {
+    @Override
+    public Answer examine(List<EncryptedValue> written, List<EncryptedValue> living) {
+      return new Answer.Unknown(Optional.empty());
+    }
+
+    @Override
+    public Optional<Finding> findPlainRefusal(ObjectKey object) {
+      return Optional.empty();
+    }
   }
 }

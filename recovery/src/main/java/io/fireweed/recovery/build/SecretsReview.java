@@ -29,10 +29,10 @@ import java.util.Optional;
 record SecretsReview(Node node, Backups backups, PlanDb planDb) {
   /// What the keys have shown.
   private record Trial(
-      SavedKeys saved,
       SecretsReport report,
       Optional<LocalKeys> local,
-      Optional<LocalKeys.Misfit> misfit) {
+      Optional<LocalKeys.Misfit> misfit,
+      Optional<Finding> plainRefusal) {
     /// {@return the values whose key is neither saved nor on this machine}
     List<EncryptedValue> lost() {
       return report.keyless().stream()
@@ -58,7 +58,7 @@ record SecretsReview(Node node, Backups backups, PlanDb planDb) {
   }
 
   private Optional<Trial> tryKeys(PointSecrets secrets) throws IOException {
-    if (secrets.sample().isEmpty()) {
+    if (secrets.isEmpty()) {
       return Optional.empty();
     }
     Machine machine = node.machine();
@@ -66,10 +66,10 @@ record SecretsReview(Node node, Backups backups, PlanDb planDb) {
     Optional<LocalKeys> local = LocalKeys.find(machine.findKubeadm(), machine.cluster().client());
     return Optional.of(
         new Trial(
-            saved,
             SecretsCheck.ofSample(secrets, saved),
             local,
-            local.isPresent() ? local.get().findMisfit(secrets, saved) : Optional.empty()));
+            local.isPresent() ? local.get().findMisfit(secrets, saved) : Optional.empty(),
+            secrets.findPlainRefusal(local, saved)));
   }
 
   private Optional<Finding> judge(Trial trial) {
@@ -86,9 +86,12 @@ record SecretsReview(Node node, Backups backups, PlanDb planDb) {
     }
     trial.report().findLack().ifPresent(node.waiter()::warn);
     if (trial.local().isEmpty()) {
+      if (trial.report().outdated().isPresent()) {
+        return trial.report().findOutdated();
+      }
       trial.report().used().forEach(this::sayWhere);
     }
-    return trial.misfit().flatMap(this::judge);
+    return trial.misfit().flatMap(this::judge).or(trial::plainRefusal);
   }
 
   private Optional<Finding> judge(LocalKeys.Misfit misfit) {

@@ -41,7 +41,7 @@ public final class PeerHandshakes {
   private Optional<Duration> nextTry = Optional.empty();
   private Optional<String> failure = Optional.empty();
 
-  /// @param peerUrls of all members, this machine's too
+  /// @param peerUrls of the members to call, which may include this machine's
   public PeerHandshakes(
       Machine machine, MemberProcess process, Waiter waiter, List<String> peerUrls) {
     this.machine = machine;
@@ -69,12 +69,17 @@ public final class PeerHandshakes {
       nextTry = Optional.of(waiter.elapsed().plus(FIRST_PAUSE));
     }
     if (waiter.isTimedOut() || waiter.elapsed().compareTo(nextTry.get()) >= 0) {
-      failure = findFiles().flatMap(this::findFailure);
+      failure = findFailure();
       nextTry = Optional.of(waiter.elapsed().plus(PAUSE));
     }
     return failure
         .map(text -> awaited.and("; a TLS handshake between members fails: " + text))
         .orElse(awaited);
+  }
+
+  /// {@return why this member and another would not accept each other now}
+  public Optional<String> findFailure() throws IOException {
+    return ports.isEmpty() ? Optional.empty() : findFiles().flatMap(this::findFailure);
   }
 
   /// A separate certificate for calling peers comes after the one that the port shows.

@@ -5,10 +5,8 @@ import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Finding;
 import io.fireweed.recovery.doctor.Readiness.Item;
 import io.fireweed.recovery.doctor.Readiness.Part;
-import io.fireweed.recovery.doctor.Readiness.State;
 import io.fireweed.recovery.machine.Machine;
 import io.fireweed.recovery.saved.Backups;
-import io.fireweed.restore.secrets.KeyFile;
 import io.fireweed.restore.secrets.LocalKeys;
 import io.fireweed.restore.secrets.PointSecrets;
 import io.fireweed.restore.secrets.SavedKeys;
@@ -24,10 +22,10 @@ import java.util.Optional;
 final class SecretsReadiness {
   private SecretsReadiness() {}
 
-  /// {@return nothing if the point has no encrypted values}
+  /// {@return nothing if the point has nothing of Kubernetes}
   static List<Item> examine(Machine machine, Backups backups, BuiltPoint point) throws IOException {
     PointSecrets secrets = PointSecrets.of(backups.scratch().disk(), point.file());
-    if (secrets.sample().isEmpty()) {
+    if (secrets.isEmpty()) {
       return List.of();
     }
     SavedKeys saved = SavedKeys.of(backups.catalog(), machine.cluster().apiServerKeys());
@@ -38,11 +36,13 @@ final class SecretsReadiness {
     List<Item> items = new ArrayList<>();
     report.findLack().ifPresent(lack -> items.add(failed(withOwnFile(lack, report, local))));
     misfit.ifPresent(found -> items.add(ofMisfit(found)));
+    secrets.findPlainRefusal(local, saved).ifPresent(found -> items.add(failed(found)));
     if (items.isEmpty() && report.decryptedCount() > 0) {
+      // An API server here that reads everything has a file that is only not saved yet.
       items.add(
           report
               .findOutdated()
-              .map(SecretsReadiness::ofOutdated)
+              .map(found -> local.isPresent() ? Item.warning(Part.KEYS, found) : failed(found))
               .orElse(
                   Item.ok(Part.KEYS, "the saved keys decrypt a sample of Kubernetes' Secrets")));
     }
@@ -78,22 +78,7 @@ final class SecretsReadiness {
     return misfit.source().isPresent() ? failed(finding) : Item.warning(Part.KEYS, finding);
   }
 
-  private static Item ofOutdated(KeyFile file) {
-    return Item.warning(
-        Part.KEYS,
-        new Finding(
-            Code.API_SERVER_KEY_MISSING,
-            "some of Kubernetes' values need a key that is only in earlier files, which will expire: "
-                + file.told(),
-            file.adding()));
-  }
-
   private static Item failed(Finding finding) {
-    return new Item(
-        Part.KEYS,
-        State.FAILED,
-        Optional.of(finding.code()),
-        finding.message(),
-        Optional.of(finding.hint()));
+    return Item.failure(Part.KEYS, finding);
   }
 }

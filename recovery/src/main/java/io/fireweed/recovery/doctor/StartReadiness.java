@@ -3,7 +3,10 @@ package io.fireweed.recovery.doctor;
 import io.fireweed.archive.point.replay.Scratch;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.disk.LocalDisk;
+import io.fireweed.format.fault.Code;
+import io.fireweed.format.fault.Finding;
 import io.fireweed.recovery.certificates.CertificateUse;
+import io.fireweed.recovery.certificates.PeerHandshakes;
 import io.fireweed.recovery.certificates.SavedCertificates;
 import io.fireweed.recovery.certificates.UsedCertificates;
 import io.fireweed.recovery.check.MachinePreflight;
@@ -28,10 +31,12 @@ record StartReadiness(Machine machine, List<Peer> voters) {
   List<Item> examine(Optional<SavedCertificates> saved, Scratch scratch, Instant now)
       throws IOException {
     List<Item> items = new ArrayList<>();
+    Waiter waiter = Waiter.collecting(one -> items.add(Item.warning(Part.SETTINGS, one)));
+    MemberProcess process = process(scratch, waiter);
     MachinePreflight preflight =
         MachinePreflight.run(
             machine,
-            process(scratch, Waiter.collecting(one -> items.add(Item.warning(Part.SETTINGS, one)))),
+            process,
             UsedCertificates.besideMember(machine.cluster(), machine.member().kubeadm()),
             saved,
             now);
@@ -51,10 +56,14 @@ record StartReadiness(Machine machine, List<Peer> voters) {
       // A line that says "ok" would hide that the other settings were not checked.
       return items;
     }
-    preflight
-        .certificates()
-        .findSummary()
-        .ifPresent(text -> items.add(Item.ok(Part.SETTINGS, text)));
+    Optional<String> summary = preflight.certificates().findSummary();
+    if (summary.isPresent()) {
+      items.add(
+          new PeerHandshakes(machine, process, waiter, peerUrlsOfOthers())
+              .findFailure()
+              .map(StartReadiness::ofHandshake)
+              .orElse(Item.ok(Part.SETTINGS, summary.get())));
+    }
     if (!preflight.certificates().covers(CertificateUse.Role.ETCD_TO_PEERS) && hasPeerTls()) {
       items.add(
           Item.ok(
@@ -76,6 +85,25 @@ record StartReadiness(Machine machine, List<Peer> voters) {
         disk,
         new DiskDirectories(disk, machine.place()),
         waiter);
+  }
+
+  private List<String> peerUrlsOfOthers() {
+    return voters.stream()
+        .filter(voter -> !voter.name().equals(machine.name()))
+        .flatMap(voter -> voter.peerUrls().stream())
+        .toList();
+  }
+
+  /// It is only a warning, because etcd may expect another name in a certificate than that of its
+  /// URL, as with discovery by DNS.
+  private static Item ofHandshake(String failure) {
+    return Item.warning(
+        Part.SETTINGS,
+        new Finding(
+            Code.CERTIFICATE_UNUSABLE,
+            "a new TLS handshake between members fails, so they may not find each other after a restart or a recovery: "
+                + failure,
+            "correct that certificate before you restart any member"));
   }
 
   private boolean hasPeerTls() {

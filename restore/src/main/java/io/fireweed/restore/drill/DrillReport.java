@@ -48,14 +48,16 @@ public record DrillReport(
     return new DrillReport(other, facts, etcd, steps, adjusted, kept, took);
   }
 
-  /// {@return why Kubernetes could not read what came back}
-  public Optional<SecretsReport> findUnreadable() {
+  /// {@return what the saved keys have shown, if any value had to be decrypted with them}
+  public Optional<SecretsReport> findSecrets() {
     return steps.stream()
         .flatMap(
             step ->
-                step.result() instanceof StepResult.Unreadable(SecretsReport secrets)
-                    ? Stream.of(secrets)
-                    : Stream.empty())
+                switch (step.result()) {
+                  case StepResult.Decrypted(SecretsReport secrets) -> Stream.of(secrets);
+                  case StepResult.Unreadable(SecretsReport secrets) -> Stream.of(secrets);
+                  default -> Stream.empty();
+                })
         .findFirst();
   }
 
@@ -73,7 +75,7 @@ public record DrillReport(
       case StepResult.Unhealthy _ -> Verdict.UNHEALTHY;
       case StepResult.Skipped _ -> Verdict.PROVEN_ON_FILES;
       case StepResult.Unreadable _ -> Verdict.UNREADABLE;
-      case StepResult.Passed _, StepResult.NotChecked _ -> Verdict.PROVEN;
+      case StepResult.Passed _, StepResult.Decrypted _, StepResult.NotChecked _ -> Verdict.PROVEN;
     };
   }
 }

@@ -13,7 +13,6 @@ import io.fireweed.format.schema.EtcdRelease;
 import io.fireweed.format.schema.SnapshotImage.Digest;
 import io.fireweed.format.schema.check.SchemaFinding;
 import io.fireweed.format.schema.hash.StatusHash;
-import io.fireweed.format.text.Humanize;
 import io.fireweed.host.verify.CheckedDb;
 import io.fireweed.host.verify.Verification;
 import io.fireweed.host.verify.VerifyReport;
@@ -115,12 +114,7 @@ final class DrillRun {
                 : SavedKeys.none());
     List<StepResult> results = new ArrayList<>();
     if (secrets.decryptedCount() > 0) {
-      results.add(
-          new StepResult.Passed(
-              Humanize.count(secrets.decryptedCount(), "value")
-                  + (secrets.findOutdated().isPresent()
-                      ? "; some need a key that only earlier files have"
-                      : ", with the saved keys")));
+      results.add(new StepResult.Decrypted(secrets));
     }
     secrets.unchecked().forEach(what -> results.add(new StepResult.NotChecked(what)));
     if (!secrets.keyless().isEmpty()) {

@@ -21,6 +21,9 @@ public sealed interface StepResult {
   /// Not done, for a reason that is no fault of the snapshot.
   record Skipped(String reason) implements StepResult {}
 
+  /// The saved keys have decrypted some values of Kubernetes, or all.
+  record Decrypted(SecretsReport secrets) implements StepResult {}
+
   /// Something lies outside what the source can show. The verdict stands, and names it.
   record NotChecked(String what) implements StepResult {}
 

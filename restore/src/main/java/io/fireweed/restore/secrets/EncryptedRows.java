@@ -12,11 +12,15 @@ import io.fireweed.format.schema.hash.HashKv;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.format.wire.Origin;
 import io.fireweed.kubernetes.cipher.EncryptedValue;
+import io.fireweed.kubernetes.key.ObjectKey;
 import io.fireweed.kubernetes.meta.Encryption;
+import io.fireweed.kubernetes.meta.Metadata;
 import io.fireweed.storage.mvcc.KeyIndex;
 import io.fireweed.storage.mvcc.KeyRange;
 import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -35,18 +39,24 @@ final class EncryptedRows implements AutoCloseable {
           .map(Bytes::ofUtf8)
           .toList();
 
+  private static final Bytes ROOT = Bytes.ofUtf8(ObjectKey.DEFAULT_ROOT);
+  private static final int MAX_RESOURCES = 10_000;
+
   private final ReadTx tx;
   private final long revision;
   private final boolean hasOnlyLiveRows;
   private final Origin where;
   private final KeyValueView view = new KeyValueView();
   private final Consumer<EncryptedValue> each;
+  private final Optional<Map<Bytes, ObjectKey>> plainByResource;
   private boolean hasKeysInside;
 
-  /// Loaded for the first encrypted row of a db with history, so that other dbs cost one pass.
+  /// Loaded for the first row that matters in a db with history, so that other dbs cost one pass.
   private @Nullable KeyIndex index;
 
-  private EncryptedRows(ReadTx tx, Consumer<EncryptedValue> each) {
+  private EncryptedRows(
+      ReadTx tx, Consumer<EncryptedValue> each, Optional<Map<Bytes, ObjectKey>> plainByResource) {
+    this.plainByResource = plainByResource;
     this.tx = tx;
     this.each = each;
     this.revision = HashKv.currentRevision(tx);
@@ -56,8 +66,11 @@ final class EncryptedRows implements AutoCloseable {
   }
 
   /// {@return whether the db is of a distribution that keeps the API server's keys inside it}
-  static boolean forEach(ReadTx tx, Consumer<EncryptedValue> each) {
-    try (EncryptedRows rows = new EncryptedRows(tx, each)) {
+  ///
+  /// @param plainByResource gets one object of each resource that has any which are not encrypted
+  static boolean forEach(
+      ReadTx tx, Consumer<EncryptedValue> each, Optional<Map<Bytes, ObjectKey>> plainByResource) {
+    try (EncryptedRows rows = new EncryptedRows(tx, each, plainByResource)) {
       Optional<Bucket> bucket = tx.findBucket(EtcdBucket.KEY.bytes());
       bucket.ifPresent(all -> all.forEachLeaf(rows::visit));
       return rows.hasKeysInside;
@@ -67,18 +80,46 @@ final class EncryptedRows implements AutoCloseable {
   private void visit(LeafPage page) {
     MemorySegment image = page.bytes();
     for (int i = 0; i < page.count(); i++) {
-      if (!view.parse(image, page.valueOffset(i), page.valueSize(i))) {
+      // A tombstone has the version 0.
+      if (!view.parse(image, page.valueOffset(i), page.valueSize(i)) || view.version() == 0) {
         continue;
       }
       MemorySegment key = view.key();
       for (Bytes sign : SIGNS_OF_KEYS_INSIDE) {
-        hasKeysInside |= begins(key, sign);
+        hasKeysInside |= begins(key, sign) && isAlive(key, page, i);
       }
-      if (begins(view.value(), Encryption.MAGIC)
-          && isAlive(key, RevisionKey.decode(page.key(i), where).revision())) {
-        EncryptedValue.find(Bytes.of(key), Bytes.of(view.value())).ifPresent(each);
+      if (begins(view.value(), Encryption.MAGIC)) {
+        if (isAlive(key, page, i)) {
+          EncryptedValue.find(Bytes.of(key), Bytes.of(view.value())).ifPresent(each);
+        }
+      } else if (plainByResource.isPresent() && begins(key, ROOT)) {
+        notePlain(plainByResource.get(), page, i);
       }
     }
+  }
+
+  private void notePlain(Map<Bytes, ObjectKey> plain, LeafPage page, int row) {
+    Bytes resource = resourceOf(view.key());
+    if (!plain.containsKey(resource)
+        && plain.size() < MAX_RESOURCES
+        && isAlive(view.key(), page, row)
+        && Metadata.looksLikeObject(Bytes.of(view.value()))) {
+      ObjectKey.find(Bytes.of(view.key())).ifPresent(name -> plain.put(resource, name));
+    }
+  }
+
+  /// {@return the key up to the end of its resource} Parsing every key would slow a recovery down.
+  private static Bytes resourceOf(MemorySegment key) {
+    boolean isInGroup = false;
+    long end = ROOT.length();
+    for (; end < key.byteSize(); end++) {
+      byte next = key.get(ValueLayout.JAVA_BYTE, end);
+      if (next == '/' && !isInGroup) {
+        break;
+      }
+      isInGroup = next == '.' || (isInGroup && next != '/');
+    }
+    return Bytes.of(key.asSlice(0, end));
   }
 
   private static boolean begins(MemorySegment bytes, Bytes prefix) {
@@ -87,7 +128,7 @@ final class EncryptedRows implements AutoCloseable {
             < 0;
   }
 
-  private boolean isAlive(MemorySegment key, Revision row) {
+  private boolean isAlive(MemorySegment key, LeafPage page, int row) {
     if (hasOnlyLiveRows) {
       return true;
     }
@@ -96,7 +137,9 @@ final class EncryptedRows implements AutoCloseable {
     }
     long ref = index.findLive(key);
     return ref != KeyIndex.NONE
-        && row.equals(new Revision(index.modRevision(ref), index.modSub(ref)));
+        && RevisionKey.decode(page.key(row), where)
+            .revision()
+            .equals(new Revision(index.modRevision(ref), index.modSub(ref)));
   }
 
   @Override

@@ -10,6 +10,7 @@ import io.fireweed.kubernetes.kubeadm.EncryptionKeys;
 import io.fireweed.kubernetes.kubeadm.KubeadmFolder;
 import io.fireweed.kubernetes.kubeadm.LocalApiServer;
 import io.fireweed.kubernetes.kubeadm.StaticPod;
+import io.fireweed.kubernetes.meta.Encryption;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -91,12 +92,13 @@ public record LocalKeys(Optional<Path> file, EncryptionKeys keys) {
     return "this machine's API server cannot decrypt %s: %s"
         .formatted(
             SecretsReport.describe(unread),
-            file.map(
-                    path ->
-                        path
-                            + (keys.has(unread.getFirst().encryption())
-                                ? " has another key of that name"
-                                : " lacks that key"))
+            file.map(path -> path + describeLack(unread.getFirst().encryption()))
                 .orElse("it has no --encryption-provider-config"));
+  }
+
+  private String describeLack(Encryption needed) {
+    return keys.findRejected()
+        .map(key -> " keeps it from starting, because " + key.told() + " has a wrong length")
+        .orElse(keys.has(needed) ? " has another key of that name" : " lacks that key");
   }
 }

@@ -3,18 +3,43 @@ package io.fireweed.restore.secrets;
 import io.fireweed.format.bbolt.DbFile;
 import io.fireweed.format.bbolt.ReadTx;
 import io.fireweed.format.disk.Disk;
+import io.fireweed.format.fault.Finding;
+import io.fireweed.format.wire.Bytes;
 import io.fireweed.kubernetes.cipher.EncryptedValue;
 import io.fireweed.kubernetes.cipher.ValueSample;
+import io.fireweed.kubernetes.key.ObjectKey;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
 
 /// A sample of the encrypted values that are alive at a restore point. It outlives the db.
 ///
+/// @param plain one object of each resource that has any which are not encrypted
 /// @param hasKeysInside whether the db itself holds the API server's keys, as under k3s
-public record PointSecrets(List<EncryptedValue> sample, boolean hasKeysInside) {
+public record PointSecrets(
+    List<EncryptedValue> sample, List<ObjectKey> plain, boolean hasKeysInside) {
   public PointSecrets {
     sample = List.copyOf(sample);
+    plain = List.copyOf(plain);
+  }
+
+  /// {@return whether the point has nothing of Kubernetes}
+  public boolean isEmpty() {
+    return sample.isEmpty() && plain.isEmpty();
+  }
+
+  /// {@return a finding if an API server would fail on the objects that are not encrypted}
+  public Optional<Finding> findPlainRefusal(Optional<LocalKeys> local, SavedKeys saved)
+      throws IOException {
+    try {
+      return PlainObjects.findRefusal(plain, local, () -> saved).filter(_ -> !hasKeysInside);
+    } catch (UncheckedIOException ofStore) {
+      throw ofStore.getCause();
+    }
   }
 
   public static PointSecrets of(Disk disk, Path file) throws IOException {
@@ -26,7 +51,8 @@ public record PointSecrets(List<EncryptedValue> sample, boolean hasKeysInside) {
 
   public static PointSecrets of(ReadTx tx) {
     ValueSample sample = new ValueSample();
-    boolean hasKeysInside = EncryptedRows.forEach(tx, sample::add);
-    return new PointSecrets(sample.values(), hasKeysInside);
+    Map<Bytes, ObjectKey> plain = new TreeMap<>();
+    boolean hasKeysInside = EncryptedRows.forEach(tx, sample::add, Optional.of(plain));
+    return new PointSecrets(sample.values(), List.copyOf(plain.values()), hasKeysInside);
   }
 }

@@ -77,11 +77,15 @@ public final class SavedKeys {
     return Optional.empty();
   }
 
-  /// {@return the files that machines have saved last, if their backups still run}
-  public List<KeyFile> present(Instant now) {
+  /// {@return the files that machines have saved last}
+  List<KeyFile> newest() {
     while (readMore(Unread::isNewest)) {}
-    return files.stream()
-        .filter(KeyFile::isNewest)
+    return files.stream().filter(KeyFile::isNewest).toList();
+  }
+
+  /// {@return those of the machines whose backups still run}
+  public List<KeyFile> present(Instant now) {
+    return newest().stream()
         .filter(file -> file.head().filter(head -> isRunning(head, now)).isPresent())
         .toList();
   }
@@ -93,6 +97,13 @@ public final class SavedKeys {
   /// {@return whether a file that was read has a key of that name}
   boolean hasName(Encryption name) {
     return files.stream().anyMatch(file -> file.keys().has(name));
+  }
+
+  /// {@return a file that has a key of that name, and with which no API server starts}
+  Optional<KeyFile> findUnusable(Encryption name) {
+    return files.stream()
+        .filter(file -> file.keys().has(name) && file.keys().findRejected().isPresent())
+        .findFirst();
   }
 
   /// {@return why some saved files could not be read}

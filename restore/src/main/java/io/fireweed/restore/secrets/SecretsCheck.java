@@ -1,6 +1,7 @@
 package io.fireweed.restore.secrets;
 
 import io.fireweed.format.bbolt.ReadTx;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.kubernetes.cipher.EncryptedValue;
 import io.fireweed.kubernetes.cipher.ValueSample;
 import java.io.IOException;
@@ -15,6 +16,11 @@ import java.util.Set;
 
 /// Decrypts the values of a restore point with the saved keys.
 public final class SecretsCheck {
+  private static final Advice KEEP_RUNNING =
+      Advice.of(
+              "do not restart an API server that still reads them, because it may hold the only copy of that key. Correct its file, or rewrite those objects under a key that you have; then back up: ")
+          .runAnywhere("fireweed backup");
+
   private final SavedKeys saved;
   private final Set<KeyFile> used = new LinkedHashSet<>();
   private final ValueSample unread = new ValueSample();
@@ -28,7 +34,7 @@ public final class SecretsCheck {
   public static SecretsReport ofAll(ReadTx tx, SavedKeys saved) throws IOException {
     SecretsCheck check = new SecretsCheck(saved);
     try {
-      return check.report(EncryptedRows.forEach(tx, check::attempt));
+      return check.report(EncryptedRows.forEach(tx, check::attempt, Optional.empty()));
     } catch (UncheckedIOException ofStore) {
       throw ofStore.getCause();
     }
@@ -79,7 +85,9 @@ public final class SecretsCheck {
                         .formatted(SecretsReport.describe(one.getValue()), one.getKey()))
             .toList(),
         keyless,
-        keyless.isEmpty() ? "" : explain(keyless));
+        keyless.isEmpty() ? "" : explain(keyless),
+        hasNamesake(keyless) ? KEEP_RUNNING : SecretsReport.SAVING,
+        used.stream().filter(file -> !file.isNewest() && common.isEmpty()).findFirst());
   }
 
   private static Optional<String> findOwnExcuse(EncryptedValue value) {
@@ -91,12 +99,21 @@ public final class SecretsCheck {
         : Optional.of("they lie outside /registry, as a tenant's do, and no saved key fits");
   }
 
+  private boolean hasNamesake(List<EncryptedValue> keyless) {
+    return keyless.stream().anyMatch(value -> saved.hasName(value.encryption()));
+  }
+
   private String explain(List<EncryptedValue> keyless) {
     return "no saved file has the key of "
         + SecretsReport.describe(keyless)
-        + (keyless.stream().anyMatch(value -> saved.hasName(value.encryption()))
-            ? "; the saved key of that name does not decrypt them"
-            : "")
+        + saved
+            .findUnusable(keyless.getFirst().encryption())
+            .map(
+                file ->
+                    "; no API server starts with %s, in which a key has a wrong length"
+                        .formatted(file.path()))
+            .orElse(
+                hasNamesake(keyless) ? "; the saved key of that name does not decrypt them" : "")
         + saved.findFailure().map(why -> "; some saved files cannot be read: " + why).orElse("");
   }
 }

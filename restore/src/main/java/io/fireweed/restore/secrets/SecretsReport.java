@@ -16,12 +16,16 @@ import java.util.Optional;
 /// @param unchecked sentences about the values whose keys cannot be expected in the backups
 /// @param keyless a sample of the other values that no saved key decrypts
 /// @param lack says what is wrong with `keyless`, and names no object; empty if there are none
+/// @param remedy for `keyless`
+/// @param outdated a file that has a needed key, although no machine's last files have that key
 public record SecretsReport(
     long decryptedCount,
     List<KeyFile> used,
     List<String> unchecked,
     List<EncryptedValue> keyless,
-    String lack) {
+    String lack,
+    Advice remedy,
+    Optional<KeyFile> outdated) {
   /// How the keys get into the backups.
   public static final Advice SAVING =
       Advice.of(
@@ -36,11 +40,6 @@ public record SecretsReport(
     keyless = List.copyOf(keyless);
   }
 
-  /// {@return whether the point has no encrypted values}
-  public boolean isEmpty() {
-    return decryptedCount == 0 && unchecked.isEmpty() && keyless.isEmpty();
-  }
-
   /// {@return the finding that the backups alone would not bring Kubernetes back}
   public Optional<Finding> findLack() {
     return keyless.isEmpty()
@@ -49,12 +48,18 @@ public record SecretsReport(
             new Finding(
                 Code.API_SERVER_KEY_MISSING,
                 lack + ", so Kubernetes could not read them after the loss of its machines",
-                SAVING));
+                remedy));
   }
 
-  /// {@return a file that has a needed key, although no machine's last files have that key}
-  public Optional<KeyFile> findOutdated() {
-    return used.stream().filter(file -> !file.isNewest()).findFirst();
+  /// {@return the finding that the newest files would not bring Kubernetes back}
+  public Optional<Finding> findOutdated() {
+    return outdated.map(
+        file ->
+            new Finding(
+                Code.API_SERVER_KEY_MISSING,
+                "the newest saved files cannot decrypt all of Kubernetes' values; only earlier files have the key: "
+                    + file.told(),
+                file.adding()));
   }
 
   /// {@return such as `the secrets that are encrypted with the aesgcm key k1`}

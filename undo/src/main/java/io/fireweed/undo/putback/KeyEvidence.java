@@ -1,11 +1,14 @@
 package io.fireweed.undo.putback;
 
 import io.fireweed.format.fault.Advice;
+import io.fireweed.format.fault.Finding;
 import io.fireweed.kubernetes.cipher.EncryptedValue;
+import io.fireweed.kubernetes.key.ObjectKey;
 import io.fireweed.kubernetes.kubeadm.EncryptionKeys;
 import io.fireweed.kubernetes.revival.PresentKeys;
 import io.fireweed.restore.secrets.KeyFile;
 import io.fireweed.restore.secrets.LocalKeys;
+import io.fireweed.restore.secrets.PlainObjects;
 import io.fireweed.restore.secrets.SavedKeys;
 import io.fireweed.restore.secrets.SecretsReport;
 import java.time.Instant;
@@ -25,7 +28,7 @@ public final class KeyEvidence implements PresentKeys {
   private final Instant now;
   private final Consumer<String> notes;
 
-  /// The suppliers are asked only if an encrypted value is to be written.
+  /// The suppliers are asked only if encryption may matter.
   ///
   /// @param notes hears of the values that no known key decrypts, and that are not refused for it
   public KeyEvidence(
@@ -54,6 +57,11 @@ public final class KeyEvidence implements PresentKeys {
     return findBySavedFiles(written, living)
         .or(() -> findByOldKey(written, living))
         .orElseGet(() -> unknown(written, findRemedy(written)));
+  }
+
+  @Override
+  public Optional<Finding> findPlainRefusal(ObjectKey object) {
+    return PlainObjects.findRefusal(List.of(object), local.get(), saved);
   }
 
   private Answer unknown(List<EncryptedValue> written, Optional<Advice> remedy) {

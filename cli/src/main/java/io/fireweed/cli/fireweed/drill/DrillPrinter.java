@@ -76,8 +76,9 @@ final class DrillPrinter {
     report.kept().ifPresent(path -> out.println("kept      " + path));
     out.println("verdict   " + verdict(report));
     report
-        .findUnreadable()
-        .ifPresent(_ -> out.println(Advice.of("hint: ").and(SecretsReport.SAVING)));
+        .findSecrets()
+        .filter(secrets -> !secrets.keyless().isEmpty())
+        .ifPresent(secrets -> out.println(Advice.of("hint: ").and(secrets.remedy())));
   }
 
   private static String server(EtcdProgram etcd) {
@@ -210,7 +211,7 @@ final class DrillPrinter {
 
   private static String name(StepResult result) {
     return switch (result) {
-      case StepResult.Passed _ -> "passed";
+      case StepResult.Passed _, StepResult.Decrypted _ -> "passed";
       case StepResult.Different _ -> "different";
       case StepResult.Skipped _ -> "skipped";
       case StepResult.NotChecked _ -> "not_checked";
@@ -223,7 +224,11 @@ final class DrillPrinter {
   /// The word before the detail, where the detail does not say it itself.
   private static String word(StepResult result) {
     return switch (result) {
-      case StepResult.Passed _, StepResult.Damaged _, StepResult.NotChecked _ -> "";
+      case StepResult.Passed _,
+          StepResult.Decrypted _,
+          StepResult.Damaged _,
+          StepResult.NotChecked _ ->
+          "";
       case StepResult.Different _ -> "DIFFERENT: ";
       case StepResult.Skipped _ -> "skipped: ";
       case StepResult.Unhealthy _, StepResult.Unreadable _ -> "FAILED: ";
@@ -235,6 +240,8 @@ final class DrillPrinter {
       case StepResult.Passed(String detail) -> detail;
       case StepResult.Different(_, long count) -> count + " found";
       case StepResult.Skipped(String reason) -> reason;
+      case StepResult.Decrypted(SecretsReport secrets) ->
+          Humanize.count(secrets.decryptedCount(), "value") + ", with the saved keys";
       case StepResult.NotChecked _ -> "not checked";
       case StepResult.Unreadable _ -> "a key is in no saved file";
       case StepResult.Damaged(String reason, _) -> reason;
@@ -244,7 +251,7 @@ final class DrillPrinter {
 
   private static List<String> lines(StepResult result) {
     return switch (result) {
-      case StepResult.Passed _, StepResult.Skipped _ -> List.of();
+      case StepResult.Passed _, StepResult.Decrypted _, StepResult.Skipped _ -> List.of();
       case StepResult.NotChecked(String what) -> List.of(what);
       case StepResult.Unreadable(SecretsReport secrets) ->
           Stream.concat(

@@ -22,6 +22,7 @@ import io.fireweed.restore.folder.FetchedFile;
 import io.fireweed.restore.point.PointName;
 import io.fireweed.restore.point.RepositoryPoint;
 import io.fireweed.restore.secrets.SavedKeys;
+import io.fireweed.restore.secrets.SecretsReport;
 import io.fireweed.settings.Settings;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -141,6 +142,10 @@ public final class DrillVerb implements Action {
 
   private static ExitCode tell(Invocation call, WriteOut format, DrillReport report) {
     new DrillPrinter(call.terminal().out(), format).print(report);
+    report
+        .findSecrets()
+        .flatMap(SecretsReport::findOutdated)
+        .ifPresent(found -> call.terminal().err().println(found.asWarning()));
     return switch (report.verdict()) {
       case PROVEN, PROVEN_ON_FILES -> ExitCode.DONE;
       case DIFFERENT, DAMAGED, UNREADABLE -> ExitCode.DAMAGED;

@@ -95,10 +95,13 @@ class SecretKeysIT extends SuccessorScenarios {
   @Test
   void aSavedKeyOfTheSameNameProvesNothing() throws IOException {
     begin();
+    site.backup(m1);
+    m1.put("/bootstrap/deleted-again");
+    m1.delete("/bootstrap/deleted-again");
     put(SECRET, KEY);
     saveKeys(NAMESAKE);
 
-    doctor("").ends(3, MISSING, "does not decrypt");
+    doctor("").ends(3, MISSING, "does not decrypt", "do not restart");
     drill("").ends(3, MISSING);
   }
 
@@ -143,8 +146,39 @@ class SecretKeysIT extends SuccessorScenarios {
     saveKeys(KEY);
     saveKeys(NAMESAKE);
 
-    drill("").ends(0, "only earlier files");
-    assertThat(copy(doctor("").ends(0, "WARNING", MISSING))).hasContent(configuration(KEY));
+    drill("").ends(0, "warning: " + MISSING, "only earlier files");
+    assertThat(copy(doctor("").ends(3, MISSING))).hasContent(configuration(KEY));
+    recover("").ends(3, MISSING, "only earlier files", "fireweed files restore");
+  }
+
+  @Test
+  void aFileWithWhichNoApiServerStartsDoesNotCount() throws IOException {
+    begin();
+    put(SECRET, KEY);
+    Files.writeString(
+        keyFile, configuration(NEXT, KEY).replaceFirst("secret: [^}]*", "secret: c2hvcnQ="));
+    m1.settings = "files: ['" + keyFile + "']";
+    site.backup(m1);
+
+    doctor("").ends(3, MISSING, "a wrong length");
+  }
+
+  @Test
+  void objectsFromBeforeTheEncryptionNeedTheProviderIdentity() throws IOException {
+    begin();
+    put(SECRET, Bytes.ofUtf8("k8s\0\n\f\n\2v1\22\6Secret\22\0"));
+    saveKeys(KEY);
+    doctor("").ends(0);
+    long revision = m1.header().getRevision();
+    Files.writeString(keyFile, configuration(KEY).replace("      - identity: {}\n", ""));
+    site.backup(m1);
+
+    doctor("").ends(3, Code.CLIENTS_NEED_ATTENTION, "identity: {}");
+    recover("").ends(3, Code.CLIENTS_NEED_ATTENTION, "identity: {}");
+    site.backup(m1);
+    m1.delete(SECRET);
+    m1.fireweed("put-back @rev:%d --key %s --confirm%s".formatted(revision, SECRET, identity))
+        .ends(4, Code.PUT_BACK_WOULD_HARM, "identity: {}");
   }
 
   /// Follows the printed `files restore`. {@return the file that it has written}

@@ -62,6 +62,15 @@ class MachineCertificatesIT extends Scenarios {
   }
 
   @Test
+  void aPeerCertificateOfAnotherAuthorityIsNotCalledValid() throws IOException {
+    beginWithTls(2);
+    install(file("peer"), Authority.create(Files.createDirectory(file("x")), "ca").issue("member"));
+
+    assertThat(m1.fireweed("doctor").ends(0, Code.CERTIFICATE_UNUSABLE, "TLS handshake").text())
+        .doesNotContain("certificates are valid");
+  }
+
+  @Test
   void aRecoveryThatWaitsForAQuorumNamesTheFailingHandshake() throws IOException {
     beginWithTls(2);
     install(file("peer"), authority.issueExpired("member"));
