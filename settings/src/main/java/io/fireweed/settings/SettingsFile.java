@@ -168,7 +168,7 @@ public final class SettingsFile {
                         .or(() -> top.find("copy"))
                         .or(() -> WatchSettings.findIn(top))
                         .map(_ -> ClientOptions.of(USUAL_ENDPOINT)));
-    Map<String, Settings.Cluster> listed = clusters(top, usual, usualKeys(top, member));
+    Map<String, Settings.Cluster> listed = clusters(top, usual, member);
     Optional<ClusterFolder> folder =
         top.find("clusters-dir").map(setting -> new ClusterFolder(setting, listed.keySet(), usual));
     return new Settings(
@@ -356,19 +356,23 @@ public final class SettingsFile {
     return keys;
   }
 
-  /// A pod has no files of an API server, nor has a machine that only backs up several clusters.
-  private static Settings.ApiServerKeys usualKeys(Section top, Optional<Settings.Member> member) {
-    return member.map(own -> !own.pods().isEmpty()).orElse(clustersOf(top).size() > 1)
-        ? Settings.ApiServerKeys.ELSEWHERE
-        : Settings.ApiServerKeys.SAVED;
+  /// The API server's files are expected only in backups that can get this machine's files. Those
+  /// of a pod or a tenant cannot, and a list of clusters without `member` is a list of tenants.
+  private static Settings.ApiServerKeys usualKeys(
+      Section top, Optional<Settings.Member> member, Setting cluster) {
+    boolean isOwn =
+        findOwn(top).map(ClusterSection.nameOf(cluster)::equals).orElse(member.isPresent());
+    return isOwn && member.stream().allMatch(own -> own.pods().isEmpty())
+        ? Settings.ApiServerKeys.SAVED
+        : Settings.ApiServerKeys.ELSEWHERE;
   }
 
   private static Map<String, Settings.Cluster> clusters(
-      Section top, Optional<ClientOptions> own, Settings.ApiServerKeys usualKeys)
+      Section top, Optional<ClientOptions> own, Optional<Settings.Member> member)
       throws IOException {
     Map<String, Settings.Cluster> clusters = new LinkedHashMap<>();
     for (Setting item : clustersOf(top)) {
-      Settings.Cluster cluster = ClusterSection.read(item, own, usualKeys);
+      Settings.Cluster cluster = ClusterSection.read(item, own, usualKeys(top, member, item));
       if (clusters.put(cluster.name(), cluster) != null) {
         throw item.invalid("the name '" + cluster.name() + "' is used twice");
       }

@@ -37,6 +37,29 @@ class SettingsFileTest {
   @TempDir Path folder;
 
   @Test
+  void onlyTheBackupsOfThisMachinesOwnClusterMustHoldTheApiServersKeys() throws IOException {
+    Files.writeString(
+        Files.createDirectory(folder.resolve("tenants")).resolve("filed.yaml"), "endpoints: h:3");
+    String tenants = "clusters: [{name: listed, endpoints: 'h:2'}]\nclusters-dir: tenants\n";
+    String member = "member: {name: m, data-dir: d}\n";
+
+    for (String yaml : List.of(LEAST + tenants, LEAST + tenants + member)) {
+      assertThat(read(yaml).clusters())
+          .filteredOn(Settings.Cluster::keysElsewhere)
+          .extracting(Settings.Cluster::name)
+          .containsExactly("listed", "filed");
+    }
+    for (String yaml :
+        List.of(
+            LEAST + member.replace("}", ", pods: ['m=http://m:1']}"),
+            LEAST + "  API_server_keys: Elsewhere\n")) {
+      assertThat(read(yaml).clusters()).allMatch(Settings.Cluster::keysElsewhere);
+    }
+    assertThatThrownBy(() -> read(LEAST + "  api-server-keys: yes\n"))
+        .hasMessageContaining("saved or elsewhere");
+  }
+
+  @Test
   void aMountedSecretOverridesTheVariablesOfTheProcess() throws IOException {
     Path secret = folder.resolve("secret");
     Path file = Files.writeString(folder.resolve("f"), LEAST.replace("prod", "${NAME}"));

@@ -7,12 +7,16 @@ import io.fireweed.archive.object.Keys;
 import io.fireweed.fixtures.ApiServerKey;
 import io.fireweed.fixtures.ProgramRun;
 import io.fireweed.fixtures.Slow;
+import io.fireweed.format.wire.Bytes;
 import io.fireweed.it.undo.Desk;
+import io.fireweed.kubernetes.cipher.EncryptedValue;
+import io.fireweed.kubernetes.cipher.Provider;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -83,6 +87,41 @@ class EncryptedSecretsIT {
       assertThat(fireweed("drill @latest --etcd none").requireSuccess().out())
           .contains("3 values, with the saved keys")
           .doesNotContain("sesame");
+    }
+  }
+
+  @Test
+  void anAescbcKeyThatGivesAValidPaddingHidesItsNamesake() throws IOException {
+    ApiServerKey old = new ApiServerKey("aescbc", "k1", 0);
+    try (ControlPlane started = ControlPlane.start(folder);
+        Desk opened = new Desk(folder, started.etcd())) {
+      plane = started;
+      desk = opened;
+      configure();
+      String key = "/registry/secrets/default/old";
+      restartWith(old);
+      create("old");
+      EncryptedValue value =
+          EncryptedValue.find(
+                  Bytes.ofUtf8(key), Bytes.of(desk.rows().get(key).getValue().toByteArray()))
+              .orElseThrow();
+      ApiServerKey lucky =
+          IntStream.range(1, 100_000)
+              .mapToObj(seed -> new ApiServerKey("aescbc", "k1", seed))
+              .filter(
+                  one ->
+                      Provider.AESCBC.decrypt(value, "k1", Bytes.of(one.secret()))
+                          == Provider.Result.GARBAGE)
+              .findFirst()
+              .orElseThrow();
+      // With that value, the API server would not become ready.
+      desk.client().delete(value.key());
+      restartWith(lucky, old);
+      desk.client().put(value.key(), value.value());
+
+      assertThat(plane.attempt("get", "secret/old").exitCode()).as("the judge").isNotZero();
+      fireweed("backup").requireSuccess();
+      fireweed("drill @latest --etcd none").requireExit(3);
     }
   }
 

@@ -44,12 +44,20 @@ public enum Provider {
     return (this == SECRETBOX ? List.of(32) : List.of(16, 24, 32)).contains(secret.length());
   }
 
-  /// {@return whether a key turns the value into an object} The object must parse, because one in
-  /// 256 wrong keys gives a valid padding under `aescbc`.
-  public boolean decrypts(EncryptedValue stored, String keyName, Bytes secret) {
+  /// What a key makes of a value.
+  public enum Result {
+    /// The API server goes on with its next key.
+    WRONG_KEY,
+    /// One in 256 wrong keys gives a valid padding under `aescbc`. The API server then tries no
+    /// other key, and fails to decode the value.
+    GARBAGE,
+    OBJECT
+  }
+
+  public Result decrypt(EncryptedValue stored, String keyName, Bytes secret) {
     Bytes head = Encryption.MAGIC.plus(Bytes.ofUtf8(word() + ":v1:" + keyName + ":"));
     if (!accepts(secret) || !stored.value().startsWith(head)) {
-      return false;
+      return Result.WRONG_KEY;
     }
     byte[] body = stored.value().slice(head.length(), stored.value().length()).toArray();
     try {
@@ -59,9 +67,11 @@ public enum Provider {
             case AESGCM -> openGcm(body, secret, stored.key());
             case SECRETBOX -> SecretBox.open(body, secret.toArray());
           };
-      return plain.map(Bytes::of).filter(ObjectSyntax::isWhole).isPresent();
+      return plain
+          .map(bytes -> ObjectSyntax.isWhole(Bytes.of(bytes)) ? Result.OBJECT : Result.GARBAGE)
+          .orElse(Result.WRONG_KEY);
     } catch (GeneralSecurityException wrongKey) {
-      return false;
+      return Result.WRONG_KEY;
     }
   }
 

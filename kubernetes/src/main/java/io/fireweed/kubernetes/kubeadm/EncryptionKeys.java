@@ -30,11 +30,14 @@ public final class EncryptionKeys {
 
   /// @param resources those that the key is listed for, such as `secrets` or `*.apps`
   private record Key(List<String> resources, Encryption name, Bytes secret) {
-    boolean reads(EncryptedValue value) {
-      return value.findName().map(this::appliesTo).orElse(true)
-          && Provider.find(name.provider())
-              .map(provider -> provider.decrypts(value, name.keyName(), secret))
-              .orElseGet(() -> name.equals(value.encryption()));
+    Provider.Result attempt(EncryptedValue value) {
+      if (!value.findName().map(this::appliesTo).orElse(true)) {
+        return Provider.Result.WRONG_KEY;
+      }
+      return Provider.find(name.provider())
+          .map(provider -> provider.decrypt(value, name.keyName(), secret))
+          .orElse(
+              name.equals(value.encryption()) ? Provider.Result.OBJECT : Provider.Result.WRONG_KEY);
     }
 
     boolean isRejected() {
@@ -148,7 +151,12 @@ public final class EncryptionKeys {
   /// {@return whether an API server with these keys can read a value} The value is decrypted for
   /// this, unless it is a KMS's, whose plugin must only be listed.
   public boolean canRead(EncryptedValue value) {
-    return rejected.isEmpty() && keys.stream().anyMatch(key -> key.reads(value));
+    return rejected.isEmpty()
+        && keys.stream()
+            .map(key -> key.attempt(value))
+            .filter(result -> result != Provider.Result.WRONG_KEY)
+            .findFirst()
+            .equals(Optional.of(Provider.Result.OBJECT));
   }
 
   /// {@return a key that is no base64 of a usable length} No API server starts with such a file.

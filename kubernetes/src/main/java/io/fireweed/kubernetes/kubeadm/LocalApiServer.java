@@ -104,6 +104,11 @@ public final class LocalApiServer {
     return named(flag).reduce((_, later) -> later).flatMap(this::findOnMachine);
   }
 
+  /// {@return the folder of its manifest and those of the other pods, if it is a static pod}
+  public Optional<KubeadmFolder> findFolder() {
+    return manifest.map(Manifest::folder);
+  }
+
   /// {@return `/proc/PID`, unless a static pod's manifest says how the server is started}
   public Optional<Path> findProcess() {
     return process.map(ApiServerProcess::folder);

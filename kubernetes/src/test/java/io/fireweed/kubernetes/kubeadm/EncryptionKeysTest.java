@@ -14,7 +14,9 @@ import java.nio.charset.Charset;
 import java.nio.file.Path;
 import java.util.Base64;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -62,15 +64,21 @@ class EncryptionKeysTest {
 
   @Test
   void noWrongKeyPassesForAescbcAlthoughSomeGiveAValidPadding() {
-    EncryptedValue value = encrypted(SECRET, new ApiServerKey("aescbc", "k1", 0));
+    ApiServerKey right = new ApiServerKey("aescbc", "k1", 0);
+    EncryptedValue value = encrypted(SECRET, right);
 
-    assertThat(
-            IntStream.range(0, 2000)
-                .filter(
-                    seed ->
-                        Provider.AESCBC.decrypts(
-                            value, "k1", Bytes.of(new ApiServerKey("", "", seed).secret()))))
-        .containsExactly(0);
+    Map<Provider.Result, List<ApiServerKey>> results =
+        IntStream.range(0, 2000)
+            .mapToObj(seed -> new ApiServerKey("aescbc", "k1", seed))
+            .collect(
+                Collectors.groupingBy(
+                    key -> Provider.AESCBC.decrypt(value, "k1", Bytes.of(key.secret()))));
+
+    assertThat(results.get(Provider.Result.OBJECT)).containsExactly(right);
+    ApiServerKey lucky = results.get(Provider.Result.GARBAGE).getFirst();
+    ApiServerKey other = results.get(Provider.Result.WRONG_KEY).getFirst();
+    assertThat(keys(configuration(other, right)).canRead(value)).isTrue();
+    assertThat(keys(configuration(lucky, right)).canRead(value)).isFalse();
   }
 
   @Test

@@ -63,7 +63,7 @@ record SecretsReview(Node node, Backups backups, PlanDb planDb) {
     }
     Machine machine = node.machine();
     SavedKeys saved = SavedKeys.of(backups.catalog(), machine.cluster().apiServerKeys());
-    Optional<LocalKeys> local = LocalKeys.find(machine.findKubeadm(), machine.cluster().client());
+    Optional<LocalKeys> local = LocalKeys.find(machine.findKubeadm(), node.client());
     return Optional.of(
         new Trial(
             SecretsCheck.ofSample(secrets, saved),
@@ -91,22 +91,18 @@ record SecretsReview(Node node, Backups backups, PlanDb planDb) {
       }
       trial.report().used().forEach(this::sayWhere);
     }
-    return trial.misfit().flatMap(this::judge).or(trial::plainRefusal);
+    return trial.misfit().map(this::judge).or(trial::plainRefusal);
   }
 
-  private Optional<Finding> judge(LocalKeys.Misfit misfit) {
+  private Finding judge(LocalKeys.Misfit misfit) {
     Finding finding = new Finding(Code.CLIENTS_NEED_ATTENTION, misfit.statement(), misfit.remedy());
-    if (misfit.source().isEmpty()) {
-      node.waiter().warn(finding);
-      return Optional.empty();
-    }
-    if (node.machine().findKubeadm().isPresent()) {
+    if (misfit.source().isPresent() && node.machine().findKubeadm().isPresent()) {
       throw new RefusedException(
           finding.code(),
           finding.message() + ". etcd runs, and the API server was not started",
           finding.hint().and("; then run this command again"));
     }
-    return Optional.of(finding.withHint(finding.hint().and("; then restart the API server")));
+    return finding.withHint(finding.hint().and("; then restart the API server"));
   }
 
   private void sayWhere(KeyFile file) {

@@ -2,6 +2,7 @@ package io.fireweed.recovery.certificates;
 
 import io.fireweed.client.ClientOptions;
 import io.fireweed.client.Endpoint;
+import io.fireweed.format.fault.Fault;
 import io.fireweed.format.text.RawWords;
 import io.fireweed.kubernetes.kubeadm.Component;
 import io.fireweed.kubernetes.kubeadm.KubeadmFolder;
@@ -133,8 +134,21 @@ public final class UsedCertificates {
     return LocalApiServer.find(
             cluster.client().endpoints().stream().map(Endpoint::toString).toList())
         .stream()
-        .flatMap(server -> ofApiServer(new FileFlags(Issuer.OPERATOR, server::findFile)).stream())
+        .flatMap(
+            server ->
+                Stream.concat(
+                    ofApiServer(new FileFlags(Issuer.OPERATOR, server::findFile)).stream(),
+                    server.findFolder().stream().flatMap(UsedCertificates::ofControllers)))
         .toList();
+  }
+
+  private static Stream<CertificateUse> ofControllers(KubeadmFolder folder) {
+    try {
+      return ofKubeadm(folder).stream().filter(use -> use.role() == Role.KUBECONFIG);
+    } catch (Fault | IOException unread) {
+      // The backup of the files reports a manifest that cannot be read.
+      return Stream.empty();
+    }
   }
 
   /// {@return the one with which Fireweed calls a cluster} A wrong key already fails each call.

@@ -6,6 +6,7 @@ import io.fireweed.format.fault.Finding;
 import io.fireweed.recovery.doctor.Readiness.Item;
 import io.fireweed.recovery.doctor.Readiness.Part;
 import io.fireweed.recovery.machine.Machine;
+import io.fireweed.recovery.probe.KnownEndpoint;
 import io.fireweed.recovery.saved.Backups;
 import io.fireweed.restore.secrets.LocalKeys;
 import io.fireweed.restore.secrets.PointSecrets;
@@ -30,7 +31,17 @@ final class SecretsReadiness {
     }
     SavedKeys saved = SavedKeys.of(backups.catalog(), machine.cluster().apiServerKeys());
     SecretsReport report = SecretsCheck.ofSample(secrets, saved);
-    Optional<LocalKeys> local = LocalKeys.find(machine.findKubeadm(), machine.cluster().client());
+    Optional<LocalKeys> local =
+        LocalKeys.find(
+            machine.findKubeadm(),
+            machine
+                .cluster()
+                .clientKnowing(
+                    backups.catalog().folders().stream()
+                        .flatMap(folder -> folder.head().stream())
+                        .flatMap(head -> KnownEndpoint.all(head).stream())
+                        .map(KnownEndpoint::url)
+                        .toList()));
     Optional<LocalKeys.Misfit> misfit =
         local.isPresent() ? local.get().findMisfit(secrets, saved) : Optional.empty();
     List<Item> items = new ArrayList<>();
@@ -48,7 +59,7 @@ final class SecretsReadiness {
     }
     for (String unchecked : report.unchecked()) {
       items.add(
-          saved.areElsewhere()
+          saved.areElsewhere() || secrets.hasKeysInside()
               ? Item.ok(Part.KEYS, unchecked)
               : Item.warning(
                   Part.KEYS,
@@ -70,12 +81,12 @@ final class SecretsReadiness {
         .orElse(lack);
   }
 
-  /// A recovery stops for this only if the backups have the key.
   private static Item ofMisfit(LocalKeys.Misfit misfit) {
-    Finding finding =
+    return failed(
         new Finding(
-            Code.CLIENTS_NEED_ATTENTION, "after a restart, " + misfit.statement(), misfit.remedy());
-    return misfit.source().isPresent() ? failed(finding) : Item.warning(Part.KEYS, finding);
+            Code.CLIENTS_NEED_ATTENTION,
+            "after a restart, " + misfit.statement(),
+            misfit.remedy()));
   }
 
   private static Item failed(Finding finding) {

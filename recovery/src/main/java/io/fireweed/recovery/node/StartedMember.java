@@ -48,6 +48,10 @@ record StartedMember(Node node, ClientProbe.Responder member) {
     long dbBytes = status.getDbSize();
     Optional<Long> quota = findQuotaBytes().filter(bytes -> bytes > 0);
     if (quota.isEmpty()) {
+      node.waiter()
+          .say(
+              "note: the db of %s was not compared with the member's quota, which is not known; set cluster.quota"
+                  .formatted(Humanize.bytes(dbBytes)));
       return Optional.empty();
     }
     String sizes =

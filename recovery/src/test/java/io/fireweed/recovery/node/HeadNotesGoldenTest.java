@@ -13,10 +13,12 @@ import io.fireweed.format.fault.Finding;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.recovery.probe.KnownEndpoint;
 import io.fireweed.recovery.probe.SocketNetwork;
+import io.fireweed.recovery.probe.V2KeysNote;
 import io.fireweed.recovery.process.EtcdUser;
 import io.fireweed.recovery.settings.LeftOutMembers;
 import io.fireweed.recovery.settings.RemovedAddresses;
 import io.fireweed.recovery.settings.SettingAlarms;
+import io.fireweed.restore.secrets.SavedKeys;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Instant;
@@ -41,6 +43,14 @@ class HeadNotesGoldenTest {
     try (InputStream file = HeadNotesGoldenTest.class.getResourceAsStream(name)) {
       return Head.of(Label.decode(Bytes.of(file.readAllBytes()), Head.NAME, Keys.NONE, Head.NAME));
     }
+  }
+
+  @Test
+  void theNotesOnKeysOutsideTheBackupsAreRead() throws IOException {
+    Head head = head("/head-with-unsaved-keys.txt");
+
+    assertThat(head.notes(SavedKeys.NOTE)).containsExactly(SavedKeys.ELSEWHERE);
+    assertThat(V2KeysNote.saysPresent(head)).isTrue();
   }
 
   @Test

@@ -111,14 +111,16 @@ public final class SavedKeys {
     return failure.map(FailureText::of);
   }
 
-  /// {@return whether the operator has said that the keys are not in the backups}
+  /// {@return whether this call, or every machine that makes backups, says that the keys are not in
+  /// them} One machine is not enough, because it may back this cluster up as a tenant.
   public boolean areElsewhere() {
     List<Head> heads = folders().flatMap(folder -> folder.head().stream()).toList();
     Instant last =
         heads.stream().map(Head::reached).max(Comparator.naturalOrder()).orElse(Instant.EPOCH);
+    List<Head> running = heads.stream().filter(head -> isRunning(head, last)).toList();
     return isDeclaredElsewhere
-        || heads.stream()
-            .anyMatch(head -> isRunning(head, last) && head.notes(NOTE).contains(ELSEWHERE));
+        || (!running.isEmpty()
+            && running.stream().allMatch(head -> head.notes(NOTE).contains(ELSEWHERE)));
   }
 
   /// {@return why it is no finding that a key is missing from these files}

@@ -4,6 +4,7 @@ import io.fireweed.cli.fireweed.output.WriteOut;
 import io.fireweed.cli.print.Table;
 import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
+import io.fireweed.format.fault.Finding;
 import io.fireweed.format.text.Humanize;
 import io.fireweed.format.text.Json;
 import io.fireweed.format.text.Printable;
@@ -102,12 +103,12 @@ final class DrillPrinter {
   private static String verdict(DrillReport report) {
     String time = " (" + seconds(report.took()) + " s in all)";
     return (switch (report.verdict()) {
-          case PROVEN -> Advice.of("PROVEN: " + proven(report) + unchecked(report) + time);
+          case PROVEN -> Advice.of("PROVEN: " + proven(report) + reservations(report) + time);
           case PROVEN_ON_FILES ->
               Advice.of(
                   "PROVEN ON FILES: three members were built, and every row is equal; "
                       + skipped(report)
-                      + unchecked(report)
+                      + reservations(report)
                       + time);
           case DIFFERENT ->
               Advice.of("NOT PROVEN: something did not come back as it was; see above" + time);
@@ -144,10 +145,15 @@ final class DrillPrinter {
         + " s";
   }
 
-  private static String unchecked(DrillReport report) {
-    return report.steps().stream().anyMatch(step -> step.result() instanceof StepResult.NotChecked)
-        ? "; whether Kubernetes can decrypt all its values was not checked"
-        : "";
+  private static String reservations(DrillReport report) {
+    return (report.steps().stream().anyMatch(step -> step.result() instanceof StepResult.NotChecked)
+            ? "; whether Kubernetes can decrypt all its values was not checked"
+            : "")
+        + report
+            .findSecrets()
+            .flatMap(SecretsReport::outdated)
+            .map(_ -> "; but Kubernetes needs a key that the newest files lack")
+            .orElse("");
   }
 
   private static String skipped(DrillReport report) {
@@ -251,7 +257,9 @@ final class DrillPrinter {
 
   private static List<String> lines(StepResult result) {
     return switch (result) {
-      case StepResult.Passed _, StepResult.Decrypted _, StepResult.Skipped _ -> List.of();
+      case StepResult.Passed _, StepResult.Skipped _ -> List.of();
+      case StepResult.Decrypted(SecretsReport secrets) ->
+          secrets.findOutdated().map(Finding::message).stream().toList();
       case StepResult.NotChecked(String what) -> List.of(what);
       case StepResult.Unreadable(SecretsReport secrets) ->
           Stream.concat(
