@@ -17,8 +17,7 @@ public final class OwnCluster {
   /// A mistake in the configuration is reported by the command that reads it.
   public static Optional<String> findImplied(Invocation call) {
     boolean isOfMember =
-        actsOnMember(call)
-            || (call.path().get(1).name().equals("doctor") && call.arguments().isEmpty());
+        actsOnMember(call) || (isUnder("doctor", call) && call.arguments().isEmpty());
     if (!isOfMember || call.isGiven(RepositoryFlags.CLUSTER)) {
       return Optional.empty();
     }
@@ -35,6 +34,10 @@ public final class OwnCluster {
 
   /// `node run` includes an agent, which serves every cluster.
   static boolean actsOnMember(Invocation call) {
-    return call.path().get(1).name().equals("node") && !call.path().getLast().name().equals("run");
+    return isUnder("node", call) && !call.path().getLast().name().equals("run");
+  }
+
+  private static boolean isUnder(String command, Invocation call) {
+    return call.path().size() > 1 && call.path().get(1).name().equals(command);
   }
 }
