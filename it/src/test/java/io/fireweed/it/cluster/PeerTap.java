@@ -10,8 +10,8 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 
-/// Stands in front of a peer port: notes how requests and answers begin, and loses or slows the
-/// connections whose latest request is of some kind.
+/// Stands in front of a peer port: notes how requests and answers begin, and loses, holds or slows
+/// the connections whose latest request is of some kind.
 final class PeerTap implements AutoCloseable {
   static final Predicate<String> NONE = _ -> false;
 
@@ -22,10 +22,13 @@ final class PeerTap implements AutoCloseable {
 
   private static final Duration SLOW_PAUSE = Duration.ofMillis(100);
 
+  private static final Duration HELD_PAUSE = Duration.ofMillis(2);
+
   private final int target = FreePorts.one();
   private final Queue<String> heads = new ConcurrentLinkedQueue<>();
   private volatile Predicate<String> lost = NONE;
   private volatile Predicate<String> slow = NONE;
+  private volatile Predicate<String> held = NONE;
   private final TcpRelay relay;
 
   PeerTap(int port) throws IOException {
@@ -47,6 +50,11 @@ final class PeerTap implements AutoCloseable {
     lost = requests;
   }
 
+  /// What such connections carry arrives when they are held no more.
+  void hold(Predicate<String> requests) {
+    held = requests;
+  }
+
   void slow(Predicate<String> requests) {
     slow = requests;
   }
@@ -60,6 +68,7 @@ final class PeerTap implements AutoCloseable {
 
   @Override
   public void close() throws IOException {
+    held = NONE;
     relay.close();
   }
 
@@ -105,6 +114,9 @@ final class PeerTap implements AutoCloseable {
     }
 
     private byte[] pass(byte[] piece) {
+      while (held.test(request)) {
+        LockSupport.parkNanos(HELD_PAUSE.toNanos());
+      }
       if (slow.test(request)) {
         LockSupport.parkNanos(SLOW_PAUSE.toNanos());
       }

@@ -93,6 +93,16 @@ final class TappedCluster implements AutoCloseable {
     tap(member).lose(request -> !request.startsWith("GET /raft/stream/"));
   }
 
+  /// The member is heard by the others, and hears them only after [#release].
+  void holdBack(Member member) {
+    taps.values().forEach(tap -> tap.hold(streamsTo(member)));
+    tap(member).hold(request -> !request.startsWith("GET /raft/stream/"));
+  }
+
+  void release() {
+    taps.values().forEach(tap -> tap.hold(PeerTap.NONE));
+  }
+
   void cutAll() {
     taps.values().forEach(PeerTap::cut);
   }

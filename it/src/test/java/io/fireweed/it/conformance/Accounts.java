@@ -42,22 +42,23 @@ import io.fireweed.it.served.Ask;
 import io.fireweed.it.served.Client;
 
 /// The calls about users and roles.
-final class Accounts {
+public final class Accounts {
   private Accounts() {}
 
-  static Call<AuthEnableRequest, AuthEnableResponse> enable() {
+  public static Call<AuthEnableRequest, AuthEnableResponse> enable() {
     return new Call<>(AuthGrpc.getAuthEnableMethod(), AuthEnableRequest.getDefaultInstance());
   }
 
-  static Call<AuthDisableRequest, AuthDisableResponse> disable() {
+  public static Call<AuthDisableRequest, AuthDisableResponse> disable() {
     return new Call<>(AuthGrpc.getAuthDisableMethod(), AuthDisableRequest.getDefaultInstance());
   }
 
-  static Call<AuthStatusRequest, AuthStatusResponse> status() {
+  public static Call<AuthStatusRequest, AuthStatusResponse> status() {
     return new Call<>(AuthGrpc.getAuthStatusMethod(), AuthStatusRequest.getDefaultInstance());
   }
 
-  static Call<AuthenticateRequest, AuthenticateResponse> login(String user, String password) {
+  public static Call<AuthenticateRequest, AuthenticateResponse> login(
+      String user, String password) {
     return new Call<>(
         AuthGrpc.getAuthenticateMethod(),
         AuthenticateRequest.newBuilder().setName(user).setPassword(password).build());
@@ -65,7 +66,7 @@ final class Accounts {
 
   /// Lets in the users `root`, who may do everything, and `u`, who may read and write the key `a`;
   /// their names are their passwords.
-  static void guard(Client client) {
+  public static void guard(Client client) {
     addUser("root", "root").by(client);
     addUser("u", "u").by(client);
     addRole("root").by(client);
@@ -76,13 +77,14 @@ final class Accounts {
     enable().by(client);
   }
 
-  static Call<AuthUserAddRequest, AuthUserAddResponse> addUser(String name, String password) {
+  public static Call<AuthUserAddRequest, AuthUserAddResponse> addUser(
+      String name, String password) {
     return new Call<>(
         AuthGrpc.getUserAddMethod(),
         AuthUserAddRequest.newBuilder().setName(name).setPassword(password).build());
   }
 
-  static Call<AuthUserAddRequest, AuthUserAddResponse> addUserWithoutPassword(String name) {
+  public static Call<AuthUserAddRequest, AuthUserAddResponse> addUserWithoutPassword(String name) {
     return new Call<>(
         AuthGrpc.getUserAddMethod(),
         AuthUserAddRequest.newBuilder()
@@ -91,62 +93,63 @@ final class Accounts {
             .build());
   }
 
-  static Call<AuthUserGetRequest, AuthUserGetResponse> getUser(String name) {
+  public static Call<AuthUserGetRequest, AuthUserGetResponse> getUser(String name) {
     return new Call<>(
         AuthGrpc.getUserGetMethod(), AuthUserGetRequest.newBuilder().setName(name).build());
   }
 
-  static Call<AuthUserListRequest, AuthUserListResponse> listUsers() {
+  public static Call<AuthUserListRequest, AuthUserListResponse> listUsers() {
     return new Call<>(AuthGrpc.getUserListMethod(), AuthUserListRequest.getDefaultInstance());
   }
 
-  static Call<AuthUserDeleteRequest, AuthUserDeleteResponse> deleteUser(String name) {
+  public static Call<AuthUserDeleteRequest, AuthUserDeleteResponse> deleteUser(String name) {
     return new Call<>(
         AuthGrpc.getUserDeleteMethod(), AuthUserDeleteRequest.newBuilder().setName(name).build());
   }
 
-  static Call<AuthUserChangePasswordRequest, AuthUserChangePasswordResponse> changePassword(
+  public static Call<AuthUserChangePasswordRequest, AuthUserChangePasswordResponse> changePassword(
       String name, String password) {
     return new Call<>(
         AuthGrpc.getUserChangePasswordMethod(),
         AuthUserChangePasswordRequest.newBuilder().setName(name).setPassword(password).build());
   }
 
-  static Call<AuthUserGrantRoleRequest, AuthUserGrantRoleResponse> grant(String user, String role) {
+  public static Call<AuthUserGrantRoleRequest, AuthUserGrantRoleResponse> grant(
+      String user, String role) {
     return new Call<>(
         AuthGrpc.getUserGrantRoleMethod(),
         AuthUserGrantRoleRequest.newBuilder().setUser(user).setRole(role).build());
   }
 
-  static Call<AuthUserRevokeRoleRequest, AuthUserRevokeRoleResponse> revoke(
+  public static Call<AuthUserRevokeRoleRequest, AuthUserRevokeRoleResponse> revoke(
       String user, String role) {
     return new Call<>(
         AuthGrpc.getUserRevokeRoleMethod(),
         AuthUserRevokeRoleRequest.newBuilder().setName(user).setRole(role).build());
   }
 
-  static Call<AuthRoleAddRequest, AuthRoleAddResponse> addRole(String name) {
+  public static Call<AuthRoleAddRequest, AuthRoleAddResponse> addRole(String name) {
     return new Call<>(
         AuthGrpc.getRoleAddMethod(), AuthRoleAddRequest.newBuilder().setName(name).build());
   }
 
-  static Call<AuthRoleGetRequest, AuthRoleGetResponse> getRole(String name) {
+  public static Call<AuthRoleGetRequest, AuthRoleGetResponse> getRole(String name) {
     return new Call<>(
         AuthGrpc.getRoleGetMethod(), AuthRoleGetRequest.newBuilder().setRole(name).build());
   }
 
-  static Call<AuthRoleListRequest, AuthRoleListResponse> listRoles() {
+  public static Call<AuthRoleListRequest, AuthRoleListResponse> listRoles() {
     return new Call<>(AuthGrpc.getRoleListMethod(), AuthRoleListRequest.getDefaultInstance());
   }
 
-  static Call<AuthRoleDeleteRequest, AuthRoleDeleteResponse> deleteRole(String name) {
+  public static Call<AuthRoleDeleteRequest, AuthRoleDeleteResponse> deleteRole(String name) {
     return new Call<>(
         AuthGrpc.getRoleDeleteMethod(), AuthRoleDeleteRequest.newBuilder().setRole(name).build());
   }
 
   /// {@return the call that gives a role a right on keys from `key` to `end`, which is empty for
   /// that key alone}
-  static Call<AuthRoleGrantPermissionRequest, AuthRoleGrantPermissionResponse> allow(
+  public static Call<AuthRoleGrantPermissionRequest, AuthRoleGrantPermissionResponse> allow(
       String role, Permission.Type type, String key, ByteString end) {
     return new Call<>(
         AuthGrpc.getRoleGrantPermissionMethod(),
@@ -156,17 +159,17 @@ final class Accounts {
             .build());
   }
 
-  static Call<AuthRoleGrantPermissionRequest, AuthRoleGrantPermissionResponse> allow(
+  public static Call<AuthRoleGrantPermissionRequest, AuthRoleGrantPermissionResponse> allow(
       String role, Permission.Type type, String key) {
     return allow(role, type, key, ByteString.EMPTY);
   }
 
-  static Call<AuthRoleGrantPermissionRequest, AuthRoleGrantPermissionResponse> allowPrefix(
+  public static Call<AuthRoleGrantPermissionRequest, AuthRoleGrantPermissionResponse> allowPrefix(
       String role, Permission.Type type, String prefix) {
     return allow(role, type, prefix, Ask.endOf(prefix));
   }
 
-  static Call<AuthRoleRevokePermissionRequest, AuthRoleRevokePermissionResponse> forbid(
+  public static Call<AuthRoleRevokePermissionRequest, AuthRoleRevokePermissionResponse> forbid(
       String role, String key, ByteString end) {
     return new Call<>(
         AuthGrpc.getRoleRevokePermissionMethod(),
@@ -177,7 +180,7 @@ final class Accounts {
             .build());
   }
 
-  static Permission right(Permission.Type type, String key, ByteString end) {
+  public static Permission right(Permission.Type type, String key, ByteString end) {
     return Permission.newBuilder()
         .setPermType(type)
         .setKey(Ask.bytes(key))

@@ -9,9 +9,9 @@ import io.grpc.MethodDescriptor;
 ///
 /// @param <Q> of the request
 /// @param <A> of the answer
-record Call<Q, A>(MethodDescriptor<Q, A> method, Q request) {
+public record Call<Q, A>(MethodDescriptor<Q, A> method, Q request) {
   /// {@return the answer to a client, which must get one}
-  A by(Client client) {
+  public A by(Client client) {
     return client.call(method, request);
   }
 

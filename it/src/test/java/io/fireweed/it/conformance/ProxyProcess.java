@@ -18,13 +18,14 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /// A gateway or a gRPC proxy as a process, Go's or ours.
-final class ProxyProcess implements AutoCloseable {
+public final class ProxyProcess implements AutoCloseable {
   static final Duration PATIENCE = Duration.ofMinutes(2);
 
   private final String address = "127.0.0.1:" + FreePorts.one();
   private final LoggedProcess process;
 
-  ProxyProcess(Subject subject, Path folder, String command, String... flags) throws IOException {
+  public ProxyProcess(Subject subject, Path folder, String command, String... flags)
+      throws IOException {
     List<String> words =
         new ArrayList<>(
             List.of(
@@ -51,7 +52,7 @@ final class ProxyProcess implements AutoCloseable {
     return address;
   }
 
-  Client connect(Server behind) {
+  public Client connect(Server behind) {
     return Client.over(
             NettyChannelBuilder.forTarget("dns:///" + address)
                 .usePlaintext()
@@ -70,7 +71,7 @@ final class ProxyProcess implements AutoCloseable {
     Eventually.within(PATIENCE, () -> text + " in " + get(path), () -> get(path).contains(text));
   }
 
-  static ProgramRun curl(String... words) {
+  public static ProgramRun curl(String... words) {
     return ProgramRun.of(
         Stream.concat(Stream.of("curl", "-sS", "--noproxy", "*"), Stream.of(words)).toList(),
         Map.of(),

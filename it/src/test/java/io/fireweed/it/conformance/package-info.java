@@ -42,7 +42,7 @@
 /// | DR: HTTPHealthHandler, HTTPLivezReadyz | `HealthIT` |
 /// | DR: NoMetricsMissing | `MetricsParityIT` of the module `server` |
 /// | DR: GracefulShutdown; DefragNoSpace | `member.MemberProcessIT`; `durability.FullMemberIT` |
-/// | gateway; election, lock | `clients.GatewayIT`; `LocksIT` |
+/// | gateway; election, lock | `clients.GatewayIT`; `LocksIT`, `LockRightsIT` |
 ///
 /// Of the cases for several members `it.cluster` has NoQuorum (`SurvivorIT`), RestoreSnapshotUnsync
 /// (`BehindMemberIT`), MoveLeader, learners that follow and RuntimeReconfig (`MemberChangesIT`),

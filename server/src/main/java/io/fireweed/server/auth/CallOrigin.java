@@ -10,10 +10,10 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
-import java.security.cert.Certificate;
 import java.security.cert.X509Certificate;
 import java.util.HexFormat;
 import java.util.Optional;
+import java.util.function.Supplier;
 import javax.naming.InvalidNameException;
 import javax.naming.ldap.LdapName;
 import javax.naming.ldap.Rdn;
@@ -34,7 +34,6 @@ public final class CallOrigin {
   private static final Metadata.Key<String> GATEWAY = ascii("grpcgateway-accept");
   private static final int IPV6_NETWORK_BYTES = 8;
   private static final String BEARER = "Bearer ";
-  private static final Credentials NONE = new Credentials.None();
 
   private final Metadata headers;
   private final Attributes attributes;
@@ -44,7 +43,7 @@ public final class CallOrigin {
     this.attributes = attributes;
   }
 
-  /// {@return keeps the origin of every call that passes, for [#credentials()]}
+  /// {@return keeps the origin of every call that passes}
   public static ServerInterceptor interceptor() {
     return new ServerInterceptor() {
       @Override
@@ -55,12 +54,6 @@ public final class CallOrigin {
             Context.current().withValue(CURRENT, origin), call, headers, next);
       }
     };
-  }
-
-  /// {@return by what the call that this thread handles says who makes it}
-  static Credentials credentials() {
-    CallOrigin origin = CURRENT.get();
-    return origin == null ? NONE : origin.own();
   }
 
   /// {@return the address that the call which this thread handles comes from, as far as one client
@@ -77,41 +70,44 @@ public final class CallOrigin {
     return HexFormat.of().formatHex(bytes, 0, length);
   }
 
-  /// {@return the token of the call that this thread handles, to be passed on with it}
+  /// {@return the token of the call that this thread handles}
   public static Optional<String> token() {
-    return credentials() instanceof Credentials.Token(String text)
-        ? Optional.of(text)
-        : Optional.empty();
+    CallOrigin origin = CURRENT.get();
+    if (origin == null) {
+      return Optional.empty();
+    }
+    Iterable<String> tokens = origin.headers.getAll(TOKEN);
+    if (tokens == null) {
+      tokens = origin.headers.getAll(AUTHORIZATION);
+    }
+    // Of several the first counts.
+    return tokens == null ? Optional.empty() : Optional.of(token(tokens.iterator().next()));
   }
 
   /// {@return the token in a header `authorization`}
-  static Credentials.Token token(String header) {
-    return new Credentials.Token(
-        header.startsWith(BEARER) ? header.substring(BEARER.length()) : header);
+  public static String token(String header) {
+    return header.startsWith(BEARER) ? header.substring(BEARER.length()) : header;
   }
 
-  private Credentials own() {
-    Iterable<String> tokens = headers.getAll(TOKEN);
-    if (tokens == null) {
-      tokens = headers.getAll(AUTHORIZATION);
-    }
-    if (tokens != null) {
-      return token(tokens.iterator().next()); // Of several the first counts.
-    }
-    SSLSession session = attributes.get(Grpc.TRANSPORT_ATTR_SSL_SESSION);
-    return session == null || headers.containsKey(GATEWAY) ? NONE : of(session);
+  /// {@return what finds the common name in the verified certificate of the call that this thread
+  /// handles} That takes time, which is spent only while auth is on. Any thread may ask.
+  static Supplier<Optional<String>> certificateName() {
+    CallOrigin origin = CURRENT.get();
+    SSLSession session =
+        origin == null || origin.headers.containsKey(GATEWAY)
+            ? null
+            : origin.attributes.get(Grpc.TRANSPORT_ATTR_SSL_SESSION);
+    return session == null ? Optional::empty : () -> nameIn(session);
   }
 
-  private static Credentials of(SSLSession session) {
+  private static Optional<String> nameIn(SSLSession session) {
     try {
-      Certificate first = session.getPeerCertificates()[0];
-      if (first instanceof X509Certificate certificate) {
-        return new Credentials.Certificate(commonName(certificate));
-      }
+      return session.getPeerCertificates()[0] instanceof X509Certificate certificate
+          ? Optional.of(commonName(certificate))
+          : Optional.empty();
     } catch (SSLPeerUnverifiedException noCertificate) {
-      return NONE;
+      return Optional.empty();
     }
-    return NONE;
   }
 
   /// {@return the last common name of the subject, empty if there is none}

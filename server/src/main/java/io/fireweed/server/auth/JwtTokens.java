@@ -10,6 +10,7 @@ import com.auth0.jwt.interfaces.DecodedJWT;
 import io.fireweed.api.error.EtcdError;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.server.state.RefusedCall;
+import io.fireweed.server.state.StateReads;
 import io.fireweed.storage.apply.ApplyResult;
 import io.fireweed.storage.auth.AuthStore.Caller;
 import io.fireweed.storage.auth.LoggedOut;
@@ -19,6 +20,7 @@ import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongFunction;
 
 /// Signed tokens, which say themselves whose they are, since which auth revision, until when.
 ///
@@ -99,6 +101,23 @@ public final class JwtTokens implements Tokens {
     } catch (JWTVerificationException bad) {
       return Optional.empty();
     }
+  }
+
+  /// The signature is verified at once, outside the lock.
+  @Override
+  public LongFunction<Optional<Caller>> holder(String token) {
+    Optional<Caller> found = find(token, 0);
+    return _ -> found;
+  }
+
+  /// Enabling auth does not raise the revision.
+  @Override
+  public boolean isAhead(String token, StateReads state) {
+    long revision = find(token, 0).map(Caller::authRevision).orElse(0L);
+    return state.look(
+        tables ->
+            revision > tables.auth().revision()
+                || (revision == tables.auth().revision() && !tables.auth().isEnabled()));
   }
 
   private void remember(String token, Known good, Instant now) {

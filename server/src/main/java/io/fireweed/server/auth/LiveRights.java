@@ -2,14 +2,17 @@ package io.fireweed.server.auth;
 
 import io.fireweed.api.error.EtcdError;
 import io.fireweed.format.wire.Bytes;
+import io.fireweed.server.member.Member;
+import io.fireweed.server.state.Permit;
 import io.fireweed.server.state.RefusedCall;
-import io.fireweed.server.state.StateReads;
-import io.fireweed.storage.auth.AuthStore;
-import io.fireweed.storage.auth.AuthStore.Access;
 import io.fireweed.storage.auth.AuthStore.Caller;
-import io.fireweed.storage.mvcc.KeyRange;
 import java.util.Optional;
-import java.util.function.Function;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongFunction;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,86 +33,103 @@ public final class LiveRights implements Rights {
 
   private static final Logger LOG = LoggerFactory.getLogger(LiveRights.class);
 
-  private final StateReads state;
+  private static final CompletableFuture<Void> APPLIED = CompletableFuture.completedFuture(null);
+  private static final int MAX_STRANGE_TOKENS = 1024;
+
+  private final Member member;
   private final Tokens tokens;
   private final CertificateNames certificateNames;
 
-  public LiveRights(StateReads state, Tokens tokens, CertificateNames certificateNames) {
-    this.state = state;
+  /// Tokens that still seemed to be ahead after a read barrier: those of another cluster, or signed
+  /// by somebody else. Their calls need not wait again.
+  private final Set<String> strange = ConcurrentHashMap.newKeySet();
+
+  /// @param tokens which follow the member's state
+  public LiveRights(Member member, Tokens tokens, CertificateNames certificateNames) {
+    this.member = member;
     this.tokens = tokens;
     this.certificateNames = certificateNames;
   }
 
   @Override
-  public Caller caller() {
-    long authRevision = authRevision();
-    return authRevision == 0 ? Caller.NOBODY : callerOf(CallOrigin.credentials(), authRevision);
+  public Asker asker() {
+    Optional<String> token = CallOrigin.token();
+    if (token.isPresent() || certificateNames == CertificateNames.IGNORED) {
+      return askerWith(token);
+    }
+    Supplier<Optional<String>> name = CallOrigin.certificateName();
+    return auth ->
+        auth.isEnabled()
+            ? name.get()
+                .map(user -> new Caller(Bytes.ofUtf8(user), auth.revision()))
+                .orElse(Caller.NOBODY)
+            : Caller.NOBODY;
   }
 
   @Override
-  public Caller callerWith(Optional<String> token) {
-    long authRevision = authRevision();
-    return authRevision == 0
-        ? Caller.NOBODY
-        : callerOf(
-            token.<Credentials>map(CallOrigin::token).orElseGet(Credentials.None::new),
-            authRevision);
-  }
-
-  /// {@return the current one while auth is on, else 0}
-  private long authRevision() {
-    return state.look(tables -> tables.auth().isEnabled() ? tables.auth().revision() : 0L);
-  }
-
-  Caller callerOf(Credentials credentials, long authRevision) {
-    return switch (credentials) {
-      case Credentials.None _ -> Caller.NOBODY;
-      case Credentials.Token(String text) ->
-          tokens
-              .find(text, authRevision)
-              .orElseThrow(
-                  () -> {
-                    LOG.atWarn().log("invalid auth token");
-                    return new RefusedCall(EtcdError.INVALID_AUTH_TOKEN);
-                  });
-      case Credentials.Certificate(String commonName) ->
-          switch (certificateNames) {
-            case USERS -> new Caller(Bytes.ofUtf8(commonName), authRevision);
-            case IGNORED -> Caller.NOBODY;
-          };
-    };
+  public Asker lastingAsker() {
+    return CallOrigin.token().isPresent() ? new LastingAsker(asker()) : asker();
   }
 
   @Override
-  public void requireRead(Caller caller, KeyRange range) {
-    demand(auth -> auth.refuse(caller, Access.READ, range));
+  public Asker askerWith(Optional<String> token) {
+    if (token.isEmpty()) {
+      return _ -> Caller.NOBODY;
+    }
+    LongFunction<Optional<Caller>> holder = tokens.holder(token.get());
+    return auth ->
+        auth.isEnabled()
+            ? holder.apply(auth.revision()).orElseThrow(LiveRights::invalidToken)
+            : Caller.NOBODY;
   }
 
-  @Override
-  public void requireUser(Caller caller) {
-    demand(auth -> auth.refuseNameless(caller));
+  private static RefusedCall invalidToken() {
+    LOG.atWarn().log("invalid auth token");
+    return new RefusedCall(EtcdError.INVALID_AUTH_TOKEN);
   }
 
+  /// A login was acknowledged before its token was used, so a read barrier covers it. To wait for
+  /// the index that a token names would hold the token of another cluster for ever.
   @Override
-  public void requireRoot(Caller caller) {
-    demand(auth -> auth.refuseAdministration(caller));
+  public CompletableFuture<Void> loginApplied(String token, BooleanSupplier isGivenUp) {
+    try {
+      if (!tokens.isAhead(token, member.state()) || strange.contains(token)) {
+        return APPLIED;
+      }
+    } catch (RefusedCall stopped) {
+      return CompletableFuture.failedFuture(stopped);
+    }
+    return member
+        .readBarrier()
+        .thenRun(() -> noteIfStrange(token))
+        .exceptionallyCompose(failure -> afterFailedBarrier(token, isGivenUp, failure));
   }
 
-  @Override
-  public void requireUnchanged(Caller caller) {
-    if (caller.authRevision() != 0) {
-      demand(
-          auth ->
-              auth.revision() == caller.authRevision()
-                  ? Optional.empty()
-                  : Optional.of(EtcdError.AUTH_OLD_REVISION));
+  private void noteIfStrange(String token) {
+    if (tokens.isAhead(token, member.state())) {
+      if (strange.size() >= MAX_STRANGE_TOKENS) {
+        strange.clear();
+      }
+      strange.add(token);
     }
   }
 
-  private void demand(Function<AuthStore, Optional<EtcdError>> question) {
-    Optional<EtcdError> refused = state.look(tables -> question.apply(tables.auth()));
-    if (refused.isPresent()) {
-      throw new RefusedCall(refused.get());
+  /// Only a call that would be refused for its token waits longer than one barrier.
+  private CompletableFuture<Void> afterFailedBarrier(
+      String token, BooleanSupplier isGivenUp, Throwable failure) {
+    LongFunction<Optional<Caller>> holder = tokens.holder(token);
+    if (member.state().look(tables -> !tables.auth().isEnabled() || holder.apply(0).isPresent())) {
+      return APPLIED;
     }
+    boolean isLate =
+        failure.getCause() instanceof RefusedCall refused && refused.error() == EtcdError.TIMEOUT;
+    return isLate && !isGivenUp.getAsBoolean()
+        ? loginApplied(token, isGivenUp)
+        : CompletableFuture.failedFuture(failure);
+  }
+
+  @Override
+  public Caller check(Permit permit) {
+    return member.state().look(permit::check);
   }
 }

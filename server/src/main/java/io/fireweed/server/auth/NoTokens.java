@@ -3,6 +3,7 @@ package io.fireweed.server.auth;
 import io.fireweed.api.error.EtcdError;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.server.state.RefusedCall;
+import io.fireweed.server.state.StateReads;
 import io.fireweed.storage.apply.ApplyResult;
 import io.fireweed.storage.auth.AuthStore.Caller;
 import io.fireweed.storage.auth.LoggedOut;
@@ -23,6 +24,11 @@ public record NoTokens() implements Tokens {
   @Override
   public Optional<Caller> find(String token, long authRevision) {
     return Optional.empty();
+  }
+
+  @Override
+  public boolean isAhead(String token, StateReads state) {
+    return false;
   }
 
   @Override

@@ -1,29 +1,48 @@
 package io.fireweed.server.auth;
 
+import io.fireweed.server.state.Permit;
 import io.fireweed.storage.auth.AuthStore.Caller;
-import io.fireweed.storage.mvcc.KeyRange;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 
-/// What a service asks before it answers. Every method may throw
-/// [io.fireweed.server.state.RefusedCall].
+/// What a service asks before it answers.
+///
+/// A call that waits for something, such as a read barrier, takes its [Asker] when it comes, and
+/// has the [Permit] checked when it reads. A check before the wait would use rights that are gone.
 public interface Rights {
-  /// {@return who makes the call that this thread handles; nobody while auth is off}
-  Caller caller();
+  /// {@return who makes the call that this thread handles}
+  Asker asker();
 
-  /// {@return for whom another member asks, by the token that it passes on; nobody while auth is
-  /// off}
-  Caller callerWith(Optional<String> token);
+  /// {@return the same for a call that may outlast its token}
+  Asker lastingAsker();
 
-  /// Refuses someone who may not read these keys.
-  void requireRead(Caller caller, KeyRange range);
+  /// {@return for whom another member asks, by the token that it passes on}
+  Asker askerWith(Optional<String> token);
 
-  /// Refuses someone who says no name. It may be one that no user has: a monitor with a
-  /// certificate.
-  void requireUser(Caller caller);
+  /// {@return completed when this member has applied the login that gave a token, or knows that
+  /// there was none}
+  ///
+  /// @param isGivenUp whether nobody waits any more
+  CompletableFuture<Void> loginApplied(String token, BooleanSupplier isGivenUp);
 
-  /// Refuses someone who does not hold the root role.
-  void requireRoot(Caller caller);
+  /// Checks a permit against what is applied now. {@return who makes the call}
+  ///
+  /// @throws io.fireweed.server.state.RefusedCall if the call may not go on
+  Caller check(Permit permit);
 
-  /// Refuses what was read by someone whose rights may have changed meanwhile.
-  void requireUnchanged(Caller caller);
+  /// {@return the permit for the call that this thread handles}
+  default Permit permit(Need need) {
+    return asker().needing(need);
+  }
+
+  /// Checks the call that this thread handles, now. {@return who makes it}
+  default Caller require(Need need) {
+    return check(permit(need));
+  }
+
+  /// {@return in whose name the call that this thread handles proposes an entry}
+  default Caller caller() {
+    return require(Need.NOTHING);
+  }
 }

@@ -1,6 +1,7 @@
 package io.fireweed.server.auth;
 
 import io.fireweed.format.wire.Bytes;
+import io.fireweed.server.state.StateReads;
 import io.fireweed.storage.apply.ApplyResult;
 import io.fireweed.storage.auth.AuthStore.Caller;
 import io.fireweed.storage.auth.LoggedOut;
@@ -89,6 +90,20 @@ public final class SimpleTokens implements Tokens {
     }
     session.set(now);
     return Optional.of(new Caller(session.user, authRevision));
+  }
+
+  @Override
+  public boolean isAhead(String token, StateReads state) {
+    int end = token.lastIndexOf('.');
+    if (end < 0 || sessions.containsKey(token.substring(0, end))) {
+      return false;
+    }
+    try {
+      long index = Long.parseUnsignedLong(token.substring(end + 1));
+      return Long.compareUnsigned(index, state.appliedIndex()) >= 0;
+    } catch (NumberFormatException noToken) {
+      return false;
+    }
   }
 
   @Override

@@ -1,17 +1,19 @@
 package io.fireweed.server.auth;
 
 import io.fireweed.format.wire.Bytes;
-import io.fireweed.server.member.StateListener;
+import io.fireweed.server.state.EntryListener;
+import io.fireweed.server.state.StateReads;
 import io.fireweed.storage.apply.Answered;
 import io.fireweed.storage.apply.ApplyResult;
 import io.fireweed.storage.auth.AuthStore.Caller;
 import io.fireweed.storage.auth.LoggedOut;
 import java.util.Optional;
+import java.util.function.LongFunction;
 
 /// What stands for a password that was found right.
 ///
 /// A token is given out when the entry that asks for it is applied, by every member for itself.
-public sealed interface Tokens extends StateListener permits SimpleTokens, JwtTokens, NoTokens {
+public sealed interface Tokens extends EntryListener permits SimpleTokens, JwtTokens, NoTokens {
   /// {@return what goes into the entry, so that all members give out the same; may be empty}
   Bytes draw();
 
@@ -24,6 +26,14 @@ public sealed interface Tokens extends StateListener permits SimpleTokens, JwtTo
   ///
   /// @param authRevision the current one
   Optional<Caller> find(String token, long authRevision);
+
+  /// {@return [#find] by the auth revision, quick enough for the lock of the state}
+  default LongFunction<Optional<Caller>> holder(String token) {
+    return authRevision -> find(token, authRevision);
+  }
+
+  /// {@return whether the token may come from a login that this state has not reached}
+  boolean isAhead(String token, StateReads state);
 
   /// An entry asked for a token.
   void give(ApplyResult.Authenticated user);

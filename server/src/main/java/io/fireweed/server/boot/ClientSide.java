@@ -9,6 +9,7 @@ import io.fireweed.net.port.ListeningPorts;
 import io.fireweed.net.port.OfferedServices;
 import io.fireweed.server.auth.CallOrigin;
 import io.fireweed.server.auth.LiveRights;
+import io.fireweed.server.auth.LoginWait;
 import io.fireweed.server.auth.Passwords;
 import io.fireweed.server.auth.Rights;
 import io.fireweed.server.auth.Tokens;
@@ -145,10 +146,10 @@ final class ClientSide {
 
   private OfferedServices offered(Tokens tokens, Supplier<Optional<String>> recovery)
       throws IOException {
-    member.tell(tokens);
+    state.follow(tokens);
     Rights rights =
         new LiveRights(
-            state,
+            member,
             tokens,
             config.security().client().clientAuth()
                 ? LiveRights.CertificateNames.USERS
@@ -164,10 +165,11 @@ final class ClientSide {
     }
     CallGuard guard =
         new CallGuard(member, metrics.member(), leaderWatch, config.telemetry().warnUnary());
+    LoginWait logins = new LoginWait(rights, Thread::startVirtualThread);
     services.replaceAll(
         service ->
             ReadableRequests.of(
-                ServerInterceptors.intercept(service, guard, CallOrigin.interceptor())));
+                ServerInterceptors.intercept(service, logins, guard, CallOrigin.interceptor())));
     if (config.limits().gateway()) {
       gateway(services).install(site);
     }

@@ -20,6 +20,8 @@ import io.fireweed.net.http.HttpHead;
 import io.fireweed.net.http.HttpReply;
 import io.fireweed.net.http.HttpRoutes;
 import io.fireweed.net.http.RouteTable;
+import io.fireweed.server.auth.CallOrigin;
+import io.fireweed.server.auth.Need;
 import io.fireweed.server.auth.Rights;
 import io.fireweed.server.http.InfoRoutes;
 import io.fireweed.server.http.Versions;
@@ -262,7 +264,10 @@ public final class ClusterRoutes {
     }
     Optional<String> token = head.header("authorization");
     try {
-      rights.requireRoot(rights.callerWith(token));
+      Optional<String> bare = token.map(CallOrigin::token);
+      // The other member has asked with a limit of its own, so one read barrier must do.
+      bare.ifPresent(one -> rights.loginApplied(one, () -> true).join());
+      rights.check(rights.askerWith(bare).needing(Need.ROOT));
       Collection<MemberRow> members = changes.promote(id.get(), token).join();
       return HttpAnswer.of(200, HttpAnswer.JSON, ListedCluster.write(members));
     } catch (RefusedCall refused) {

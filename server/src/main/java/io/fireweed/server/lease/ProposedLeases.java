@@ -5,7 +5,6 @@ import io.fireweed.api.rpc.InternalRaftRequest;
 import io.fireweed.api.rpc.LeaseCheckpoint;
 import io.fireweed.api.rpc.LeaseCheckpointRequest;
 import io.fireweed.api.rpc.LeaseRevokeRequest;
-import io.fireweed.format.wire.Bytes;
 import io.fireweed.server.member.ClusterView;
 import io.fireweed.server.member.Member;
 import io.fireweed.server.state.RefusedCall;
@@ -18,12 +17,6 @@ import java.util.concurrent.CompletableFuture;
 
 /// Orders as entries of the log, in the name of root.
 public final class ProposedLeases implements LeaseOrders {
-  private static final Bytes ROOT = Bytes.ofUtf8("root");
-
-  /// An auth revision, unsigned, that no change of users overtakes. Members older than 3.4.27 and
-  /// 3.5.10 refuse to end a lease under an old one, and others do not.
-  private static final long NEVER_OLD = -1;
-
   private final Member member;
 
   public ProposedLeases(Member member) {
@@ -67,12 +60,10 @@ public final class ProposedLeases implements LeaseOrders {
         .thenCompose(_ -> propose(InternalRaftRequest.newBuilder().setLeaseCheckpoint(request)));
   }
 
+  /// Members older than 3.4.27 and 3.5.10 refuse to end a lease under an old auth revision.
   private CompletableFuture<Answered> propose(InternalRaftRequest.Builder request) {
     Caller root =
-        member
-            .state()
-            .look(
-                tables -> tables.auth().isEnabled() ? new Caller(ROOT, NEVER_OLD) : Caller.NOBODY);
+        member.state().look(tables -> tables.auth().isEnabled() ? Caller.MEMBER : Caller.NOBODY);
     return member
         .proposeAsLeader(request, root)
         .thenApply(

@@ -71,6 +71,9 @@ public final class LiveMember implements Member, Inbox, AutoCloseable {
   /// How long a member has to take up the log behind a snapshot that it was sent.
   private static final long CATCH_UP_NANOS = 30_000_000_000L;
 
+  /// How long an entry that was given up may still be applied, for all that anybody is told.
+  private static final long FOLLOW_NANOS = 600_000_000_000L;
+
   private static final long HURRY_NANOS = 5_000_000_000L;
 
   /// How long members of another cluster may take to call: they try several times a second.
@@ -278,6 +281,21 @@ public final class LiveMember implements Member, Inbox, AutoCloseable {
   @Override
   public CompletableFuture<Answered> propose(InternalRaftRequest.Builder request, Caller caller) {
     return propose(request, caller, this::offer);
+  }
+
+  /// Proposes a request as [#propose] does. One that was not applied in time may be applied later.
+  ///
+  /// @param whenApplied is told when the entry is applied here, up to ten minutes later; it runs on
+  ///     the thread that applies
+  public CompletableFuture<Answered> proposeAndFollow(
+      InternalRaftRequest.Builder request, Caller caller, Consumer<Answered> whenApplied) {
+    return propose(
+        request,
+        caller,
+        waiting -> {
+          waits.follow(waiting.requestId(), waiting.beganNanos() + FOLLOW_NANOS, whenApplied);
+          offer(waiting);
+        });
   }
 
   @Override
@@ -543,6 +561,7 @@ public final class LiveMember implements Member, Inbox, AutoCloseable {
     for (Waiting late : waits.late(now)) {
       late.expire(cause(late, now));
     }
+    waits.stopFollowing(now);
     barriers.expire(loop, now);
     if (application.view().hasLeader()) {
       waits.takeDropped().forEach(this::offer);

@@ -2,7 +2,7 @@ package io.fireweed.server.member;
 
 import io.fireweed.storage.apply.Answered;
 
-/// Whoever keeps something beside the state, in step with it: leases' clocks, tokens.
+/// Whoever keeps something beside the state, in step with it: the clocks of leases.
 ///
 /// Told on the thread that applies, in the order of the log: be quick.
 public interface StateListener {

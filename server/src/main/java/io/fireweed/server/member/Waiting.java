@@ -35,6 +35,10 @@ final class Waiting implements Proposal {
     return answer;
   }
 
+  long requestId() {
+    return requestId;
+  }
+
   long beganNanos() {
     return beganNanos;
   }

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
 
 /// The requests of this member that are not applied yet, by id.
 final class Waits {
@@ -17,11 +18,25 @@ final class Waits {
   private final LongAdder failed = new LongAdder();
   private final ConcurrentLinkedQueue<Waiting> dropped = new ConcurrentLinkedQueue<>();
 
+  private final Map<Long, Follower> followers = new ConcurrentHashMap<>();
+
+  /// Somebody who wants to know of a request even after its time is up.
+  private record Follower(long untilNanos, Consumer<Answered> whenApplied) {}
+
   Waiting add(long requestId, Bytes data, long beganNanos, long deadlineNanos) {
     Waiting added = new Waiting(requestId, data, beganNanos, deadlineNanos, this);
     waiting.put(requestId, added);
     bytes.add(data.length());
     return added;
+  }
+
+  void follow(long requestId, long untilNanos, Consumer<Answered> whenApplied) {
+    followers.put(requestId, new Follower(untilNanos, whenApplied));
+  }
+
+  /// Forgets the followers whose time is up.
+  void stopFollowing(long nanoTime) {
+    followers.values().removeIf(one -> nanoTime - one.untilNanos() >= 0);
   }
 
   /// {@return how many wait}
@@ -46,6 +61,10 @@ final class Waits {
 
   /// Tells whoever waits for the request, if anybody of this member does.
   void applied(long requestId, Answered answered) {
+    Follower follower = followers.remove(requestId);
+    if (follower != null) {
+      follower.whenApplied().accept(answered);
+    }
     Waiting found = waiting.remove(requestId);
     if (found != null) {
       bytes.add(-found.data().length());

@@ -40,6 +40,8 @@ import io.fireweed.api.rpc.InternalRaftRequest;
 import io.fireweed.api.rpc.ResponseHeader;
 import io.fireweed.format.schema.EtcdRelease;
 import io.fireweed.format.wire.Bytes;
+import io.fireweed.server.auth.Asker;
+import io.fireweed.server.auth.Need;
 import io.fireweed.server.auth.Passwords;
 import io.fireweed.server.auth.Rights;
 import io.fireweed.server.auth.Tokens;
@@ -52,6 +54,7 @@ import io.grpc.stub.StreamObserver;
 import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.Function;
 
 /// etcd's Auth service: users, roles, and the switch.
@@ -326,13 +329,16 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
     Calls.answer(
         call,
         () -> {
-          Caller caller = rights.caller();
-          rights.requireRoot(caller);
-          return passwords
-              .hash(Bytes.ofUtf8(password))
-              .thenComposeAsync(
-                  hash -> propose(request.apply(base64(hash)), caller, response),
-                  Context.current()::run);
+          Executor inCall = Context.current()::run;
+          return Calls.permitted(
+              member,
+              rights,
+              Need.ROOT,
+              caller ->
+                  passwords
+                      .hash(Bytes.ofUtf8(password))
+                      .thenComposeAsync(
+                          hash -> propose(request.apply(base64(hash)), caller, response), inCall));
         });
   }
 
@@ -382,10 +388,14 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
     Calls.answer(
         call,
         () -> {
-          Caller caller = rights.caller();
+          Asker asker = rights.asker();
           return member
               .readBarrier()
-              .thenApply(_ -> member.state().look(tables -> question.ask(caller, tables.auth())));
+              .thenApply(
+                  _ ->
+                      member
+                          .state()
+                          .look(tables -> question.ask(asker.in(tables.auth()), tables.auth())));
         });
   }
 

@@ -18,8 +18,10 @@ import io.fireweed.format.peers.PeerUrl;
 import io.fireweed.format.schema.MemberId;
 import io.fireweed.format.schema.MemberRow;
 import io.fireweed.server.auth.CallOrigin;
+import io.fireweed.server.auth.Need;
 import io.fireweed.server.auth.Rights;
 import io.fireweed.server.cluster.MemberChanges;
+import io.fireweed.server.state.Permit;
 import io.fireweed.server.state.RefusedCall;
 import io.grpc.stub.StreamObserver;
 import java.util.Collection;
@@ -49,7 +51,7 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
         call,
         () -> {
           List<String> urls = validUrls(request.getPeerURLsList());
-          rights.requireRoot(rights.caller());
+          rights.require(Need.ROOT);
           return changes
               .add(urls, request.getIsLearner() ? MemberRow.Role.LEARNER : MemberRow.Role.VOTER)
               .thenApply(
@@ -67,7 +69,7 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
     Calls.answer(
         call,
         () -> {
-          rights.requireRoot(rights.caller());
+          rights.require(Need.ROOT);
           return changes
               .remove(new MemberId(request.getID()))
               .thenApply(
@@ -85,7 +87,7 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
         call,
         () -> {
           List<String> urls = validUrls(request.getPeerURLsList());
-          rights.requireRoot(rights.caller());
+          rights.require(Need.ROOT);
           return changes
               .update(new MemberId(request.getID()), urls)
               .thenApply(
@@ -103,7 +105,7 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
     Calls.answer(
         call,
         () -> {
-          rights.requireRoot(rights.caller());
+          rights.require(Need.ROOT);
           return changes
               .promote(new MemberId(request.getID()), CallOrigin.token())
               .thenApply(
@@ -120,13 +122,13 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
     Ending.guarded(
         call,
         () -> {
-          rights.requireUser(rights.caller());
+          Permit permit = rights.permit(Need.USER);
           CompletableFuture<Void> barrier =
               request.getLinearizable()
                   ? member.readBarrier()
                   : CompletableFuture.completedFuture(null);
           Ending.after(
-              barrier,
+              barrier.thenApply(_ -> rights.check(permit)),
               call,
               _ ->
                   MemberListResponse.newBuilder()

@@ -43,22 +43,20 @@ public final class ElectionService extends ElectionGrpc.ElectionImplBase {
     calls.handle(
         call,
         client -> {
-          Candidate candidate =
-              Candidate.enter(client, request.getName(), request.getLease(), request.getValue());
-          long revision = candidate.awaitTurn(client);
-          LeaderKey leader =
+          long lease = client.leaseOr(request.getLease());
+          Candidate candidate = new Candidate(client, request.getName(), lease);
+          LeaderKey.Builder leader =
               LeaderKey.newBuilder()
                   .setName(request.getName())
                   .setKey(candidate.key())
-                  .setRev(candidate.createRevision())
-                  .setLease(candidate.lease())
-                  .build();
-          Ending.with(
-              call,
-              CampaignResponse.newBuilder()
-                  .setHeader(headers.at(revision))
-                  .setLeader(leader)
-                  .build());
+                  .setLease(lease);
+          Candidate.Turn<CampaignResponse> elected =
+              (created, revision) ->
+                  CampaignResponse.newBuilder()
+                      .setHeader(headers.at(revision))
+                      .setLeader(leader.setRev(created))
+                      .build();
+          Ending.with(call, candidate.await(request.getValue(), elected));
         });
   }
 

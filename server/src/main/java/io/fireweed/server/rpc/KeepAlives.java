@@ -8,7 +8,7 @@ import io.fireweed.server.auth.Rights;
 import io.fireweed.server.cluster.LeaseTimes;
 import io.fireweed.server.lease.Renewal;
 import io.fireweed.server.state.RefusedCall;
-import io.fireweed.storage.auth.AuthStore.Caller;
+import io.fireweed.storage.auth.AuthStore.Access;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.util.concurrent.CompletableFuture;
@@ -20,7 +20,7 @@ import java.util.concurrent.CompletableFuture;
 final class KeepAlives implements StreamObserver<LeaseKeepAliveRequest> {
   private final ServerCallStreamObserver<LeaseKeepAliveResponse> call;
   private final Rights rights;
-  private final LeaseRights leaseRights;
+
   private final LeaseTimes leases;
   private final Headers headers;
 
@@ -35,12 +35,11 @@ final class KeepAlives implements StreamObserver<LeaseKeepAliveRequest> {
   KeepAlives(
       ServerCallStreamObserver<LeaseKeepAliveResponse> call,
       Rights rights,
-      LeaseRights leaseRights,
       LeaseTimes leases,
       Headers headers) {
     this.call = call;
     this.rights = rights;
-    this.leaseRights = leaseRights;
+
     this.leases = leases;
     this.headers = headers;
     call.disableAutoRequest();
@@ -77,9 +76,7 @@ final class KeepAlives implements StreamObserver<LeaseKeepAliveRequest> {
     guarded(
         () -> {
           ResponseHeader header = headers.now();
-          Caller caller = rights.caller();
-          rights.requireUser(caller);
-          leaseRights.requireWrite(caller, request.getID());
+          rights.require(LeaseRights.onKeysOf(Access.WRITE, request.getID()));
           settle(request.getID(), header, leases.renew(request.getID()));
         });
   }

@@ -9,10 +9,12 @@ import io.fireweed.api.rpc.PutRequest;
 import io.fireweed.api.rpc.RangeRequest;
 import io.fireweed.api.rpc.TxnRequest;
 import io.fireweed.net.port.AnswerBatch;
+import io.fireweed.server.auth.Need;
 import io.fireweed.server.auth.Rights;
 import io.fireweed.server.member.Member;
 import io.fireweed.server.state.AnswerRoom;
 import io.fireweed.server.state.NoRoomException;
+import io.fireweed.server.state.Permit;
 import io.fireweed.server.state.RefusedCall;
 import io.fireweed.storage.apply.Answered;
 import io.fireweed.storage.apply.ApplyResult;
@@ -22,7 +24,6 @@ import io.fireweed.storage.apply.RequestCheck;
 import io.fireweed.storage.auth.AuthStore.Caller;
 import io.fireweed.storage.mvcc.KeyRange;
 import io.fireweed.storage.mvcc.RangeQuery;
-import io.fireweed.storage.mvcc.RangeRows;
 import io.grpc.Context;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerCallHandler;
@@ -41,7 +42,7 @@ import java.util.function.Supplier;
 ///
 /// Writes are proposed, and answered when they are applied. Reads are answered from the state,
 /// after a read barrier unless the client asked for a serializable one; so are transactions that
-/// only read.
+/// only read. Rights are checked by the read itself, after that barrier.
 public final class KvService {
   /// A read of more keys than this does not run on a thread that others' calls wait for.
   private static final long MANY_ROWS = 1000;
@@ -115,18 +116,12 @@ public final class KvService {
   private void range(RangeRequest request, StreamObserver<Reply> call) {
     refuse(RequestCheck.refuse(request));
     RangeQuery query = RangeQueries.of(request);
-    Caller caller = rights.caller();
-    rights.requireRead(caller, query.range());
+    Permit permit = rights.permit(Need.toRead(query.range()));
     AnswerRoom.Share share = member.state().answerRoom().share();
     if (!(query.range() instanceof KeyRange.Single)) {
       holdUntilSent(share, call);
     }
-    Supplier<Reply> read =
-        () -> {
-          RangeRows found = member.state().range(query, share);
-          rights.requireUnchanged(caller);
-          return replies.range(found);
-        };
+    Supplier<Reply> read = () -> replies.range(member.state().range(query, permit, share));
     read(request.getSerializable(), isLong(query), read, call);
   }
 
@@ -145,8 +140,7 @@ public final class KvService {
           refuse(RequestCheck.refuse(request));
           refuse(streamRefusal(request));
           RangeQuery query = RangeQueries.of(request);
-          Caller caller = rights.caller();
-          rights.requireRead(caller, query.range());
+          Permit permit = rights.permit(Need.toRead(query.range()));
           RangeStream stream =
               new RangeStream(
                   member.state(), replies, maxPartBytes, (ServerCallStreamObserver<Reply>) call);
@@ -156,9 +150,9 @@ public final class KvService {
               call,
               () -> {
                 if (request.getSortTarget() == RangeRequest.SortTarget.KEY) {
-                  stream.send(query);
+                  stream.send(query, permit);
                 } else {
-                  stream.sendSorted(query);
+                  stream.sendSorted(query, permit);
                 }
               });
         });
@@ -246,34 +240,29 @@ public final class KvService {
       return;
     }
     refuse(RequestCheck.refuse(request, maxTxnOps));
-    Caller caller = rights.caller();
+    Permit permit = rights.permit(Need.NOTHING);
     if (!RequestCheck.isReadOnly(request)) {
-      writeAndRead(request, caller, call);
+      writeAndRead(request, permit, call);
       return;
     }
     AnswerRoom.Share share = member.state().answerRoom().share(TXN_COPIES);
     holdUntilSent(share, call);
-    Supplier<Reply> read =
-        () -> {
-          Answered answered = member.state().read(request, caller, share);
-          rights.requireUnchanged(caller);
-          return reply(answered, replies::of);
-        };
+    Supplier<Reply> read = () -> reply(member.state().read(request, permit, share), replies::of);
     read(RequestCheck.isSerializable(request), true, read, call);
   }
 
   /// A transaction whose reads fail writes nothing; but once it is in the log its writes take
   /// effect, since members that nobody asks take the reads out. So its reads are looked at before.
-  private void writeAndRead(TxnRequest request, Caller caller, StreamObserver<Reply> call) {
+  private void writeAndRead(TxnRequest request, Permit permit, StreamObserver<Reply> call) {
     InternalRaftRequest.Builder proposal = InternalRaftRequest.newBuilder().setTxn(request);
     AnswerRoom.Share share = member.state().answerRoom().share();
     holdUntilSent(share, call); // At once: later nobody may ask for the end of a call.
     boolean isSure =
         !RequestCheck.reads(request)
             || (!RequestCheck.readsPast(request)
-                && member.state().refusal(request, caller).isEmpty());
+                && member.state().refusal(request, permit).isEmpty());
     if (isSure) {
-      propose(proposal, caller, share, call);
+      propose(proposal, rights.check(permit), share, call);
       return;
     }
     afterBarrier(
@@ -281,17 +270,19 @@ public final class KvService {
         Context.current()::run,
         call,
         () -> {
-          refuse(member.state().refusal(request, caller));
-          propose(proposal, caller, share, call);
+          refuse(member.state().refusal(request, permit));
+          propose(proposal, rights.check(permit), share, call);
         });
   }
 
   private void compact(CompactionRequest request, StreamObserver<Reply> call) {
-    Caller caller = rights.caller();
-    rights.requireRoot(caller);
     CompletableFuture<Answered> done =
-        member
-            .propose(InternalRaftRequest.newBuilder().setCompaction(request), caller)
+        Calls.permitted(
+                member,
+                rights,
+                Need.ROOT,
+                caller ->
+                    member.propose(InternalRaftRequest.newBuilder().setCompaction(request), caller))
             .thenCompose(
                 answered ->
                     request.getPhysical() && answered.result() instanceof ApplyResult.Compacted

@@ -13,12 +13,16 @@ import io.fireweed.api.rpc.LeaseRevokeResponse;
 import io.fireweed.api.rpc.LeaseStatus;
 import io.fireweed.api.rpc.LeaseTimeToLiveRequest;
 import io.fireweed.api.rpc.LeaseTimeToLiveResponse;
+import io.fireweed.format.wire.Bytes;
+import io.fireweed.server.auth.Asker;
+import io.fireweed.server.auth.Need;
 import io.fireweed.server.auth.Rights;
 import io.fireweed.server.cluster.AnsweredLease;
 import io.fireweed.server.cluster.LeaseTimes;
 import io.fireweed.server.lease.Lessor;
 import io.fireweed.server.member.Member;
 import io.fireweed.storage.apply.ApplyResult;
+import io.fireweed.storage.auth.AuthStore.Access;
 import io.fireweed.storage.auth.AuthStore.Caller;
 import io.fireweed.storage.lease.LeaseTable;
 import io.grpc.stub.ServerCallStreamObserver;
@@ -49,7 +53,6 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
   private final Quota quota;
   private final RandomGenerator chance;
   private final Headers headers;
-  private final LeaseRights leaseRights;
 
   /// @param chance draws the ids of leases whose clients ask for none
   public LeaseService(
@@ -66,7 +69,6 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
     this.quota = quota;
     this.chance = chance;
     this.headers = new Headers(member);
-    this.leaseRights = new LeaseRights(member.state());
   }
 
   @Override
@@ -74,8 +76,7 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
     Calls.answer(
         call,
         () -> {
-          Caller caller = rights.caller();
-          rights.requireUser(caller);
+          Caller caller = rights.require(Need.USER);
           return quota.<LeaseGrantResponse>refusal(request).orElseGet(() -> grant(request, caller));
         });
   }
@@ -106,8 +107,7 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
     Calls.answer(
         call,
         () -> {
-          Caller caller = rights.caller();
-          rights.requireUser(caller);
+          Caller caller = rights.require(Need.USER);
           return member
               .propose(InternalRaftRequest.newBuilder().setLeaseRevoke(request), caller)
               .thenApply(Calls::accepted)
@@ -123,11 +123,7 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
   public StreamObserver<LeaseKeepAliveRequest> leaseKeepAlive(
       StreamObserver<LeaseKeepAliveResponse> call) {
     return new KeepAlives(
-        (ServerCallStreamObserver<LeaseKeepAliveResponse>) call,
-        rights,
-        leaseRights,
-        times,
-        headers);
+        (ServerCallStreamObserver<LeaseKeepAliveResponse>) call, rights, times, headers);
   }
 
   @Override
@@ -136,21 +132,26 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
     Calls.answer(
         call,
         () -> {
-          Caller caller = rights.caller();
-          rights.requireUser(caller);
-          if (request.getKeys()) {
-            leaseRights.requireRead(caller, request.getID());
-          }
-          return times
-              .timeLeft(request)
-              .thenApply(
-                  lease -> {
-                    if (request.getKeys()) {
-                      rights.requireUnchanged(caller);
-                    }
-                    return response(request.getID(), lease);
-                  });
+          Asker asker = rights.asker();
+          rights.check(asker.needing(Need.USER));
+          CompletableFuture<Optional<AnsweredLease>> found = times.timeLeft(request);
+          return (request.getKeys() ? found.thenCompose(lease -> readable(asker, lease)) : found)
+              .thenApply(lease -> response(request.getID(), lease));
         });
+  }
+
+  /// The keys come from the leader's state, so this member first applies as much as the leader had.
+  private CompletableFuture<Optional<AnsweredLease>> readable(
+      Asker asker, Optional<AnsweredLease> lease) {
+    List<Bytes> keys =
+        lease.map(AnsweredLease::keys).orElse(List.of()).stream().map(LocalClient::bytes).toList();
+    if (keys.isEmpty()) {
+      return CompletableFuture.completedFuture(lease);
+    }
+    return member
+        .readBarrier()
+        .thenApply(_ -> rights.check(asker.needing(LeaseRights.toRead(keys))))
+        .thenApply(_ -> lease);
   }
 
   private LeaseTimeToLiveResponse response(long id, Optional<AnsweredLease> lease) {
@@ -171,10 +172,11 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
     Calls.answer(
         call,
         () -> {
-          Caller caller = rights.caller();
-          rights.requireUser(caller);
+          Asker asker = rights.asker();
           List<Long> ids = lessor.ids();
-          ids.forEach(id -> leaseRights.requireRead(caller, id));
+          rights.check(asker.needing(Need.USER));
+          // One lease at a time, so that a long list does not hold up the log.
+          ids.forEach(id -> rights.check(asker.needing(LeaseRights.onKeysOf(Access.READ, id))));
           LeaseLeasesResponse.Builder response =
               LeaseLeasesResponse.newBuilder().setHeader(headers.now());
           ids.forEach(id -> response.addLeases(LeaseStatus.newBuilder().setID(id)));

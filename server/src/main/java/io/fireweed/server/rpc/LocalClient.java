@@ -9,11 +9,15 @@ import io.fireweed.api.rpc.InternalRaftRequest;
 import io.fireweed.api.rpc.LeaseGrantRequest;
 import io.fireweed.api.rpc.PutRequest;
 import io.fireweed.api.rpc.RequestOp;
+import io.fireweed.api.rpc.TxnRequest;
 import io.fireweed.api.rpc.mvcc.KeyValue;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.wire.Bytes;
+import io.fireweed.server.auth.Asker;
+import io.fireweed.server.auth.Need;
 import io.fireweed.server.auth.Rights;
-import io.fireweed.server.member.Member;
+import io.fireweed.server.member.LiveMember;
+import io.fireweed.server.state.Permit;
 import io.fireweed.server.state.RefusedCall;
 import io.fireweed.storage.apply.Answered;
 import io.fireweed.storage.apply.ApplyResult;
@@ -34,6 +38,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.random.RandomGenerator;
 
 /// A client of the own member, for one caller. Its methods wait, so they are for virtual threads;
@@ -42,11 +50,19 @@ final class LocalClient {
   /// How long a lease lives that is made for a client without one.
   static final long OWN_LEASE_SECONDS = 60;
 
-  private final Member member;
+  /// How often an entry is proposed that changes of users keep overtaking.
+  private static final int MAX_PROPOSALS = 100;
+
+  /// How often a key is taken back before it is left to its lease: for minutes, without a quorum.
+  private static final int MAX_WITHDRAWALS = 50;
+
+  private static final Executor LATER = CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS);
+
+  private final LiveMember member;
   private final Rights rights;
   private final WatchHub hub;
   private final RandomGenerator chance;
-  private final Caller caller;
+  private final Asker asker;
 
   /// What a read found.
   record Found(List<KeyValue> rows, long revision) {
@@ -59,12 +75,12 @@ final class LocalClient {
     }
   }
 
-  LocalClient(Member member, Rights rights, WatchHub hub, RandomGenerator chance, Caller caller) {
+  LocalClient(LiveMember member, Rights rights, WatchHub hub, RandomGenerator chance, Asker asker) {
     this.member = member;
     this.rights = rights;
     this.hub = hub;
     this.chance = chance;
-    this.caller = caller;
+    this.asker = asker;
   }
 
   /// {@return the lease, or a new one if there is none}
@@ -72,12 +88,12 @@ final class LocalClient {
     if (lease != LeaseTable.NO_LEASE) {
       return lease;
     }
-    rights.requireUser(caller);
+    rights.check(asker.needing(Need.USER));
     LeaseGrantRequest.Builder grant =
         LeaseGrantRequest.newBuilder()
             .setTTL(OWN_LEASE_SECONDS)
             .setID(1 + (chance.nextLong() & (Long.MAX_VALUE - 1)));
-    await(propose(InternalRaftRequest.newBuilder().setLeaseGrant(grant)));
+    apply(InternalRaftRequest.newBuilder().setLeaseGrant(grant));
     return grant.getID();
   }
 
@@ -85,35 +101,41 @@ final class LocalClient {
   /// the transaction did}
   Answered putIfCreated(ByteString key, long createRevision, ByteString value, long lease)
       throws InterruptedException {
-    RequestOp put =
-        RequestOp.newBuilder()
-            .setRequestPut(PutRequest.newBuilder().setKey(key).setValue(value).setLease(lease))
-            .build();
-    return txn(key, createRevision, put);
+    return apply(txn(ifCreated(key, createRevision).addSuccess(put(key, value, lease))));
   }
 
   /// Deletes a key if it was created at `createRevision`. {@return what the transaction did}
   Answered deleteIfCreated(ByteString key, long createRevision) throws InterruptedException {
-    RequestOp delete =
-        RequestOp.newBuilder()
-            .setRequestDeleteRange(DeleteRangeRequest.newBuilder().setKey(key))
-            .build();
-    return txn(key, createRevision, delete);
+    return apply(txn(ifCreated(key, createRevision).addSuccess(deletion(key))));
   }
 
-  private Answered txn(ByteString key, long createRevision, RequestOp operation)
-      throws InterruptedException {
-    InternalRaftRequest.Builder request = InternalRaftRequest.newBuilder();
-    request
-        .getTxnBuilder()
-        .addCompare(
-            Compare.newBuilder()
-                .setKey(key)
-                .setTarget(Compare.CompareTarget.CREATE)
-                .setResult(Compare.CompareResult.EQUAL)
-                .setCreateRevision(createRevision))
-        .addSuccess(operation);
-    return await(propose(request));
+  /// {@return a transaction that succeeds if a key was created at that revision, 0 for not at all}
+  static TxnRequest.Builder ifCreated(ByteString key, long createRevision) {
+    return TxnRequest.newBuilder()
+        .addCompare(equal(key, Compare.CompareTarget.CREATE).setCreateRevision(createRevision));
+  }
+
+  private static Compare.Builder equal(ByteString key, Compare.CompareTarget target) {
+    return Compare.newBuilder()
+        .setKey(key)
+        .setTarget(target)
+        .setResult(Compare.CompareResult.EQUAL);
+  }
+
+  static RequestOp put(ByteString key, ByteString value, long lease) {
+    return RequestOp.newBuilder()
+        .setRequestPut(PutRequest.newBuilder().setKey(key).setValue(value).setLease(lease))
+        .build();
+  }
+
+  private static RequestOp deletion(ByteString key) {
+    return RequestOp.newBuilder()
+        .setRequestDeleteRange(DeleteRangeRequest.newBuilder().setKey(key))
+        .build();
+  }
+
+  static InternalRaftRequest.Builder txn(TxnRequest.Builder txn) {
+    return InternalRaftRequest.newBuilder().setTxn(txn);
   }
 
   /// {@return whether a transaction's compare held}
@@ -123,28 +145,61 @@ final class LocalClient {
   }
 
   Answered delete(ByteString key) throws InterruptedException {
-    return await(deletion(key));
-  }
-
-  /// Deletes a key for a caller that waits no more: apart from its call, which would drop that.
-  void abandon(ByteString key) {
-    Context.ROOT.run(
-        () -> {
-          var _ = deletion(key);
-        });
-  }
-
-  private CompletableFuture<Answered> deletion(ByteString key) {
     if (key.isEmpty()) {
       throw new RefusedCall(EtcdError.EMPTY_KEY);
     }
-    return propose(
+    return apply(
         InternalRaftRequest.newBuilder()
             .setDeleteRange(DeleteRangeRequest.newBuilder().setKey(key)));
   }
 
-  private CompletableFuture<Answered> propose(InternalRaftRequest.Builder request) {
-    return member.propose(request, caller).thenApply(Calls::accepted);
+  /// Takes back a put of this call, unless the key has been written again. The member does that in
+  /// its own name, because the caller may have gone, or lost the right.
+  CompletableFuture<Void> withdraw(ByteString key, long modRevision) {
+    TxnRequest.Builder txn =
+        TxnRequest.newBuilder()
+            .addCompare(equal(key, Compare.CompareTarget.MOD).setModRevision(modRevision))
+            .addSuccess(deletion(key));
+    return insist(txn(txn), MAX_WITHDRAWALS);
+  }
+
+  /// Apart from the call, with whose end its proposals are dropped.
+  private CompletableFuture<Void> insist(InternalRaftRequest.Builder request, int attempts) {
+    CompletableFuture<Void> done =
+        CompletableFuture.completedFuture(request)
+            .thenComposeAsync(entry -> member.propose(entry, Caller.MEMBER), Context.ROOT::run)
+            .thenAccept(_ -> {});
+    return attempts == 1
+        ? done
+        : done.exceptionallyComposeAsync(_ -> insist(request, attempts - 1), LATER);
+  }
+
+  private Answered apply(InternalRaftRequest.Builder request) throws InterruptedException {
+    return apply(caller -> member.propose(request, caller));
+  }
+
+  /// Applies a request. {@return what it did}
+  ///
+  /// @param whenApplied is told of that even if this method has failed or was interrupted before
+  Answered apply(InternalRaftRequest.Builder request, Consumer<Answered> whenApplied)
+      throws InterruptedException {
+    return apply(caller -> member.proposeAndFollow(request, caller, whenApplied));
+  }
+
+  /// An entry that a change of users has overtaken is refused without effect, and proposed again.
+  private Answered apply(Function<Caller, CompletableFuture<Answered>> proposal)
+      throws InterruptedException {
+    Permit permit = asker.needing(Need.NOTHING);
+    for (int count = 1; ; count++) {
+      Caller caller = rights.check(permit);
+      Answered answered = await(proposal.apply(caller));
+      boolean isOvertaken =
+          answered.result().equals(new ApplyResult.Rejected(EtcdError.AUTH_OLD_REVISION))
+              && !rights.check(permit).equals(caller);
+      if (!isOvertaken || count == MAX_PROPOSALS) {
+        return Calls.accepted(answered);
+      }
+    }
   }
 
   Found get(ByteString key) throws InterruptedException {
@@ -167,10 +222,8 @@ final class LocalClient {
   }
 
   private Found read(RangeQuery query) throws InterruptedException {
-    rights.requireRead(caller, query.range());
     await(member.readBarrier());
-    RangeRows found = member.state().range(query);
-    rights.requireUnchanged(caller);
+    RangeRows found = member.state().range(query, asker.needing(Need.toRead(query.range())));
     List<KeyValue> rows = new ArrayList<>();
     for (Bytes row : found.rows()) {
       rows.add(row(row));
@@ -211,7 +264,7 @@ final class LocalClient {
   }
 
   KeyChanges changes(KeyRange range, long fromRevision) {
-    rights.requireRead(caller, range);
+    rights.check(asker.needing(Need.toRead(range)));
     return KeyChanges.of(hub, range, fromRevision);
   }
 

@@ -31,14 +31,19 @@ public final class LockService extends LockGrpc.LockImplBase {
   private void lock(LocalClient client, LockRequest request, StreamObserver<LockResponse> call)
       throws InterruptedException {
     Candidate candidate =
-        Candidate.enter(client, request.getName(), request.getLease(), ByteString.EMPTY);
-    long revision = candidate.awaitTurn(client);
-    if (client.get(candidate.key()).rows().isEmpty()) {
-      throw new UnavailableException("mutex: session is expired");
-    }
+        new Candidate(client, request.getName(), client.leaseOr(request.getLease()));
     Ending.with(
         call,
-        LockResponse.newBuilder().setHeader(headers.at(revision)).setKey(candidate.key()).build());
+        candidate.await(
+            ByteString.EMPTY, (_, revision) -> held(client, candidate.key(), revision)));
+  }
+
+  private LockResponse held(LocalClient client, ByteString key, long revision)
+      throws InterruptedException {
+    if (client.get(key).rows().isEmpty()) {
+      throw new UnavailableException("mutex: session is expired");
+    }
+    return LockResponse.newBuilder().setHeader(headers.at(revision)).setKey(key).build();
   }
 
   @Override

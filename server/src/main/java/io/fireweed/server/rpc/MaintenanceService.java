@@ -24,10 +24,12 @@ import io.fireweed.api.rpc.StatusResponse;
 import io.fireweed.format.schema.AlarmRow;
 import io.fireweed.format.schema.MemberId;
 import io.fireweed.format.schema.MemberRow;
+import io.fireweed.server.auth.Need;
 import io.fireweed.server.auth.Rights;
 import io.fireweed.server.cluster.Release;
 import io.fireweed.server.member.ClusterView;
 import io.fireweed.server.member.Member;
+import io.fireweed.server.state.Permit;
 import io.fireweed.server.state.RefusedCall;
 import io.fireweed.server.state.Upkeep;
 import io.fireweed.server.state.Upkeep.DbImage;
@@ -44,7 +46,9 @@ import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -111,16 +115,26 @@ public final class MaintenanceService implements BindableService {
     Ending.guarded(
         call,
         () -> {
-          rights.requireRoot(rights.caller());
+          Permit permit = admitted();
           SnapshotStream stream = new SnapshotStream((ServerCallStreamObserver<Reply>) call);
-          StreamedCall.run(() -> Ending.guarded(call, () -> send(stream)));
+          StreamedCall.run(() -> Ending.guarded(call, () -> send(stream, permit)));
         });
   }
 
-  private void send(SnapshotStream stream) throws IOException, InterruptedException {
+  private void send(SnapshotStream stream, Permit permit) throws IOException, InterruptedException {
     try (DbImage image = upkeep.image()) {
+      rights.check(permit);
       stream.send(image);
     }
+  }
+
+  /// Lets only root begin what takes long. {@return the permit that decides about the answer}
+  ///
+  /// The db may have moved on by the time it is read, so the permit is checked after that.
+  private Permit admitted() {
+    Permit permit = rights.permit(Need.ROOT);
+    rights.check(permit);
+    return permit;
   }
 
   /// The calls with one answer.
@@ -130,7 +144,7 @@ public final class MaintenanceService implements BindableService {
       Ending.guarded(
           call,
           () -> {
-            rights.requireUser(rights.caller()); // Client libraries ask for it first, as anybody.
+            rights.require(Need.USER); // Client libraries ask for it first, as anybody.
             Ending.with(call, status());
           });
     }
@@ -174,50 +188,46 @@ public final class MaintenanceService implements BindableService {
       Ending.guarded(
           call,
           () -> {
-            Caller caller = rights.caller();
             switch (request.getAction()) {
-              case GET -> {
-                rights.requireUser(caller);
-                listAlarms(request.getAlarmValue(), call);
-              }
-              case ACTIVATE, DEACTIVATE -> {
-                rights.requireRoot(caller);
-                changeAlarm(request, caller, call);
-              }
+              case GET ->
+                  answer(
+                      call,
+                      Need.USER,
+                      _ -> CompletableFuture.completedFuture(listed(request.getAlarmValue())));
+              case ACTIVATE, DEACTIVATE ->
+                  answer(call, Need.ROOT, caller -> changeAlarm(request, caller));
               case UNRECOGNIZED -> throw new RefusedCall(EtcdError.KEY_NOT_FOUND);
             }
           });
     }
 
-    private void listAlarms(int type, StreamObserver<AlarmResponse> call) {
-      Ending.after(
-          member.readBarrier(),
-          call,
-          _ -> {
-            AlarmResponse.Builder response = AlarmResponse.newBuilder().setHeader(headers.now());
-            for (AlarmRow alarm : alarms()) {
-              if (type == AlarmType.NONE_VALUE || type == alarm.typeNumber()) {
-                response.addAlarms(message(alarm));
-              }
-            }
-            return response.build();
-          });
+    private <R> void answer(
+        StreamObserver<R> call, Need need, Function<Caller, CompletableFuture<R>> work) {
+      Calls.answer(call, () -> Calls.permitted(member, rights, need, work));
+    }
+
+    private AlarmResponse listed(int type) {
+      AlarmResponse.Builder response = AlarmResponse.newBuilder().setHeader(headers.now());
+      for (AlarmRow alarm : alarms()) {
+        if (type == AlarmType.NONE_VALUE || type == alarm.typeNumber()) {
+          response.addAlarms(message(alarm));
+        }
+      }
+      return response.build();
     }
 
     /// An alarm of a type that etcd does not know stops nothing, but members of 3.5 end at it, and
     /// one of type NONE can end those of 3.4: neither gets into the log.
-    private void changeAlarm(
-        AlarmRequest request, Caller caller, StreamObserver<AlarmResponse> call) {
+    private CompletableFuture<AlarmResponse> changeAlarm(AlarmRequest request, Caller caller) {
       if (isRaised(request)
           && (request.getAlarm() == AlarmType.NONE
               || request.getAlarm() == AlarmType.UNRECOGNIZED)) {
-        Ending.with(call, unchanged(request).setHeader(headers.now()).build());
-        return;
+        return CompletableFuture.completedFuture(
+            unchanged(request).setHeader(headers.now()).build());
       }
-      Ending.after(
-          member.propose(InternalRaftRequest.newBuilder().setAlarm(request), caller),
-          call,
-          answered -> response(request, answered));
+      return member
+          .propose(InternalRaftRequest.newBuilder().setAlarm(request), caller)
+          .thenApply(answered -> response(request, answered));
     }
 
     /// Raising an alarm that is set answers as if it had not been.
@@ -251,7 +261,7 @@ public final class MaintenanceService implements BindableService {
     public void defragment(DefragmentRequest request, StreamObserver<DefragmentResponse> call) {
       slow(
           call,
-          () -> {
+          _ -> {
             LOG.atInfo().log("starting defragment");
             try {
               defragmenter.run();
@@ -268,8 +278,9 @@ public final class MaintenanceService implements BindableService {
     public void hash(HashRequest request, StreamObserver<HashResponse> call) {
       slow(
           call,
-          () -> {
+          permit -> {
             int hash = upkeep.hash();
+            rights.check(permit);
             Ending.with(
                 call, HashResponse.newBuilder().setHeader(headers.now()).setHash(hash).build());
           });
@@ -279,8 +290,9 @@ public final class MaintenanceService implements BindableService {
     public void hashKV(HashKVRequest request, StreamObserver<HashKVResponse> call) {
       slow(
           call,
-          () -> {
+          permit -> {
             KeyspaceHash hash = upkeep.hashKv(request.getRevision());
+            rights.check(permit);
             Ending.with(
                 call,
                 HashKVResponse.newBuilder()
@@ -297,7 +309,7 @@ public final class MaintenanceService implements BindableService {
       Ending.guarded(
           call,
           () -> {
-            rights.requireRoot(rights.caller());
+            rights.require(Need.ROOT);
             requireTransferee(request.getTargetID());
             Ending.after(
                 member.moveLeader(request.getTargetID()),
@@ -324,23 +336,22 @@ public final class MaintenanceService implements BindableService {
 
     @Override
     public void downgrade(DowngradeRequest request, StreamObserver<DowngradeResponse> call) {
-      Ending.guarded(
-          call,
-          () -> {
-            Caller caller = rights.caller();
-            rights.requireRoot(caller);
-            Ending.after(downgrades.answer(request, caller), call, response -> response);
-          });
+      answer(call, Need.ROOT, caller -> downgrades.answer(request, caller));
     }
 
-    private void slow(StreamObserver<?> call, Ending.Work work) {
+    private void slow(StreamObserver<?> call, SlowWork work) {
       Ending.guarded(
           call,
           () -> {
-            rights.requireRoot(rights.caller());
-            workers.execute(() -> Ending.guarded(call, work));
+            Permit permit = admitted();
+            workers.execute(() -> Ending.guarded(call, () -> work.run(permit)));
           });
     }
+  }
+
+  /// What answers a call on the pool.
+  private interface SlowWork {
+    void run(Permit permit) throws IOException;
   }
 
   private Set<AlarmRow> alarms() {

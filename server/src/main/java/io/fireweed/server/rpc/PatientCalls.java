@@ -1,8 +1,8 @@
 package io.fireweed.server.rpc;
 
 import io.fireweed.server.auth.Rights;
+import io.fireweed.server.member.LiveMember;
 import io.fireweed.server.member.Member;
-import io.fireweed.storage.auth.AuthStore.Caller;
 import io.fireweed.storage.watch.WatchHub;
 import io.grpc.Context;
 import io.grpc.Status;
@@ -13,7 +13,7 @@ import java.util.random.RandomGenerator;
 /// Handles calls that may wait for long, each on a virtual thread, which is interrupted when the
 /// client goes.
 public final class PatientCalls {
-  private final Member member;
+  private final LiveMember member;
   private final Rights rights;
   private final WatchHub hub;
   private final RandomGenerator chance;
@@ -26,7 +26,7 @@ public final class PatientCalls {
   /// @param hub whose watchers somebody catches up: what changes between a read and the watch that
   ///     follows it is told that way
   /// @param chance draws the ids of leases whose clients have none
-  public PatientCalls(Member member, Rights rights, WatchHub hub, RandomGenerator chance) {
+  public PatientCalls(LiveMember member, Rights rights, WatchHub hub, RandomGenerator chance) {
     this.member = member;
     this.rights = rights;
     this.hub = hub;
@@ -42,8 +42,8 @@ public final class PatientCalls {
   }
 
   private void begin(StreamObserver<?> call, Work work) {
-    Caller caller = rights.caller();
-    LocalClient client = new LocalClient(member, rights, hub, chance, caller);
+
+    LocalClient client = new LocalClient(member, rights, hub, chance, rights.lastingAsker());
     Thread thread =
         Thread.ofVirtual()
             .name("patient")

@@ -3,6 +3,7 @@ package io.fireweed.server.rpc;
 import io.fireweed.format.schema.KeyValueView;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.format.wire.Origin;
+import io.fireweed.server.state.Permit;
 import io.fireweed.server.state.StateReads;
 import io.fireweed.storage.mvcc.KeyRange;
 import io.fireweed.storage.mvcc.RangeQuery;
@@ -44,9 +45,11 @@ final class RangeStream {
 
   /// Sends everything; waits whenever the client does.
   ///
+  /// @param permit checked with the first part, which fixes the revision of all
   /// @throws io.fireweed.server.state.RefusedCall if the revision is compacted, before or meanwhile
-  void send(RangeQuery query) throws InterruptedException {
-    RangeRows part = state.range(part(query, query.range(), query.revision(), query.limit()));
+  void send(RangeQuery query, Permit permit) throws InterruptedException {
+    RangeRows part =
+        state.range(part(query, query.range(), query.revision(), query.limit()), permit);
     long revision = query.revision() > 0 ? query.revision() : part.revision();
     long count = part.count();
     long storeRevision = part.revision();
@@ -66,8 +69,8 @@ final class RangeStream {
 
   /// The same for another order than that of the keys, in which no part tells where the next
   /// begins.
-  void sendSorted(RangeQuery query) throws InterruptedException {
-    RangeRows all = state.range(query);
+  void sendSorted(RangeQuery query, Permit permit) throws InterruptedException {
+    RangeRows all = state.range(query, permit);
     int sent = 0;
     while (all.rows().size() - sent > rows) {
       List<Bytes> part = all.rows().subList(sent, sent + rows);

@@ -33,6 +33,7 @@ final class Applying {
   private final Turns turns;
   private final CompactionRunner compactions;
   private final List<ChangeListener> listeners = new CopyOnWriteArrayList<>();
+  private final List<EntryListener> followers = new CopyOnWriteArrayList<>();
   private final KeyValueView view = new KeyValueView();
   private final ApplyMeter meter;
   private final long answerBytes;
@@ -62,6 +63,10 @@ final class Applying {
 
   void listen(ChangeListener listener) {
     listeners.add(listener);
+  }
+
+  void follow(EntryListener follower) {
+    followers.add(follower);
   }
 
   void limit(DbRoom limited) {
@@ -119,6 +124,7 @@ final class Applying {
   void installed() {
     waitingBytes = 0;
     storageVersion.forget();
+    followers.forEach(EntryListener::installed);
     publish();
     listeners.forEach(listener -> listener.installed(revision, compactRevision));
   }
@@ -145,6 +151,9 @@ final class Applying {
     int rowsBefore = backend.gatheredRows();
     long compactBefore = applier.compactRevision();
     Answered answered = applier.answer(entry);
+    for (EntryListener follower : followers) {
+      follower.applied(answered);
+    }
     if (backend.gatheredRows() > rowsBefore && !listeners.isEmpty()) {
       tell(answered.revision(), rowsBefore);
     }

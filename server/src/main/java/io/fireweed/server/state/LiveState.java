@@ -26,7 +26,6 @@ import io.fireweed.format.wire.Bytes;
 import io.fireweed.server.metrics.Metrics;
 import io.fireweed.storage.apply.Answered;
 import io.fireweed.storage.apply.ApplyRules;
-import io.fireweed.storage.auth.AuthStore.Caller;
 import io.fireweed.storage.auth.PasswordHasher;
 import io.fireweed.storage.backend.PinnedRows;
 import io.fireweed.storage.membership.StoredMembership;
@@ -240,6 +239,11 @@ public final class LiveState implements StateMachine, Upkeep, History, AutoClose
     applying.listen(listener);
   }
 
+  /// Adds one who is told of entries, in the same way.
+  public void follow(EntryListener follower) {
+    applying.follow(follower);
+  }
+
   @Override
   public List<Answered> apply(List<Entry> entries) {
     return applying.apply(entries);
@@ -305,8 +309,8 @@ public final class LiveState implements StateMachine, Upkeep, History, AutoClose
   }
 
   @Override
-  public RangeRows range(RangeQuery query, AnswerRoom.Share share) {
-    return readMeter.range(query, () -> ranges.range(query, share));
+  public RangeRows range(RangeQuery query, Permit permit, AnswerRoom.Share share) {
+    return readMeter.range(query, () -> ranges.range(query, permit, share));
   }
 
   @Override
@@ -315,13 +319,13 @@ public final class LiveState implements StateMachine, Upkeep, History, AutoClose
   }
 
   @Override
-  public Answered read(TxnRequest txn, Caller caller, AnswerRoom.Share share) {
-    return readMeter.txn(txn, () -> ranges.read(txn, caller, share));
+  public Answered read(TxnRequest txn, Permit permit, AnswerRoom.Share share) {
+    return readMeter.txn(txn, () -> ranges.read(txn, permit, share));
   }
 
   @Override
-  public Optional<EtcdError> refusal(TxnRequest txn, Caller caller) {
-    return stores.read(() -> stores.applier().refuse(txn, caller));
+  public Optional<EtcdError> refusal(TxnRequest txn, Permit permit) {
+    return stores.read(() -> stores.applier().refuse(txn, permit.check(stores.tables())));
   }
 
   @Override
@@ -449,7 +453,7 @@ public final class LiveState implements StateMachine, Upkeep, History, AutoClose
             RangeQuery.Content.COUNT,
             RangeQuery.Bounds.NONE);
     try (AnswerRoom.Share share = answerRoom.share()) {
-      return ranges.range(count, share).count() > 0;
+      return ranges.range(count, Permit.GIVEN, share).count() > 0;
     }
   }
 

@@ -45,10 +45,10 @@ final class RangeReader {
   }
 
   /// @param share takes what a long answer holds
-  RangeRows range(RangeQuery query, AnswerRoom.Share share) {
+  RangeRows range(RangeQuery query, Permit permit, AnswerRoom.Share share) {
     for (int attempt = 1; attempt <= MAX_ATTEMPTS; attempt++) {
       int keys = attempt == MAX_ATTEMPTS ? Integer.MAX_VALUE : KEYS_PER_HOLD;
-      Step step = stores.read(() -> begin(query, keys));
+      Step step = stores.read(() -> begin(query, permit, keys));
       if (step instanceof Step.Long(RangePick pick, PinnedRows rows)) {
         step = finish(pick, rows, share);
       }
@@ -59,7 +59,8 @@ final class RangeReader {
     throw new RefusedCall(EtcdError.COMPACTED);
   }
 
-  private Step begin(RangeQuery query, int maxKeys) {
+  private Step begin(RangeQuery query, Permit permit, int maxKeys) {
+    Caller _ = permit.check(stores.tables());
     KeyStore keys = stores.applier().keys();
     keys.refuse(query.revision())
         .ifPresent(
@@ -131,10 +132,10 @@ final class RangeReader {
   /// Reads all ranges of a transaction as the keys stand at one moment.
   ///
   /// @param share takes what a long answer holds
-  Answered read(TxnRequest txn, Caller caller, AnswerRoom.Share share) {
+  Answered read(TxnRequest txn, Permit permit, AnswerRoom.Share share) {
     for (int attempt = 1; attempt <= MAX_ATTEMPTS; attempt++) {
       int keys = attempt == MAX_ATTEMPTS ? Integer.MAX_VALUE : KEYS_PER_HOLD;
-      Begun begun = stores.read(() -> begin(txn, caller, keys, share));
+      Begun begun = stores.read(() -> begin(txn, permit, keys, share));
       if (begun.rows().isEmpty()) {
         return begun.reading().answer(begun.found());
       }
@@ -150,9 +151,9 @@ final class RangeReader {
     throw new RefusedCall(EtcdError.COMPACTED);
   }
 
-  private Begun begin(TxnRequest txn, Caller caller, int maxKeys, AnswerRoom.Share share) {
+  private Begun begin(TxnRequest txn, Permit permit, int maxKeys, AnswerRoom.Share share) {
     KeyStore keys = stores.applier().keys();
-    TxnReading reading = stores.applier().reading(txn, caller);
+    TxnReading reading = stores.applier().reading(txn, permit.check(stores.tables()));
     List<RangePick> picks = new ArrayList<>();
     boolean isComplete = true;
     long size = 0;

@@ -3,7 +3,6 @@ package io.fireweed.server.state;
 import io.fireweed.api.error.EtcdError;
 import io.fireweed.api.rpc.TxnRequest;
 import io.fireweed.storage.apply.Answered;
-import io.fireweed.storage.auth.AuthStore.Caller;
 import io.fireweed.storage.mvcc.RangeQuery;
 import io.fireweed.storage.mvcc.RangeRows;
 import java.util.Optional;
@@ -21,20 +20,25 @@ public interface StateReads {
   /// {@return the index of the last entry applied}
   long appliedIndex();
 
+  /// Reads keys for the member itself, as the other methods do.
+  default RangeRows range(RangeQuery query) {
+    return range(query, Permit.GIVEN);
+  }
+
   /// Reads keys. A long answer does not hold up writers for long.
   ///
-  /// @throws RefusedCall if the revision is compacted or yet to come
+  /// @throws RefusedCall if the permit refuses, or the revision is compacted or yet to come
   /// @throws NoRoomException if the answer is too long to be made at once
-  default RangeRows range(RangeQuery query) {
+  default RangeRows range(RangeQuery query, Permit permit) {
     try (AnswerRoom.Share share = answerRoom().share()) {
-      return range(query, share);
+      return range(query, permit, share);
     }
   }
 
-  /// Reads keys as the other method does.
+  /// Reads keys as the other methods do.
   ///
   /// @param share takes what a long answer holds; to be closed when that has been sent
-  RangeRows range(RangeQuery query, AnswerRoom.Share share);
+  RangeRows range(RangeQuery query, Permit permit, AnswerRoom.Share share);
 
   /// {@return where long answers take memory from}
   AnswerRoom answerRoom();
@@ -43,13 +47,14 @@ public interface StateReads {
   /// answer does not hold up writers for long.
   ///
   /// @param txn for which [io.fireweed.storage.apply.RequestCheck#isReadOnly] holds
+  /// @param permit names the caller, whose rights on the keys the transaction checks itself
   /// @param share takes what a long answer holds; to be closed when that has been sent
   /// @throws RefusedCall if compactions overtake it again and again
   /// @throws NoRoomException if the answer is too long to be made at once
-  Answered read(TxnRequest txn, Caller caller, AnswerRoom.Share share);
+  Answered read(TxnRequest txn, Permit permit, AnswerRoom.Share share);
 
   /// {@return why a transaction would be refused if it were applied now, or nothing}
-  Optional<EtcdError> refusal(TxnRequest txn, Caller caller);
+  Optional<EtcdError> refusal(TxnRequest txn, Permit permit);
 
   /// {@return completed when the rows that a compaction made superfluous are gone from the db}
   ///

@@ -6,6 +6,7 @@
 /// 1. [GuardedStores]: the [Stores], and the lock that is held for microseconds.
 /// 2. [Applying] changes them, in memory alone, and tells who watches.
 /// 3. [RangeReader] reads: what is long walks the index in slices and fetches rows without a lock.
+///    A [Permit] is checked in the hold that begins the read.
 /// 4. [Committer], over a [CommitQueue], brings what has gathered into the db. [CompactionRunner]
 ///    and [Defragmentation] are its other work; [CompactionHashes] run beside. [Turns] says who
 ///    does it: a thread, or whoever drives the state in virtual time.

@@ -4,6 +4,7 @@ import io.fireweed.api.error.EtcdError;
 import io.fireweed.api.rpc.WatchCreateRequest;
 import io.fireweed.api.rpc.WatchRequest;
 import io.fireweed.format.wire.Bytes;
+import io.fireweed.server.auth.Need;
 import io.fireweed.server.state.RefusedCall;
 import io.fireweed.storage.mvcc.KeyRange;
 import io.fireweed.storage.watch.Notice;
@@ -93,7 +94,7 @@ final class WatchStream extends ServerCall.Listener<WatchRequest> implements Rec
     Bytes key = request.getKey().isEmpty() ? ZERO_KEY : Bytes.of(request.getKey().toByteArray());
     KeyRange range = KeyRange.of(key, Bytes.of(request.getRangeEnd().toByteArray()));
     try {
-      service.rights().requireRead(service.rights().caller(), range);
+      service.rights().require(Need.toRead(range));
     } catch (RefusedCall refused) {
       group.refuse(GoStatus.render(reason(refused.error())));
       return;

@@ -116,8 +116,8 @@ final class OneMember implements AutoCloseable {
             state.look(tables -> tables.leases().rows()));
     SimpleTokens tokens = new SimpleTokens(chance, System::nanoTime, Duration.ofMinutes(5));
     member.tell(lessor);
-    member.tell(tokens);
-    LiveRights rights = new LiveRights(state, tokens, LiveRights.CertificateNames.IGNORED);
+    state.follow(tokens);
+    LiveRights rights = new LiveRights(member, tokens, LiveRights.CertificateNames.IGNORED);
     // Its thread catches up with what changed between a read and the watch that follows it.
     watches =
         WatchService.start(

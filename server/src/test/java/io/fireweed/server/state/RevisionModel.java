@@ -9,7 +9,6 @@ import io.fireweed.format.schema.KeyValueView;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.storage.apply.Answered;
 import io.fireweed.storage.apply.KvAnswer;
-import io.fireweed.storage.auth.AuthStore.Caller;
 import io.fireweed.storage.mvcc.KeyRange;
 import io.fireweed.storage.mvcc.RangeQuery;
 import io.fireweed.storage.mvcc.RangeRows;
@@ -95,7 +94,7 @@ final class RevisionModel implements ChangeListener {
     }
     Answered answered;
     try (AnswerRoom.Share share = state.answerRoom().share()) {
-      answered = state.read(txn.build(), Caller.NOBODY, share);
+      answered = state.read(txn.build(), Permit.GIVEN, share);
     }
     Map<Bytes, Bytes> then = keys.get(answered.revision());
     KvAnswer.Txn told = (KvAnswer.Txn) answered.answer().orElseThrow();

@@ -1,10 +1,12 @@
 package io.fireweed.server.watch;
 
+import io.fireweed.api.error.EtcdError;
+import io.fireweed.server.auth.Asker;
 import io.fireweed.server.auth.Rights;
 import io.fireweed.server.metrics.Metrics;
+import io.fireweed.server.state.Permit;
 import io.fireweed.server.state.RefusedCall;
 import io.fireweed.storage.auth.AuthStore.Caller;
-import io.fireweed.storage.mvcc.KeyRange;
 import io.fireweed.storage.watch.WatchHub;
 import io.grpc.ManagedChannel;
 import io.grpc.Server;
@@ -14,8 +16,9 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.Optional;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
+import java.util.function.BooleanSupplier;
 
 /// Our Watch service alone on a port, its handlers on the event loops, over keys in memory.
 final class WatchServer implements AutoCloseable {
@@ -80,34 +83,37 @@ final class WatchServer implements AutoCloseable {
   /// Auth is off.
   private static class Everything implements Rights {
     @Override
-    public Caller callerWith(Optional<String> token) {
-      return Caller.NOBODY;
+    public Asker asker() {
+      return _ -> Caller.NOBODY;
     }
 
     @Override
-    public Caller caller() {
-      return Caller.NOBODY;
+    public Asker lastingAsker() {
+      return asker();
     }
 
     @Override
-    public void requireRead(Caller caller, KeyRange range) {}
+    public Asker askerWith(Optional<String> token) {
+      return asker();
+    }
 
     @Override
-    public void requireUser(Caller caller) {}
+    public CompletableFuture<Void> loginApplied(String token, BooleanSupplier isGivenUp) {
+      return CompletableFuture.completedFuture(null);
+    }
 
     @Override
-    public void requireRoot(Caller caller) {}
-
-    @Override
-    public void requireUnchanged(Caller caller) {}
+    public Caller check(Permit permit) {
+      return Caller.NOBODY;
+    }
   }
 
-  /// Whoever asks is refused with what the function says.
-  static Rights refusing(Function<KeyRange, RefusedCall> answer) {
+  /// Whoever asks is refused with that error.
+  static Rights refusing(EtcdError error) {
     return new Everything() {
       @Override
-      public void requireRead(Caller caller, KeyRange range) {
-        throw answer.apply(range);
+      public Caller check(Permit permit) {
+        throw new RefusedCall(error);
       }
     };
   }

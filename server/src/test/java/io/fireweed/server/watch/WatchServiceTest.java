@@ -9,7 +9,6 @@ import io.fireweed.api.rpc.WatchResponse;
 import io.fireweed.api.rpc.mvcc.Event;
 import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.Slow;
-import io.fireweed.server.state.RefusedCall;
 import io.grpc.Status;
 import java.io.IOException;
 import java.time.Duration;
@@ -41,8 +40,7 @@ class WatchServiceTest {
   }
 
   private static String refusal(EtcdError error) throws IOException {
-    try (WatchServer server =
-        WatchServer.start(WatchServer.refusing(_ -> new RefusedCall(error)))) {
+    try (WatchServer server = WatchServer.start(WatchServer.refusing(error))) {
       WatchResponse response = WatchSession.open(server.peer).create("a").nextResponse();
       assertThat(response.getCreated()).isTrue();
       assertThat(response.getCanceled()).isTrue();

@@ -46,6 +46,9 @@ public final class AuthStore {
   /// @param authRevision 0 if nobody is named
   public record Caller(Bytes user, long authRevision) {
     public static final Caller NOBODY = new Caller(Bytes.EMPTY, 0);
+
+    /// Root, under an auth revision that no change of users overtakes: for a member's own entries.
+    public static final Caller MEMBER = new Caller(ROOT, -1);
   }
 
   private record Rights(KeyRights readable, KeyRights writable) {}
