@@ -155,6 +155,7 @@ class ModulesTest {
                 "net..",
                 "client..",
                 "server..",
+                "testkit.members..",
                 "it.served..",
                 "it.script..",
                 "it.conformance..",

@@ -19,7 +19,6 @@ import io.fireweed.server.state.LiveState;
 import io.fireweed.storage.apply.Answered;
 import io.fireweed.storage.apply.ApplyResult;
 import io.fireweed.storage.apply.KvAnswer;
-import io.fireweed.storage.auth.AuthStore.Caller;
 import io.fireweed.storage.mvcc.KeyRange;
 import io.fireweed.storage.mvcc.RangeQuery;
 import io.fireweed.storage.mvcc.RangeRows;
@@ -161,7 +160,7 @@ final class WholeClients {
 
   private void propose(
       LiveMember member, InternalRaftRequest.Builder request, Consumer<Answered> whenDone) {
-    await(member.propose(request, Caller.NOBODY), whenDone);
+    await(member.propose(request, cluster.writer()), whenDone);
   }
 
   private ByteString anyKey() {

@@ -8,6 +8,7 @@ import io.fireweed.format.schema.MemberRow;
 import io.fireweed.server.state.LiveState;
 import io.fireweed.server.state.RefusedCall;
 import io.fireweed.server.state.Upkeep.KeyspaceHash;
+import io.fireweed.storage.auth.AuthStore.Caller;
 import io.fireweed.testkit.members.VirtualDisk.Honesty;
 import io.fireweed.testkit.members.WholeClients.Load;
 import io.fireweed.testkit.sim.Digest;
@@ -34,6 +35,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// - nothing acknowledged is lost, no read is stale (see [WholeClients]);
 /// - watches are told everything once ([WholeWatcher]), leases end in time ([LeaseHolders]);
+/// - reads obey the rights that were acknowledged before they began ([RightsClients]);
 /// - members that have applied equally much have equal revisions, and equal hashes of their keys.
 ///
 /// A run goes on until it has had 1,000 answered operations, a change of leader and a power cut.
@@ -68,6 +70,7 @@ public final class WholeCluster {
   private final long longestForceNanos;
   private final long faultNanos;
   private Optional<Throwable> finding = Optional.empty();
+  private Caller writer = Caller.NOBODY;
   private boolean isCalm;
   private long lastId;
   private long lullUntilNanos;
@@ -164,6 +167,8 @@ public final class WholeCluster {
     Agenda agenda = new Agenda(this, seed);
     agenda.follow();
     holders.turn();
+    writer = Caller.MEMBER;
+    new RightsClients(this).begin();
     List<WholeWatcher> watchers =
         Stream.generate(() -> new WholeWatcher(this)).limit(WATCHERS).toList();
     watchers.forEach(WholeWatcher::turn);
@@ -444,6 +449,11 @@ public final class WholeCluster {
 
   WholeClients clients() {
     return clients;
+  }
+
+  /// {@return in whose name clients write: root in a run that enables auth}
+  Caller writer() {
+    return writer;
   }
 
   LeaseHolders holders() {

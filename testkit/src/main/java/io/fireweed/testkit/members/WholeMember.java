@@ -87,7 +87,12 @@ final class WholeMember {
 
   /// One run of the program.
   record Life(
-      LiveMember member, LiveState state, TurnedLoop loop, Lessor lessor, WatchHub watches) {}
+      LiveMember member,
+      LiveState state,
+      TurnedLoop loop,
+      Lessor lessor,
+      WatchHub watches,
+      ReadDoor door) {}
 
   WholeMember(WholeCluster cluster, long id, VirtualDisk disk) {
     this.cluster = cluster;
@@ -266,7 +271,9 @@ final class WholeMember {
     member.tell(cluster.holders());
     WatchHub hub = new WatchHub(state.revision(), state.compactRevision());
     state.listen(hub);
-    life = Optional.of(new Life(member, state, made.getFirst(), lessor, hub));
+    ReadDoor door = new ReadDoor(cluster, member, state);
+    member.tell(door);
+    life = Optional.of(new Life(member, state, made.getFirst(), lessor, hub, door));
     int born = lives;
     var _ = member.ended().thenRun(() -> leave(born));
     member.start();

@@ -14,6 +14,7 @@ import io.fireweed.format.wire.Bytes;
 import io.fireweed.server.member.LiveMember;
 import io.fireweed.storage.auth.AuthStore.Caller;
 import io.fireweed.testkit.members.VirtualDisk.Honesty;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -47,7 +48,13 @@ class WholeClusterTest {
   void theSameSeedGivesTheSameRun() {
     WholeCluster.Summary first = WholeCluster.run(GATE_SEED, 3, MICROS);
     assertThat(WholeCluster.run(GATE_SEED, 3, MICROS)).isEqualTo(first);
-    assertThat(first.counts()).containsKeys("events told", "leases renewed", "leases expired");
+    assertThat(first.counts())
+        .containsKeys("events told", "leases renewed", "leases expired")
+        .containsKeys(
+            RightsClients.CHANGES,
+            RightsClients.LOGINS,
+            RightsClients.ALLOWED,
+            RightsClients.REFUSED);
     assertThat(WholeCluster.run(GATE_SEED + 1, 3, MICROS).digest()).isNotEqualTo(first.digest());
   }
 
@@ -129,6 +136,32 @@ class WholeClusterTest {
 
     assertThat(answer).isCompleted();
     assertThat(third.state().revision()).isEqualTo(2);
+    cluster.end();
+  }
+
+  /// A lock whose key was not written in time must still take that key away.
+  @Test
+  void aProposalThatIsAppliedAfterItsTimeIsToldToItsFollower() {
+    WholeCluster cluster = WholeCluster.of(GATE_SEED, 3, Honesty.HONEST);
+    cluster.calm();
+    cluster.runUntil(5 * SECOND);
+    WholeMember slow = cluster.find(leader(cluster).orElseThrow().id() % 3 + 1).orElseThrow();
+    PutRequest.Builder put = PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("k"));
+    List<Long> told = new ArrayList<>();
+    slow.stall(0, 9 * SECOND);
+    var answer =
+        slow.life()
+            .orElseThrow()
+            .member()
+            .proposeAndFollow(
+                InternalRaftRequest.newBuilder().setPut(put),
+                Caller.NOBODY,
+                applied -> told.add(applied.revision()));
+    cluster.runUntil(13 * SECOND);
+    assertThat(answer).isCompletedExceptionally();
+    assertThat(told).isEmpty();
+    cluster.runUntil(16 * SECOND);
+    assertThat(told).containsExactly(2L);
     cluster.end();
   }
 
