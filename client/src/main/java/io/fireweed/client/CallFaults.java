@@ -95,6 +95,13 @@ final class CallFaults {
     return EtcdError.find(failure.getStatus()).filter(LOGIN_WANTED::contains).isPresent();
   }
 
+  /// {@return whether users or roles have changed since the caller was identified}
+  static boolean isOvertaken(StatusRuntimeException failure) {
+    return EtcdError.find(failure.getStatus())
+        .filter(EtcdError.AUTH_OLD_REVISION::equals)
+        .isPresent();
+  }
+
   private static Fault ofUnknown(String message, StatusRuntimeException failure) {
     if (EtcdError.find(failure.getStatus()).filter(UNKNOWN_BUT_REFUSED::contains).isPresent()) {
       return new RefusedException(message, failure);

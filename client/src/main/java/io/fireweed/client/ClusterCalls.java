@@ -39,7 +39,9 @@ import java.util.function.Function;
 /// passed over while others can.
 ///
 /// Each member is asked at most once a round, except that a token which is not accepted is renewed
-/// and the call repeated once. The member that answered last is asked first next time.
+/// and the call repeated once. A call that a change of users or roles has overtaken had no effect,
+/// and is repeated up to [#MAX_OVERTAKEN] times. The member that answered last is asked first next
+/// time.
 final class ClusterCalls {
   private static final Metadata.Key<String> TOKEN =
       Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
@@ -48,6 +50,8 @@ final class ClusterCalls {
 
   private static final long ROUND_PAUSE_MILLIS = 100;
   private static final long LAST_ROUND_MILLIS = 20;
+  private static final long OVERTAKEN_PAUSE_MILLIS = 25;
+  private static final int MAX_OVERTAKEN = 100;
 
   /// Short, since a lease runs out meanwhile; connections that take longer are still made.
   private static final Duration STREAM_DIAL_LIMIT = Duration.ofMillis(500);
@@ -116,7 +120,7 @@ final class ClusterCalls {
         if (!goesOn.apply(e)
             || learners.containsAll(endpoints)
             || deadline.isExpired()
-            || (roundEnds && !pause(deadline))) {
+            || (roundEnds && !pause(deadline, ROUND_PAUSE_MILLIS))) {
           throw CallFaults.of(rpc.name(), endpoints.get(index), e);
         }
         int next =
@@ -135,9 +139,9 @@ final class ClusterCalls {
   }
 
   /// {@return whether there is time left after a pause}
-  private static boolean pause(Deadline deadline) {
+  private static boolean pause(Deadline deadline, long millis) {
     long left = deadline.timeRemaining(TimeUnit.MILLISECONDS);
-    if (!Waiting.hasPaused(Duration.ofMillis(Math.min(left, ROUND_PAUSE_MILLIS)))) {
+    if (!Waiting.hasPaused(Duration.ofMillis(Math.min(left, millis)))) {
       return false;
     }
     // A round without time would fail for that alone, and hide why the others did.
@@ -224,7 +228,33 @@ final class ClusterCalls {
   }
 
   private <T> T withToken(Endpoint endpoint, Function<Channel, T> body) {
-    return connections.keptOpen(() -> renewingToken(endpoint, body));
+    return connections.keptOpen(() -> whileOvertaken(endpoint, body));
+  }
+
+  /// The first repetition is always made: a slow first attempt may have used up the time.
+  private <T> T whileOvertaken(Endpoint endpoint, Function<Channel, T> body) {
+    Deadline deadline = Deadline.after(options.callLimit().toNanos(), TimeUnit.NANOSECONDS);
+    for (int attempt = 1; ; attempt++) {
+      try {
+        return renewingToken(endpoint, body);
+      } catch (StatusRuntimeException e) {
+        if (!CallFaults.isOvertaken(e)
+            || (hasSignedToken() && options.login().isEmpty())
+            || attempt == MAX_OVERTAKEN
+            || (attempt > 1 && !pause(deadline, OVERTAKEN_PAUSE_MILLIS))) {
+          throw e;
+        }
+        if (hasSignedToken()) {
+          forgetToken();
+        }
+      }
+    }
+  }
+
+  /// A JWT, which has three parts, names its auth revision. For a simple token or a certificate the
+  /// member uses the current one.
+  private boolean hasSignedToken() {
+    return token.chars().filter(letter -> letter == '.').count() == 2;
   }
 
   private <T> T renewingToken(Endpoint endpoint, Function<Channel, T> body) {
@@ -232,7 +262,7 @@ final class ClusterCalls {
     try {
       return body.apply(channel);
     } catch (StatusRuntimeException e) {
-      if (options.login().isEmpty() || !CallFaults.wantsLogin(e)) {
+      if (options.login().isEmpty() || !CallFaults.wantsLogin(e) || CallFaults.isOvertaken(e)) {
         throw e;
       }
       forgetToken();

@@ -39,6 +39,7 @@ import io.grpc.stub.AbstractBlockingStub;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Duration;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -162,7 +163,15 @@ public final class EtcdClient implements AutoCloseable {
         endpoint,
         rpc.name(),
         channel -> {
-          rpc.on(channel, limit, request).forEachRemaining(sink);
+          Iterator<A> pieces = rpc.on(channel, limit, request);
+          if (pieces.hasNext()) {
+            try {
+              pieces.forEachRemaining(sink);
+            } catch (StatusRuntimeException e) {
+              // As a fault it is not repeated, which would hand the same pieces over again.
+              throw CallFaults.of(rpc.name(), endpoint, e);
+            }
+          }
           return endpoint;
         });
   }

@@ -1,6 +1,7 @@
 package io.fireweed.it.conformance;
 
 import static io.fireweed.it.conformance.Accounts.addUser;
+import static io.fireweed.it.conformance.Accounts.addUserWithoutPassword;
 import static io.fireweed.it.conformance.Accounts.getUser;
 import static io.fireweed.it.conformance.Accounts.guard;
 import static io.fireweed.it.conformance.Accounts.listUsers;
@@ -17,16 +18,22 @@ import io.fireweed.api.rpc.MaintenanceGrpc;
 import io.fireweed.api.rpc.MemberListRequest;
 import io.fireweed.api.rpc.PutRequest;
 import io.fireweed.api.rpc.PutResponse;
+import io.fireweed.client.ClientOptions;
+import io.fireweed.client.EtcdClient;
 import io.fireweed.fixtures.Authority;
 import io.fireweed.fixtures.Authority.Identity;
 import io.fireweed.fixtures.Slow;
 import io.fireweed.it.served.Ask;
 import io.fireweed.it.served.Client;
 import io.fireweed.it.served.Subject;
+import io.fireweed.net.tls.TlsFiles;
 import io.grpc.Status;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -62,6 +69,35 @@ class CertificatesIT {
     authority = Authority.create(Files.createDirectory(temporary.resolve("ours")), "ours");
     ofRoot = authority.issue("root");
     ofUser = authority.issue("u");
+  }
+
+  /// A member refuses a write that a change of users has overtaken, and the client repeats it.
+  @Test
+  @Slow
+  void ourClientWritesWithACertificateWhileUsersAreAdded() {
+    try (SecureServer server = SecureServer.start(subject, temporary.resolve("m1"), authority)) {
+      Client root = server.as(ofRoot);
+      guard(root);
+      TlsFiles files =
+          TlsFiles.trusting(authority.certificateFile())
+              .withIdentity(ofUser.certificateFile(), ofUser.keyFile());
+      ClientOptions options =
+          ClientOptions.of(server.url()).withTls(files).withCallLimit(Duration.ofMinutes(2));
+      try (EtcdClient client = EtcdClient.open(options)) {
+        client.put(PUT.request());
+        CompletableFuture<Void> adding =
+            CompletableFuture.runAsync(
+                () ->
+                    IntStream.range(0, 100).forEach(i -> addUserWithoutPassword("v" + i).by(root)),
+                Thread::startVirtualThread);
+        long puts = 1;
+        for (; !adding.isDone(); puts++) {
+          client.put(PUT.request());
+        }
+        adding.join();
+        assertThat(root.range(Ask.range("a")).getKvs(0).getVersion()).isEqualTo(puts);
+      }
+    }
   }
 
   @Test

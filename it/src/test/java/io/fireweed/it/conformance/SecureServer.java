@@ -124,6 +124,10 @@ final class SecureServer implements AutoCloseable {
     }
   }
 
+  String url() {
+    return "https://" + address;
+  }
+
   Server server() {
     return server;
   }
