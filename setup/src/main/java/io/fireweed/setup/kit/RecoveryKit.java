@@ -38,6 +38,12 @@ public record RecoveryKit(
 
   private static final int MAX_BYTES = 1 << 20;
 
+  /// It reads no line twice, so that its time grows only with the size of the file.
+  private static final Pattern LOCATION =
+      Pattern.compile(
+          "(?mi)^[^\\w\\r\\n]*+(?:Second repository, if that is lost|Repository):"
+              + " *(\\S(?:.*\\S)?)");
+
   private static final String BACKING_UP =
       """
       Then back up the new cluster, on each machine:
@@ -77,12 +83,7 @@ public record RecoveryKit(
 
   /// {@return the repositories that the kit in a file names; none if it is a bare identity}
   public static List<String> locationsIn(Path file) throws IOException {
-    return Pattern.compile(
-            "(?mi)^\\W*(?:Second repository, if that is lost|Repository): *(\\S.*?)\\s*$")
-        .matcher(textOf(file))
-        .results()
-        .map(found -> found.group(1))
-        .toList();
+    return LOCATION.matcher(textOf(file)).results().map(found -> found.group(1)).toList();
   }
 
   /// {@return the keys for writing of the last kit among some files} The keys of several kits are
