@@ -67,3 +67,11 @@ jobs:
           include-hidden-files: true
           if-no-files-found: error
           compression-level: 0
+      - if: failure() && inputs.argument == 'fuzz'
+        uses: actions/upload-artifact@v6
+        with:
+          name: fuzz-findings
+          path: |
+            .fireweed/fuzz/*/findings
+            .fireweed/fuzz/*/log
+          include-hidden-files: true

@@ -30,3 +30,9 @@ jobs:
     with:
       script: .ci/nightly
       argument: ${{ matrix.part }}
+
+  fuzz:
+    uses: ./.github/workflows/debian.yml
+    with:
+      script: .ci/nightly
+      argument: fuzz

@@ -11,8 +11,8 @@ import java.nio.file.Path;
 import java.util.List;
 
 /// One read-only file in memory, whose owner may damage it between two reads.
-record MemoryDisk(Path path, MemorySegment bytes) implements Disk {
-  MemoryDisk(Path path, byte[] bytes) {
+public record MemoryDisk(Path path, MemorySegment bytes) implements Disk {
+  public MemoryDisk(Path path, byte[] bytes) {
     this(path, MemorySegment.ofArray(bytes));
   }
 
@@ -23,6 +23,9 @@ record MemoryDisk(Path path, MemorySegment bytes) implements Disk {
 
   @Override
   public FileKind kind(Path wanted) {
+    if (wanted.equals(path.getParent())) {
+      return FileKind.DIRECTORY;
+    }
     return wanted.equals(path) ? FileKind.REGULAR : FileKind.ABSENT;
   }
 
