@@ -56,6 +56,8 @@ export interface Cluster {
   readable: boolean;
   newest: Mark | null;
   proven: Mark | null;
+  /** The time in which any moment can be restored; it ends with `newest`. */
+  reach: { since: number; until: number } | null;
   baseTime: number | null;
   /** When a protected copy was last level with its source. */
   copyTime: number | null;

@@ -5,7 +5,7 @@
   import Time from '../parts/Time.svelte';
 
   let { cluster }: { cluster: Cluster } = $props();
-  const drill = $derived(cluster.drill);
+  const { drill, reach } = $derived(cluster);
 </script>
 
 {#snippet age(time: number | null | undefined)}
@@ -25,9 +25,10 @@
   {@render point('Newest point', cluster.newest, 'stored', cluster.copyTime)}
   {@render point('Newest proven point', cluster.proven, "matches the cluster's hash", null)}
   <div>
-    <dt>Newest full snapshot</dt>
-    <dd class="figure">{@render age(cluster.baseTime)}</dd>
-    {#if cluster.baseTime}<dd>A full copy, {dateTime(cluster.baseTime)}</dd>{/if}
+    <dt>Reach</dt>
+    <dd class="figure">{reach ? duration(Math.max(0, reach.until - reach.since)) : 'None'}</dd>
+    {#if reach}<dd>Any moment from {dateTime(reach.since)} to the newest point</dd>{/if}
+    <dd>Newest full snapshot: {@render age(cluster.baseTime)}</dd>
   </div>
   <div>
     <dt>Last drill</dt>

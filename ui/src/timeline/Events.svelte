@@ -20,7 +20,7 @@
   const gaps = $derived(
     timeline.lanes
       .flatMap((lane) => within(lane.stretches, timeline))
-      .filter(({ kind }) => kind === 'missing')
+      .filter(({ kind }) => kind === 'missing' || kind === 'expired')
       .reverse(),
   );
   const marks = $derived(
@@ -37,7 +37,7 @@
     <ul class="divided">
       {#each all ? gaps : gaps.slice(0, FIRST) as gap, index (index)}
         <li>
-          <span class="failed"><Icon name="bad" /></span>
+          <span class={gap.kind === 'missing' ? 'failed' : 'muted'}><Icon name="bad" /></span>
           <p>
             {describe(gap)}<br /><span class="muted small">
               <TimeSpan from={gap.from} to={gap.to} />

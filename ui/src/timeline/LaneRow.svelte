@@ -43,7 +43,7 @@
         class={stretch.kind}
         role="img"
         aria-label={describe(stretch)}
-        title={describe(stretch)}
+        title="{describe(stretch)}, {dateTime(stretch.from)} to {dateTime(stretch.to)}"
         style:left={left(stretch.from)}
         style:right={percent(1 - shareOf(period, stretch.to))}
       >

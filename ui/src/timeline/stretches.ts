@@ -13,5 +13,6 @@ export function within(stretches: Stretch[], period: Period): Stretch[] {
 }
 
 export function describe({ kind, firstRevision, lastRevision, cause }: Stretch): string {
-  return `Revisions ${firstRevision} to ${lastRevision} are ${kind}${cause && `: ${cause}`}`;
+  const reason = cause && cause !== kind ? `: ${cause}` : '';
+  return `Revisions ${firstRevision} to ${lastRevision} are ${kind}${reason}`;
 }

@@ -61,6 +61,7 @@ class FirstStepTest {
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),
+        Optional.empty(),
         0,
         0,
         0,

@@ -3,6 +3,7 @@ package io.fireweed.backup;
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.compare.Lookup;
+import io.fireweed.archive.health.Reach;
 import io.fireweed.archive.object.Alarm;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.Repository;
@@ -56,6 +57,7 @@ import io.fireweed.host.Waiting;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -528,6 +530,7 @@ final class BackupRunner implements SlowStoreWork {
           .removeExpired(run.clock().instant())
           .forEach(pin -> run.note("the pin " + pin.name() + " has ended"));
       Catalog all = Catalog.read(run.job().repository(), run.job().cluster().name() + "/");
+      noteDamage(all);
       Expiry expiry = new Expiry(all, run.clock().instant());
       for (Folder folder :
           all.folders().stream()
@@ -545,6 +548,20 @@ final class BackupRunner implements SlowStoreWork {
               + ", but keep failed: "
               + FailureText.of(failure),
           failure);
+    }
+  }
+
+  /// Records in the head what only a full listing shows, so that `status` needs no such listing.
+  private void noteDamage(Catalog all) throws IOException {
+    Head head = run.writer().head();
+    Optional<Instant> since =
+        all.folders().stream()
+            .filter(folder -> folder.history().equals(head.history()))
+            .findFirst()
+            .flatMap(own -> Reach.findEndOfDamage(all.kin(own)));
+    if (!since.equals(head.findIntactSince())) {
+      run.writer().change(last -> last.withIntactSince(since));
+      publishHead();
     }
   }
 

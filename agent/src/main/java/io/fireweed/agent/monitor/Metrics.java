@@ -133,6 +133,10 @@ public final class Metrics {
         "Points that are kept from retention.",
         coverage -> Optional.of(coverage.pinCount()));
     add(
+        "reach_seconds",
+        "How far back from the newest point any moment can be restored.",
+        coverage -> coverage.findReach().map(reach -> seconds(reach.length())));
+    add(
         "base_age_seconds",
         "Since the last full snapshot.",
         coverage -> coverage.base().map(this::age));

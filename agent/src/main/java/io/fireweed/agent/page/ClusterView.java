@@ -8,6 +8,7 @@ import io.fireweed.agent.status.MemberAgreement;
 import io.fireweed.archive.catalog.ClusterGeneration;
 import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.health.Overview;
+import io.fireweed.archive.health.Reach;
 import io.fireweed.archive.object.DbUsage;
 import io.fireweed.archive.object.EtcdWarning;
 import io.fireweed.archive.object.Head;
@@ -35,6 +36,7 @@ record ClusterView(
     boolean readable,
     Optional<Coverage.Mark> newest,
     Optional<Coverage.Mark> proven,
+    Optional<Reach> reach,
     Optional<Instant> baseTime,
     Optional<Instant> copyTime,
     Optional<Drill> drill,
@@ -203,6 +205,7 @@ record ClusterView(
         listing.isReadable(),
         coverage.complete(),
         coverage.proven(),
+        coverage.findReach(),
         coverage.base(),
         coverage.copied(),
         coverage.drill().map(Drill::of),

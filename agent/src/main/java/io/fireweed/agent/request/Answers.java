@@ -170,6 +170,10 @@ public final class Answers {
             .withAll(
                 "copied",
                 coverage.copied().map(time -> Long.toString(time.toEpochMilli())).stream().toList())
+            .withAll(
+                "unbroken-since",
+                coverage.unbrokenSince().map(time -> Long.toString(time.toEpochMilli())).stream()
+                    .toList())
             .with("holes", coverage.holeCount())
             .with("contradictions", coverage.contradictionCount())
             .with("pins", coverage.pinCount())
@@ -203,6 +207,7 @@ public final class Answers {
         mark(answer, "stored"),
         mark(answer, "complete"),
         mark(answer, "proven"),
+        answer.find("unbroken-since").map(_ -> answer.time("unbroken-since")),
         answer.find("base").map(_ -> answer.time("base")),
         answer.find("copied").map(_ -> answer.time("copied")),
         answer.number("holes"),

@@ -62,6 +62,7 @@ public record CaptureFacts(
         stored,
         isWhole ? stored : listed.complete(),
         proven,
+        listed.unbrokenSince(),
         Stream.concat(listed.base().stream(), head.map(one -> one.base().timeOrEpoch()).stream())
             .max(Comparator.naturalOrder()),
         listed.copied(),

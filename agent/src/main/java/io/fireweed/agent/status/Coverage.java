@@ -1,5 +1,6 @@
 package io.fireweed.agent.status;
 
+import io.fireweed.archive.health.Reach;
 import io.fireweed.archive.object.DbUsage;
 import io.fireweed.archive.object.EtcdWarning;
 import java.time.Duration;
@@ -13,6 +14,7 @@ import java.util.stream.Stream;
 /// @param stored the newest revision that the storage has
 /// @param complete the newest revision that can be restored
 /// @param proven the newest revision that a second member has confirmed
+/// @param unbrokenSince the start of the [Reach], which ends with `complete`
 /// @param base when the last base was taken
 /// @param copied when a protected copy was last level with its source
 /// @param holeCount the number of ranges of revisions that no machine has saved
@@ -27,6 +29,7 @@ public record Coverage(
     Optional<Mark> stored,
     Optional<Mark> complete,
     Optional<Mark> proven,
+    Optional<Instant> unbrokenSince,
     Optional<Instant> base,
     Optional<Instant> copied,
     long holeCount,
@@ -72,6 +75,10 @@ public record Coverage(
             .isEmpty();
   }
 
+  public Optional<Reach> findReach() {
+    return unbrokenSince.flatMap(since -> complete.map(mark -> new Reach(since, mark.time())));
+  }
+
   /// {@return a copy with more alarms}
   public Coverage with(List<AgentAlarm> more) {
     return withFindings(warnings, Stream.concat(alarms.stream(), more.stream()).toList());
@@ -85,6 +92,7 @@ public record Coverage(
         stored,
         complete,
         proven,
+        unbrokenSince,
         base,
         copied,
         holeCount,
@@ -118,6 +126,7 @@ public record Coverage(
         current,
         complete,
         proven,
+        unbrokenSince,
         base,
         level,
         holeCount,
@@ -138,6 +147,7 @@ public record Coverage(
         stored,
         complete,
         proven,
+        unbrokenSince,
         base,
         copied,
         holeCount,

@@ -8,6 +8,7 @@ import io.fireweed.archive.catalog.Span;
 import io.fireweed.archive.catalog.UnlinkedHistories;
 import io.fireweed.archive.health.Gap;
 import io.fireweed.archive.health.Overview;
+import io.fireweed.archive.health.Reach;
 import io.fireweed.archive.health.RepositoryProblem;
 import io.fireweed.archive.object.DbUsage;
 import io.fireweed.archive.object.EtcdWarning;
@@ -65,6 +66,7 @@ public final class RepositoryFacts {
     return new Coverage(
         cluster,
         repository,
+        Optional.empty(),
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),
@@ -132,6 +134,7 @@ public final class RepositoryFacts {
         findStored(complete),
         complete,
         findProven(complete),
+        Reach.find(overview).map(Reach::since),
         folders()
             .flatMap(folder -> folder.all(ObjectKind.BASE).stream())
             .map(ObjectName::timeOrEpoch)

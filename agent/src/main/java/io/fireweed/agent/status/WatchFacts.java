@@ -52,6 +52,7 @@ public final class WatchFacts {
         passed,
         passed,
         Optional.empty(),
+        Optional.empty(),
         newest,
         Optional.empty(),
         0,

@@ -99,6 +99,7 @@ class CopyFactsTest {
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),
+        Optional.empty(),
         0,
         0,
         0,

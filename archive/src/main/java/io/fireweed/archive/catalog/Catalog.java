@@ -16,6 +16,7 @@ import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.fault.UnavailableException;
 import io.fireweed.format.text.ListText;
+import io.fireweed.format.text.ShellWord;
 import io.fireweed.format.wire.Bytes;
 import java.io.IOException;
 import java.time.Duration;
@@ -416,6 +417,19 @@ public record Catalog(
                     && one.findClusterId().equals(folder.findClusterId())
                     && !HistoryComparison.isToldApart(one, folder))
         .toList();
+  }
+
+  /// {@return the flag `--history` after a blank, if a revision of a generation needs it} After a
+  /// restore without a bump, a revision alone stands for that of the later cluster.
+  public String historyFlag(ClusterGeneration generation, long revision) {
+    boolean isShared =
+        folders.stream()
+            .filter(
+                folder ->
+                    generation.folders().stream().noneMatch(own -> own.id().equals(folder.id())))
+            .flatMap(folder -> folder.data().stream())
+            .anyMatch(name -> name.from() <= revision && revision <= name.to());
+    return isShared ? " --history " + ShellWord.of(generation.id()) : "";
   }
 
   /// {@return whether records tell apart folders that have one cluster id}

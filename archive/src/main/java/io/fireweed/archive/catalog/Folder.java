@@ -5,6 +5,7 @@ import io.fireweed.archive.object.HistoryRecord;
 import io.fireweed.archive.object.Label;
 import io.fireweed.archive.object.ObjectKind;
 import io.fireweed.archive.object.ObjectName;
+import io.fireweed.archive.object.Witness;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.store.ObjectStore;
@@ -106,6 +107,22 @@ public record Folder(
   /// {@return witnesses and proofs}
   public List<ObjectName> witnesses() {
     return objects.keySet().stream().filter(name -> name.kind().isWitness()).toList();
+  }
+
+  /// {@return the bases, segments and ticks whose chain's next witness had another hash}
+  public Set<ObjectName> disputed() {
+    Set<ObjectName> disputed = new HashSet<>();
+    boolean isDisputed = false;
+    for (ObjectName name : objects.descendingKeySet()) {
+      if (name.kind().isWitness()) {
+        isDisputed =
+            name.has(Witness.Verdict.OPEN) ? isDisputed : name.has(Witness.Verdict.DIFFERS);
+      } else if (isDisputed && (isData(name) || name.kind() == ObjectKind.TICK)) {
+        disputed.add(name);
+        isDisputed = name.kind() != ObjectKind.BASE;
+      }
+    }
+    return disputed;
   }
 
   /// {@return bases and segments}

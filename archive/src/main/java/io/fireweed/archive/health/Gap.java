@@ -4,7 +4,12 @@ import io.fireweed.archive.catalog.Span;
 import io.fireweed.format.wire.Bytes;
 
 /// Revisions that the backups lack, and why. Commands print a gap as a hole.
-public record Gap(Span span, Kind kind, String cause) {
+///
+/// @param times when they were written; unknown until [RevisionDates] has dated the gap
+public record Gap(Span span, Kind kind, String cause, TimeSpan times) {
+  public Gap(Span span, Kind kind, String cause) {
+    this(span, kind, cause, TimeSpan.UNKNOWN);
+  }
 
   /// Why the revisions are missing.
   public enum Kind {
@@ -25,6 +30,12 @@ public record Gap(Span span, Kind kind, String cause) {
         + (span.first() == span.last() ? "revision " : "the revisions ")
         + span
         + ": "
-        + Bytes.ofUtf8(cause);
+        + Bytes.ofUtf8(cause)
+        + toldTimes();
+  }
+
+  /// {@return the times in brackets after a blank; empty if they are unknown}
+  public String toldTimes() {
+    return times.equals(TimeSpan.UNKNOWN) ? "" : " (" + times.told() + ")";
   }
 }

@@ -59,15 +59,30 @@ public record RestoreWindows(List<Span> complete, List<Span> proven, List<Gap> h
   }
 
   private static List<Span> spans(ChainIndex index, Folder folder) {
-    List<ObjectName> breaks = new ArrayList<>(folder.all(ObjectKind.HOLE));
-    breaks.addAll(folder.all(ObjectKind.EXPIRY));
     return Span.joined(
         Stream.concat(
                 index.objects().stream().map(name -> new Span(name.from(), name.to())),
-                folder.unlisted().stream()
-                    .filter(chain -> index.objects().contains(chain.base()))
-                    .map(chain -> chain.presumedSpan(breaks)))
+                presumedSpans(index, folder).stream())
             .toList());
+  }
+
+  /// {@return the revisions of the chains that a short listing has skipped}
+  static List<Span> presumedSpans(ChainIndex index, Folder folder) {
+    List<ObjectName> breaks = new ArrayList<>(folder.all(ObjectKind.HOLE));
+    breaks.addAll(folder.all(ObjectKind.EXPIRY));
+    return folder.unlisted().stream()
+        .filter(chain -> index.objects().contains(chain.base()))
+        .map(chain -> chain.presumedSpan(breaks))
+        .toList();
+  }
+
+  /// {@return the holes with their times}
+  ///
+  /// @param folder the one that these windows were made from
+  public List<Gap> datedHoles(Folder folder) {
+    return holes.isEmpty()
+        ? holes
+        : holes.stream().map(new RevisionDates(List.of(folder))::date).toList();
   }
 
   private static List<Span> withTicks(List<Span> saved, Folder folder) {

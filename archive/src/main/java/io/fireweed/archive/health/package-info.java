@@ -5,6 +5,8 @@
 /// |---|---|
 /// | Is there a [RepositoryProblem] to report? | [Overview] |
 /// | What can be restored, and where is a [Gap]? | [RestoreWindows] |
+/// | In which [TimeSpan] does a gap lie? | [RevisionDates] |
+/// | Which times can be restored, and how far back without a break? | [TimeWindows], [Reach] |
 /// | What does the newest point lack? | [LatestPointLosses], [LostSuccessor] |
 /// | May a point's users be out of date? | [StaleUsersCheck] |
 /// | Did a restore leave writes behind? | [RollbackWarning] |

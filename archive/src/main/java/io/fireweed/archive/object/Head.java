@@ -684,6 +684,21 @@ public final class Head {
     return new Head(label.with("term", term));
   }
 
+  /// {@return the time of the first backup after the last damage that this machine's last full
+  /// listing has shown; nothing if it has shown none}
+  public Optional<Instant> findIntactSince() {
+    return label
+        .find("intact-since")
+        .filter(text -> text.matches("\\d{1,15}"))
+        .map(text -> Instant.ofEpochMilli(Long.parseLong(text)));
+  }
+
+  public Head withIntactSince(Optional<Instant> time) {
+    return new Head(
+        label.withAll(
+            "intact-since", time.map(one -> Long.toString(one.toEpochMilli())).stream().toList()));
+  }
+
   public Optional<String> findFailure() {
     return label.find("failure");
   }

@@ -160,6 +160,10 @@ public record ObjectName(
     return hasDigest(Sha256Trailer.of(stored.segment()));
   }
 
+  public boolean isAt(Instant moment) {
+    return time.filter(moment::equals).isPresent();
+  }
+
   /// {@return where a segment or tick goes on from}
   public Joint start() {
     return new Joint(from, tags().getFirst());

@@ -4,6 +4,8 @@ import io.fireweed.archive.catalog.ClusterGeneration;
 import io.fireweed.archive.catalog.Span;
 import io.fireweed.archive.health.Gap;
 import io.fireweed.archive.health.RestoreWindows;
+import io.fireweed.archive.health.RevisionDates;
+import io.fireweed.archive.health.TimeSpan;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -101,18 +103,39 @@ public final class GenerationOutline {
 
   private List<Part> timed(List<Rated> rated) {
     List<Part> timed = new ArrayList<>();
-    Instant from = first();
+    RevisionDates dates = new RevisionDates(generation.folders());
+    Instant from =
+        rated.stream()
+            .limit(1)
+            .flatMap(one -> findTimes(one, dates).from().stream())
+            .findFirst()
+            .orElse(first());
     for (int i = 0; i < rated.size(); i++) {
       Rated one = rated.get(i);
-      Instant to =
-          i == rated.size() - 1
-              ? last()
-              : Instant.ofEpochMilli(clock.guessedMillis(rated.get(i + 1).span().first()));
+      Instant end = i == rated.size() - 1 ? last() : border(one, rated.get(i + 1), dates);
+      Instant to = end.isBefore(from) ? from : end;
       timed.add(
           new Part(one.worth(), one.span().first(), one.span().last(), from, to, one.cause()));
       from = to;
     }
     return List.copyOf(timed);
+  }
+
+  /// {@return when one part gives way to the next} A gap takes all the time between the backups
+  /// around it, because no moment of that time can be restored.
+  private Instant border(Rated one, Rated next, RevisionDates dates) {
+    return findTimes(one, dates)
+        .until()
+        .or(() -> findTimes(next, dates).from())
+        .orElseGet(() -> Instant.ofEpochMilli(clock.guessedMillis(next.span().first())));
+  }
+
+  private static TimeSpan findTimes(Rated part, RevisionDates dates) {
+    return switch (part.worth()) {
+      case PROVEN, COMPLETE -> TimeSpan.UNKNOWN;
+      case MISSING -> dates.date(new Gap(part.span(), Gap.Kind.LOST, part.cause())).times();
+      case EXPIRED -> dates.date(new Gap(part.span(), Gap.Kind.EXPIRED, part.cause())).times();
+    };
   }
 
   public String id() {

@@ -5,8 +5,6 @@ import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.ObjectKind;
 import io.fireweed.archive.object.ObjectName;
-import io.fireweed.archive.object.Witness;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -56,18 +54,11 @@ record SourceObject(Folder folder, ObjectName name, boolean isDisputed) {
         anchors.add(segment.start());
       }
     }
-    List<SourceObject> sources = new ArrayList<>();
-    boolean isDisputed = false;
-    for (ObjectName name : folder.objects().descendingKeySet()) {
-      if (name.kind().isWitness()) {
-        isDisputed =
-            name.has(Witness.Verdict.OPEN) ? isDisputed : name.has(Witness.Verdict.DIFFERS);
-      } else if (name.kind() == ObjectKind.TICK || linked.contains(name)) {
-        sources.add(new SourceObject(folder, name, isDisputed));
-        isDisputed &= name.kind() != ObjectKind.BASE;
-      }
-    }
-    return sources;
+    Set<ObjectName> disputed = folder.disputed();
+    return folder.objects().descendingKeySet().stream()
+        .filter(name -> name.kind() == ObjectKind.TICK || linked.contains(name))
+        .map(name -> new SourceObject(folder, name, disputed.contains(name)))
+        .toList();
   }
 
   /// {@return the joints that the head confirms} They include the start of its newest segment,

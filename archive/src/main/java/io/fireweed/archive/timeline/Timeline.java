@@ -5,6 +5,9 @@ import io.fireweed.archive.catalog.ClusterGeneration;
 import io.fireweed.archive.catalog.ClusterGenerations;
 import io.fireweed.archive.catalog.Moment;
 import io.fireweed.archive.catalog.Span;
+import io.fireweed.archive.health.Gap;
+import io.fireweed.archive.health.TimeSpan;
+import io.fireweed.archive.health.TimeWindows;
 import io.fireweed.archive.object.OpenObject;
 import io.fireweed.archive.point.choose.ResolvedPoint;
 import io.fireweed.archive.point.replay.Scratch;
@@ -41,6 +44,12 @@ public final class Timeline implements AutoCloseable {
   private final List<TimelineSection> sections;
 
   private final long after;
+  private final Period.Start since;
+
+  /// The start of the period, if the backups begin later, and its end, if that has expired.
+  private Optional<TimeSpan> missingStart = Optional.empty();
+
+  private final Optional<TimeSpan> expiredEnd;
   private final Set<Restoration> restorations = new HashSet<>();
 
   /// The bases up to the start of the period, the newest first.
@@ -54,9 +63,16 @@ public final class Timeline implements AutoCloseable {
   private Timeline(Catalog catalog, Period period, Scratch scratch, Progress progress)
       throws IOException {
     ClusterGenerations generations = new ClusterGenerations(catalog);
-    ResolvedPoint end = ResolvedPoint.of(catalog, generations, period.until(), period.history());
+    ResolvedPoint end =
+        ResolvedPoint.endOfPeriod(catalog, generations, period.until(), period.history());
     end.warnings().forEach(findings::warn);
     end.losses().forEach(findings::lose);
+    this.since = period.since();
+    this.expiredEnd = findExpiredEnd(end.generation(), period.until());
+    expiredEnd.ifPresent(
+        times ->
+            findings.warn(
+                "the period ends early, because the backups " + times.told() + " have expired"));
     this.sections =
         new ArrayList<>(
             TimelineSection.leadingTo(catalog, generations, end.generation(), end.revision()));
@@ -119,6 +135,14 @@ public final class Timeline implements AutoCloseable {
         : catalog.inFull();
   }
 
+  private static Optional<TimeSpan> findExpiredEnd(ClusterGeneration generation, Moment until) {
+    return until instanceof Moment.AtTime(Instant time)
+        ? TimeWindows.findExpired(generation.folders(), time)
+            .flatMap(TimeWindows.Break::before)
+            .map(window -> TimeSpan.of(window.until(), time))
+        : Optional.empty();
+  }
+
   private long beginAfter(long revision) {
     origins().filter(origin -> revision <= origin.revision()).forEach(restorations::add);
     return Math.max(revision, oldest());
@@ -138,6 +162,9 @@ public final class Timeline implements AutoCloseable {
               + oldest()
               + ", not all after "
               + revision);
+      if (revision > 0) {
+        missingStart = Optional.of(new TimeSpan(Optional.empty(), findFirstTime()));
+      }
     }
     return beginAfter(revision);
   }
@@ -152,8 +179,7 @@ public final class Timeline implements AutoCloseable {
   }
 
   private long beginAtNamed(Instant time) throws IOException {
-    Optional<Instant> first =
-        sections.stream().flatMap(TimelineSection::marks).min(Comparator.naturalOrder());
+    Optional<Instant> first = findFirstTime();
     if (first.filter(time::isBefore).isPresent()) {
       findings.warn(
           "the backups begin at %s, after %s; of the time before they have %s"
@@ -161,11 +187,18 @@ public final class Timeline implements AutoCloseable {
                   first.get(),
                   time.truncatedTo(ChronoUnit.MILLIS),
                   "only the changes after revision " + oldest() + ", which may be older"));
+      if (oldest() > 1) {
+        missingStart = Optional.of(new TimeSpan(Optional.of(time), first));
+      }
     }
     if (time.isAfter(reached())) {
       findings.warn("the backups end at " + reached() + ", before " + time);
     }
     return beginAt(time);
+  }
+
+  private Optional<Instant> findFirstTime() {
+    return sections.stream().flatMap(TimelineSection::marks).min(Comparator.naturalOrder());
   }
 
   private Stream<Restoration> origins() {
@@ -311,6 +344,21 @@ public final class Timeline implements AutoCloseable {
   public List<Span> restorable() {
     return Span.joined(
         sections.stream().flatMap(section -> section.restorable(findings).stream()).toList());
+  }
+
+  /// {@return the parts of the period whose changes the backups lack, the oldest first}
+  ///
+  /// @param gaps those that a listener has received
+  public List<TimeSpan> missingTimes(List<Gap> gaps) {
+    return Stream.of(missingStart.stream(), gaps.stream().map(Gap::times), expiredEnd.stream())
+        .flatMap(times -> times)
+        .map(
+            times ->
+                since instanceof Period.Start.After(Moment.AtTime(Instant start))
+                    ? times.after(start)
+                    : times)
+        .distinct()
+        .toList();
   }
 
   /// {@return messages about damage and doubts that did not by themselves lose any change}

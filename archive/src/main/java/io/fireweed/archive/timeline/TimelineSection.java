@@ -12,6 +12,7 @@ import io.fireweed.archive.catalog.TickDisputes;
 import io.fireweed.archive.catalog.TickRun;
 import io.fireweed.archive.health.Gap;
 import io.fireweed.archive.health.RestoreWindows;
+import io.fireweed.archive.health.RevisionDates;
 import io.fireweed.archive.object.HistoryRecord;
 import io.fireweed.archive.object.ObjectKind;
 import io.fireweed.archive.object.ObjectName;
@@ -46,6 +47,7 @@ final class TimelineSection {
   private final Clocks clocks;
   private final Map<String, WriteTimes> times = new HashMap<>();
   private final List<Gap> holes = new ArrayList<>();
+  private Optional<RevisionDates> dates = Optional.empty();
 
   private TimelineSection(
       Catalog catalog, ClusterGeneration generation, long upTo, Optional<Restoration> origin)
@@ -218,13 +220,20 @@ final class TimelineSection {
     return Math.min(revision, upTo);
   }
 
-  /// {@return the gap for revisions that no object has, with the cause that the repository records}
+  /// {@return the gap for revisions that no object has, with its times and recorded cause}
   Gap explain(Span span) throws IOException {
     if (holes.isEmpty()) {
       for (Folder folder : generation.folders()) {
         holes.addAll(RestoreWindows.of(catalog, folder).holes());
       }
     }
+    if (dates.isEmpty()) {
+      dates = Optional.of(new RevisionDates(generation.folders()));
+    }
+    return dates.get().date(withCause(span));
+  }
+
+  private Gap withCause(Span span) {
     // The span may end with the compact revision of the next base, which lies in no recorded hole.
     return holes.stream()
         .filter(hole -> hole.span().contains(span.first()))

@@ -11,7 +11,6 @@ import io.fireweed.archive.object.RevisionTimes;
 import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.RefusedException;
-import io.fireweed.format.text.ShellWord;
 import io.fireweed.restore.compare.RestoreGraph;
 import java.io.IOException;
 import java.time.Duration;
@@ -76,17 +75,9 @@ public record TimeGap(ClusterGeneration generation, Instant time, long revision)
     }
   }
 
-  /// {@return what follows `--at` for a revision of a generation} After a restore without a bump, a
-  /// revision alone stands for that of the later cluster.
+  /// {@return what follows `--at` for a revision of a generation}
   static String point(Catalog catalog, ClusterGeneration generation, long at) {
-    boolean isShared =
-        catalog.folders().stream()
-            .filter(
-                folder ->
-                    generation.folders().stream().noneMatch(own -> own.id().equals(folder.id())))
-            .flatMap(folder -> folder.data().stream())
-            .anyMatch(name -> name.from() <= at && at <= name.to());
-    return "rev:" + at + (isShared ? " --history " + ShellWord.of(generation.id()) : "");
+    return "rev:" + at + catalog.historyFlag(generation, at);
   }
 
   /// {@return a warning if revisions that were saved later may have been written before the time}

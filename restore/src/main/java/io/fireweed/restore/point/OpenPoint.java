@@ -36,6 +36,11 @@ public record OpenPoint(
         && taken.map(TakenFile::isComplete).orElse(true);
   }
 
+  /// {@return whether lost or damaged files may be why it is not complete}
+  public boolean hasMetDamage() {
+    return built.map(BuiltPoint::hasMetDamage).orElse(!isComplete());
+  }
+
   @Override
   public void close() throws IOException {
     owned.close();

@@ -78,9 +78,15 @@ public record PointOpener(
   /// @throws io.fireweed.format.fault.RefusedException if the revision of a file is compacted or
   ///     still to come, if etcd runs on it, or if histories contradict each other
   public OpenPoint open(PointName name, History.Trust trust) throws IOException {
+    return open(name, trust, PointRequest.ExpiredTime.NOT_FOUND);
+  }
+
+  /// Opens a point, or with `EARLIER_POINT` the last point before a time that has expired.
+  public OpenPoint open(PointName name, History.Trust trust, PointRequest.ExpiredTime expiredTime)
+      throws IOException {
     return switch (name) {
       case PointName.OnDisk onDisk -> openFile(onDisk, trust);
-      case PointName.InRepository saved -> openSaved(saved, trust);
+      case PointName.InRepository saved -> openSaved(saved, trust, expiredTime);
       case PointName.InFolder kept -> openFetched(fetch(kept), kept, trust);
     };
   }
@@ -180,9 +186,8 @@ public record PointOpener(
   public RepositoryPoint buildForCheck(PointName.InRepository name) throws IOException {
     return build(
         name,
-        PointRequest.Shape.AS_IT_WAS,
-        PointRequest.Dissent.REFUSED,
-        BaseCheck.FULL,
+        request(name, PointRequest.Shape.AS_IT_WAS, PointRequest.Dissent.REFUSED)
+            .with(BaseCheck.FULL),
         Optional.empty(),
         Optional.empty());
   }
@@ -198,14 +203,17 @@ public record PointOpener(
       Optional<Path> standby,
       Optional<LaterWrites.Search> search)
       throws IOException {
-    return build(name, shape, dissent, BaseCheck.FAST, standby, search);
+    return build(name, request(name, shape, dissent), standby, search);
+  }
+
+  private PointRequest request(
+      PointName.InRepository name, PointRequest.Shape shape, PointRequest.Dissent dissent) {
+    return new PointRequest(name.moment(), history, shape, dissent);
   }
 
   private RepositoryPoint build(
       PointName.InRepository name,
-      PointRequest.Shape shape,
-      PointRequest.Dissent dissent,
-      BaseCheck baseCheck,
+      PointRequest request,
       Optional<Path> standby,
       Optional<LaterWrites.Search> search)
       throws IOException {
@@ -235,12 +243,7 @@ public record PointOpener(
       }
       Scratch scratch = folders.newScratch();
       try {
-        BuiltPoint built =
-            build(
-                catalog,
-                new PointRequest(moment, history, shape, dissent).with(baseCheck),
-                scratch,
-                standby);
+        BuiltPoint built = build(catalog, request.at(moment), scratch, standby);
         boolean isSearched = search.isPresent() && search.get().concerns(built.generation());
         if (isSearched) {
           // What a clock that is ahead has dated after the time is not missing.
@@ -364,7 +367,9 @@ public record PointOpener(
     }
   }
 
-  private OpenPoint openSaved(PointName.InRepository name, History.Trust trust) throws IOException {
+  private OpenPoint openSaved(
+      PointName.InRepository name, History.Trust trust, PointRequest.ExpiredTime expiredTime)
+      throws IOException {
     PointRequest.Dissent dissent =
         switch (trust) {
           case PROVEN -> PointRequest.Dissent.REFUSED;
@@ -372,7 +377,11 @@ public record PointOpener(
         };
     // An open file stays readable without its name, and so cannot be left behind.
     try (RepositoryPoint point =
-        build(name, PointRequest.Shape.WITH_HISTORY, dissent, Optional.empty(), Optional.empty())) {
+        build(
+            name,
+            request(name, PointRequest.Shape.WITH_HISTORY, dissent).with(expiredTime),
+            Optional.empty(),
+            Optional.empty())) {
       History db = History.open(disk, point.built().examination(), trust);
       return new OpenPoint(
           db,

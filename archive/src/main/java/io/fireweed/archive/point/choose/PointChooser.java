@@ -10,7 +10,9 @@ import io.fireweed.archive.catalog.GenerationConflict;
 import io.fireweed.archive.catalog.Moment;
 import io.fireweed.archive.catalog.TickDisputes;
 import io.fireweed.archive.catalog.TickRun;
+import io.fireweed.archive.health.Gap;
 import io.fireweed.archive.health.LatestPointLosses;
+import io.fireweed.archive.health.RestoreWindows;
 import io.fireweed.archive.object.ObjectKind;
 import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.object.Witness;
@@ -102,9 +104,20 @@ public final class PointChooser {
       case Moment.AtRevision(long revision) ->
           request.pin().isPresent() ? planner.toPin(request.pin().get()) : planner.to(revision);
       case Moment.Pinned _ -> throw new IllegalStateException("a pin is looked up first");
-      case Moment.AtTime(Instant time) ->
-          planner.toTime(time, new RevisionByTime(usable).revisionAt(time));
+      case Moment.AtTime(Instant time) -> planner.toTime(time, revisionAt(time));
     };
+  }
+
+  private long revisionAt(Instant time) throws IOException {
+    Optional<ExpiredPoint> expired = ExpiredPoint.find(usable, time);
+    if (expired.isEmpty()) {
+      return new RevisionByTime(usable).revisionAt(time);
+    }
+    return expired
+        .get()
+        .findRevisionBefore()
+        .filter(_ -> request.expiredTime() == PointRequest.ExpiredTime.EARLIER_POINT)
+        .orElseThrow(() -> expired.get().failure("the backups of " + time + " have expired"));
   }
 
   /// {@return the plan for `@latest`: the furthest chain of any machine, and the ticks after it} At
@@ -214,6 +227,19 @@ public final class PointChooser {
   /// {@return why objects were excluded}
   public List<String> findings() {
     return usable.findings();
+  }
+
+  /// {@return whether a file of the generation is lost, or had to be excluded}
+  public boolean hasMetDamage() throws IOException {
+    for (Folder folder : generation().folders()) {
+      if (catalog.hasLostHead(folder)
+          || !folder.gone().isEmpty()
+          || RestoreWindows.of(catalog, folder).holes().stream()
+              .anyMatch(hole -> hole.kind() == Gap.Kind.LOST)) {
+        return true;
+      }
+    }
+    return !findings().isEmpty();
   }
 
   /// {@return the checks for what a point of the chosen generation lacks}

@@ -8,12 +8,14 @@ import io.fireweed.archive.catalog.GenerationDoubts;
 import io.fireweed.archive.catalog.Moment;
 import io.fireweed.archive.catalog.UnlinkedHistories;
 import io.fireweed.archive.health.LatestPointLosses;
+import io.fireweed.archive.health.RevisionDates;
 import io.fireweed.archive.health.RollbackWarning;
 import io.fireweed.archive.health.StaleUsersCheck;
 import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.object.Witness;
 import java.io.IOException;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -100,13 +102,24 @@ public final class PointLosses {
   }
 
   private Optional<String> findGapAt(Instant time, long revision) {
+    if (ExpiredPoint.find(usable, time).isPresent()) {
+      return Optional.of("the backups of " + time + " have expired" + toldAge(revision));
+    }
     if (generation.lastRevision() > revision
-        && new RevisionByTime(usable).findNext(revision, time).isEmpty()) {
+        && new RevisionByTime(usable).findNext(revision, time).isEmpty()
+        && generation.data().noneMatch(name -> name.to() == revision && name.isAt(time))) {
       return Optional.of(
-          "the revisions after %s are missing or have no time, and %s may lie among them"
-              .formatted(revision, time));
+          "the revisions after %s are missing or have no time, and %s may lie among them%s"
+              .formatted(revision, time, toldAge(revision)));
     }
     return Optional.empty();
+  }
+
+  private String toldAge(long revision) {
+    return new RevisionDates(generation.folders())
+        .findLastUpTo(revision)
+        .map(time -> "; this point is the state of " + time.truncatedTo(ChronoUnit.SECONDS))
+        .orElse("");
   }
 
   /// {@return the losses that [SplitLosses] finds}

@@ -19,18 +19,27 @@ public record PointRequest(
     Shape shape,
     Dissent dissent,
     Optional<Pin> pin,
-    BaseCheck baseCheck) {
+    BaseCheck baseCheck,
+    ExpiredTime expiredTime) {
   public PointRequest(Moment moment, Optional<String> history, Shape shape, Dissent dissent) {
     this(moment, history, shape, dissent, Optional.empty());
   }
 
   public PointRequest(
       Moment moment, Optional<String> history, Shape shape, Dissent dissent, Optional<Pin> pin) {
-    this(moment, history, shape, dissent, pin, BaseCheck.FAST);
+    this(moment, history, shape, dissent, pin, BaseCheck.FAST, ExpiredTime.NOT_FOUND);
   }
 
   public PointRequest with(BaseCheck check) {
-    return new PointRequest(moment, history, shape, dissent, pin, check);
+    return new PointRequest(moment, history, shape, dissent, pin, check, expiredTime);
+  }
+
+  public PointRequest with(ExpiredTime answer) {
+    return new PointRequest(moment, history, shape, dissent, pin, baseCheck, answer);
+  }
+
+  public PointRequest at(Moment other) {
+    return new PointRequest(other, history, shape, dissent, pin, baseCheck, expiredTime);
   }
 
   /// {@return this request with its pin looked up, and with the pin's history unless a history was
@@ -42,7 +51,13 @@ public record PointRequest(
                 new Pins(catalog.repository()).require(catalog.clusters().getFirst(), name))
             : pin;
     return new PointRequest(
-        moment, history.or(() -> found.map(Pin::history)), shape, dissent, found, baseCheck);
+        moment,
+        history.or(() -> found.map(Pin::history)),
+        shape,
+        dissent,
+        found,
+        baseCheck,
+        expiredTime);
   }
 
   /// {@return the moment that was asked for, with a pin replaced by its revision}
@@ -65,6 +80,13 @@ public record PointRequest(
     AS_IT_WAS,
     /// The db has only the live keys, since hours of revisions could exceed a member's quota.
     COMPACTED
+  }
+
+  /// What a time gives whose backups retention has deleted.
+  public enum ExpiredTime {
+    NOT_FOUND,
+    /// The last point before it, with a loss that says how old that point is.
+    EARLIER_POINT
   }
 
   /// Whether revisions that failed a hash check may be restored.

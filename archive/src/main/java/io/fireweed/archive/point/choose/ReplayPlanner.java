@@ -18,6 +18,7 @@ import io.fireweed.format.wire.Bytes;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -45,6 +46,12 @@ final class ReplayPlanner {
       complete.addAll(windows.complete());
       windows.holes().stream().filter(hole -> hole.span().contains(revision)).forEach(holes::add);
     }
+    // One machine may never have saved what another has saved, and has since deleted.
+    boolean isExpired =
+        holes.stream().anyMatch(hole -> hole.kind() == Gap.Kind.EXPIRED)
+            && holes.stream()
+                .allMatch(hole -> !hole.isLoss() || hole.kind() == Gap.Kind.NEVER_SAVED);
+    holes.sort(Comparator.comparing(hole -> hole.isLoss() == isExpired));
     String text =
         "revision %s cannot be restored: the backups cover %s%s"
             .formatted(
@@ -54,8 +61,12 @@ final class ReplayPlanner {
                     .limit(1)
                     .map(hole -> ", and it is in a gap: " + Bytes.ofUtf8(hole.cause()))
                     .collect(Collectors.joining()));
-    if (usable.findings().isEmpty()
-        && holes.stream().allMatch(hole -> hole.kind() == Gap.Kind.EXPIRED)) {
+    if (usable.findings().isEmpty() && (holes.isEmpty() || isExpired)) {
+      Optional<ExpiredPoint> expired =
+          isExpired ? ExpiredPoint.find(usable, revision) : Optional.empty();
+      if (expired.isPresent()) {
+        throw expired.get().failure(text);
+      }
       throw new NotFoundException(
           Code.POINT_UNAVAILABLE, usable.place() + ": " + text, UsableObjects.POINTS_HINT);
     }

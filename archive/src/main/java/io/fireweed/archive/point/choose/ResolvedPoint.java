@@ -5,6 +5,7 @@ import io.fireweed.archive.catalog.ClusterGeneration;
 import io.fireweed.archive.catalog.ClusterGenerations;
 import io.fireweed.archive.catalog.GenerationDoubts;
 import io.fireweed.archive.catalog.Moment;
+import io.fireweed.archive.health.TimeWindows;
 import io.fireweed.archive.object.ObjectName;
 import java.io.IOException;
 import java.time.Instant;
@@ -30,9 +31,27 @@ public record ResolvedPoint(
   public static ResolvedPoint of(
       Catalog catalog, ClusterGenerations generations, Moment moment, Optional<String> history)
       throws IOException {
+    return of(catalog, generations, moment, history, PointRequest.ExpiredTime.NOT_FOUND);
+  }
+
+  /// Chooses the end of a period. For a time that has expired, that is the last point before it.
+  public static ResolvedPoint endOfPeriod(
+      Catalog catalog, ClusterGenerations generations, Moment moment, Optional<String> history)
+      throws IOException {
+    return of(catalog, generations, moment, history, PointRequest.ExpiredTime.EARLIER_POINT);
+  }
+
+  private static ResolvedPoint of(
+      Catalog catalog,
+      ClusterGenerations generations,
+      Moment moment,
+      Optional<String> history,
+      PointRequest.ExpiredTime expiredTime)
+      throws IOException {
     PointRequest plain =
         new PointRequest(
                 moment, history, PointRequest.Shape.WITH_HISTORY, PointRequest.Dissent.REFUSED)
+            .with(expiredTime)
             .withPin(catalog);
     PointChooser chooser = new PointChooser(catalog, generations, plain);
     long found = chooser.plan().revision();
@@ -52,7 +71,9 @@ public record ResolvedPoint(
             .noneMatch(
                 name ->
                     name.from() <= found
-                        && (name.to() > found || (name.to() == found && name.isAfter(time))))) {
+                        && (name.to() > found
+                            || (name.to() == found && (name.isAfter(time) || name.isAt(time)))))
+        && TimeWindows.findExpired(generation.folders(), time).isEmpty()) {
       losses.add(
           "the revisions after " + found + " are missing, and " + time + " may lie among them");
     }

@@ -2,8 +2,8 @@
 /// point.
 ///
 /// **3. Choose the revision.** [PointChooser] decides which revision a [PointRequest] for
-/// `@latest`, `@proven` or a pin means. For a time, it asks [RevisionByTime]. A reader that builds
-/// no db stops here, with a [ResolvedPoint].
+/// `@latest`, `@proven` or a pin means. For a time, it asks [RevisionByTime], unless the time is an
+/// [ExpiredPoint]. A reader that builds no db stops here, with a [ResolvedPoint].
 ///
 /// **4. Plan the objects.** A [ReplayPlan] names a base, segments and ticks among the
 /// [UsableObjects]. [ReplayPlanner] finds the plan for a given revision, and [ChainRanking] decides

@@ -27,6 +27,7 @@ import java.util.stream.Stream;
 /// @param version the etcd version of the member that gave the base
 /// @param splits the losses which say that other members may have continued differently
 /// @param losses what is known to be missing; the point is not what was asked for
+/// @param hasMetDamage whether lost or damaged files may be the cause of the losses
 /// @param warnings what was damaged or guessed, without a loss of revisions
 /// @param checkpoint present if a later point can be made from this file
 /// @param sourceChecksum the checksum of the replayed rows, if the replay began with a member's db
@@ -42,6 +43,7 @@ public record BuiltPoint(
     long agreedRevision,
     List<String> splits,
     List<Advice> losses,
+    boolean hasMetDamage,
     List<String> warnings,
     Optional<Checkpoint> checkpoint,
     OptionalInt sourceChecksum) {
@@ -66,6 +68,7 @@ public record BuiltPoint(
         agreedRevision,
         splits,
         Stream.concat(losses.stream(), more.stream()).distinct().toList(),
+        hasMetDamage,
         warnings,
         checkpoint,
         sourceChecksum);

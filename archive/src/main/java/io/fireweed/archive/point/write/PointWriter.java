@@ -201,6 +201,7 @@ public record PointWriter(
             confirmation.agreed(),
             chooser.losses().splits(plan.revision()),
             losses.stream().map(Advice::of).toList(),
+            !losses.isEmpty() && (confirmation.dissent().isPresent() || chooser.hasMetDamage()),
             warnings,
             canMove ? Optional.of(checkpoint) : Optional.empty(),
             made.source());

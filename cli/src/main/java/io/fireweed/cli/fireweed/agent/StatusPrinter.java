@@ -7,6 +7,7 @@ import io.fireweed.agent.status.DrillRecord;
 import io.fireweed.archive.object.DbUsage;
 import io.fireweed.archive.object.EtcdWarning;
 import io.fireweed.cli.fireweed.output.Ages;
+import io.fireweed.cli.fireweed.output.ReachPrinter;
 import io.fireweed.cli.fireweed.output.StoredText;
 import io.fireweed.cli.fireweed.output.WriteOut;
 import io.fireweed.cli.print.FindingJson;
@@ -86,6 +87,7 @@ record StatusPrinter(PrintStream out, WriteOut format, InstantSource clock) {
                 .map(this::mark)
                 .orElse(
                     "nothing; no second member has confirmed a backup, which a restore does not require"));
+    coverage.findReach().ifPresent(reach -> out.println(ReachPrinter.line(reach, clock.instant())));
     out.println(
         "base      "
             + coverage.base().map(time -> Ages.old(time, clock.instant())).orElse("none")
@@ -226,6 +228,7 @@ record StatusPrinter(PrintStream out, WriteOut format, InstantSource clock) {
     coverage.standby().ifPresent(_ -> mark(json.name("standby"), coverage.standby()));
     coverage.base().ifPresent(time -> json.name("base_age_seconds").value(age(time)));
     coverage.copied().ifPresent(time -> json.name("copy_age_seconds").value(age(time)));
+    ReachPrinter.describe(json, coverage.findReach());
     json.name("holes")
         .value(coverage.holeCount())
         .name("contradictions")

@@ -43,9 +43,9 @@ public final class StatusVerb {
   private static final String DETAILS =
       """
       Says in a few lines for each cluster whether it is covered: the newest stored and the newest
-      proven revision, the last full snapshot (in the line "base"), the last drill, and each alarm.
-      Without REPO it asks the agent of this machine; if none runs, and with REPO, it reads the
-      repository, and needs no key for that.
+      proven revision, the reach, the last full snapshot ("base"), the last drill, and each alarm.
+      It asks this machine's agent. Without one, or with REPO, it reads the repository, which needs
+      no key.
 
       It also warns of etcd's NOSPACE and CORRUPT alarms, of a db that has reached 80 % of its quota
       or will be full within 30 days, of blocked maintenance, and of an open recovery plan that goes

@@ -1,6 +1,7 @@
 package io.fireweed.cli.fireweed.flags;
 
 import io.fireweed.archive.catalog.Moment;
+import io.fireweed.archive.point.choose.PointRequest;
 import io.fireweed.cli.command.CommandFailure;
 import io.fireweed.cli.command.ExitCode;
 import io.fireweed.cli.command.Flag;
@@ -73,6 +74,14 @@ public final class PastFlags {
 
   public static OpenPoint open(Disk disk, Invocation call, PointName name) throws IOException {
     return PointFlags.opener(disk, call).open(name, trust(call));
+  }
+
+  /// Opens the point that an argument names. For a time that has expired, it opens the last point
+  /// before that time, which counts as incomplete.
+  public static OpenPoint openOrEarlier(Disk disk, Invocation call, int argument)
+      throws IOException {
+    return PointFlags.opener(disk, call)
+        .open(name(disk, call, argument), trust(call), PointRequest.ExpiredTime.EARLIER_POINT);
   }
 
   /// Opens a second point, to be closed before the first.

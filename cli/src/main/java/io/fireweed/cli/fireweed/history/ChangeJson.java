@@ -28,7 +28,7 @@ record ChangeJson(PrintStream out, CommandWords commands, Changes changes)
                  (null if unknown), revision (its last), the time of its start, key and key_base64 (its
                  first), deleted, terminating, returned (the revision by which all was back, or 0),
                  cautions, and undo: null, or revision, command, arguments
-        gap      first, last, expired, cause
+        gap      first, last, expired, cause, from and until (times, or null)
         restore  revision (the restored one), start, time, history and reached (of the old cluster)
       A put or delete of a Kubernetes object also has etcd_prefix, api_group, resource, namespace and name.
       """;
@@ -49,6 +49,8 @@ record ChangeJson(PrintStream out, CommandWords commands, Changes changes)
         json.name("event").value("gap");
         json.name("first").value(gap.span().first()).name("last").value(gap.span().last());
         json.name("expired").value(!gap.isLoss()).name("cause").value(gap.cause());
+        TimePrinter.describe(json, "from", gap.times().from());
+        TimePrinter.describe(json, "until", gap.times().until());
       }
       case Change.Restored(Restoration restore) -> {
         json.name("event").value("restore").name("revision").value(restore.revision());

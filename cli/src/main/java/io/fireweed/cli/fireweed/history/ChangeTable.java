@@ -49,7 +49,7 @@ final class ChangeTable implements Consumer<Change> {
               "-",
               range(gap.span().first(), gap.span().last()),
               "unknown",
-              Printable.text(Bytes.ofUtf8(gap.cause())));
+              Printable.text(Bytes.ofUtf8(gap.cause())) + gap.toldTimes());
       case Change.Restored(Restoration restore) ->
           line(
               TimePrinter.seconds(restore.time()),

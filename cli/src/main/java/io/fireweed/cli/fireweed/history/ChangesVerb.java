@@ -2,6 +2,7 @@ package io.fireweed.cli.fireweed.history;
 
 import io.fireweed.archive.catalog.Moment;
 import io.fireweed.archive.health.Gap;
+import io.fireweed.archive.health.TimeSpan;
 import io.fireweed.archive.timeline.Period;
 import io.fireweed.archive.timeline.Restoration;
 import io.fireweed.archive.timeline.Timeline;
@@ -23,6 +24,7 @@ import io.fireweed.cli.fireweed.output.WriteOut;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.fault.Advice;
 import io.fireweed.format.text.Humanize;
+import io.fireweed.format.text.ListText;
 import io.fireweed.format.text.Printable;
 import io.fireweed.format.text.ShellWord;
 import io.fireweed.format.wire.Bytes;
@@ -35,6 +37,7 @@ import io.fireweed.undo.changes.OpenTimeline;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -184,6 +187,11 @@ public record ChangesVerb(Disk disk) implements Action {
       err.println((gap.isLoss() ? "missing: " : "warning: cannot show ") + gap.told());
     }
     timeline.losses().forEach(text -> err.println("missing: " + text));
+    List<String> times =
+        timeline.missingTimes(changes.gaps()).stream().map(TimeSpan::told).toList();
+    if (!times.isEmpty()) {
+      err.println("not shown: changes " + ListText.ofFirst(times));
+    }
     return timeline.losses().isEmpty() && changes.gaps().stream().noneMatch(Gap::isLoss)
         ? ExitCode.DONE
         : ExitCode.DAMAGED;

@@ -29,7 +29,7 @@ public final class Ages {
   }
 
   /// {@return `45 s`, `12 min`, `5 h`, `3 days`}
-  private static String length(Duration age) {
+  static String length(Duration age) {
     if (age.toMinutes() < 5) {
       return age.toSeconds() + " s";
     }

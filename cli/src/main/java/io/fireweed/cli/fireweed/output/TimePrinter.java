@@ -53,7 +53,8 @@ public final class TimePrinter {
     describe(json, "time_after", seen.findEarliest());
   }
 
-  private static void describe(Json json, String name, Optional<Instant> time) {
+  /// Adds a time that may be unknown to an open object.
+  public static void describe(Json json, String name, Optional<Instant> time) {
     json.name(name);
     time.ifPresentOrElse(known -> json.value(known.toString()), json::nothing);
   }

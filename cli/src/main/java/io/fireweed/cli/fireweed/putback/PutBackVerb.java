@@ -92,8 +92,8 @@ public final class PutBackVerb implements Action {
 
           Exit codes: 0 done, or shown; 3 the point or plan is damaged or incomplete, or keys were
           gone again when they were read back; 4 another cluster, a risk of harm, keys that changed
-          meanwhile, or one that was named and cannot come back; 5 the point has no such keys; 6 the
-          cluster did not answer.
+          meanwhile, or one that was named and cannot come back; 5 the point has expired or has no
+          such keys; 6 the cluster did not answer.
           """;
 
   private final Disk disk;
@@ -167,13 +167,16 @@ public final class PutBackVerb implements Action {
       // A cluster that does not answer is told before the point is downloaded.
       long _ = putBack.revision();
       PutBack.Preview preview;
-      try (OpenPoint point = PastFlags.open(disk, call, 0)) {
+      try (OpenPoint point =
+          call.isOn(FORCE)
+              ? PastFlags.openOrEarlier(disk, call, 0)
+              : PastFlags.open(disk, call, 0)) {
         preview = putBack.preview(point, selection.get(), liberties(call));
         requireNotReplaced(call, preview, point.built());
         if (!point.isComplete() && !call.isOn(FORCE)) {
           printer.preview(preview);
           throw new CorruptException(
-              Code.BACKUP_DAMAGED,
+              point.hasMetDamage() ? Code.BACKUP_DAMAGED : Code.POINT_INCOMPLETE,
               "the point is incomplete, so its keys may be out of date; nothing was written",
               "to use it anyway, add --force");
         }

@@ -5,15 +5,20 @@ import io.fireweed.archive.catalog.ClusterGeneration;
 import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.catalog.Span;
 import io.fireweed.archive.health.Alarms;
+import io.fireweed.archive.health.Gap;
 import io.fireweed.archive.health.Overview;
+import io.fireweed.archive.health.Reach;
 import io.fireweed.archive.health.RestoreWindows;
+import io.fireweed.archive.health.TimeSpan;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.HistoryRecord;
 import io.fireweed.archive.object.ObjectKind;
 import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.pin.Pin;
 import io.fireweed.cli.fireweed.output.Ages;
+import io.fireweed.cli.fireweed.output.ReachPrinter;
 import io.fireweed.cli.fireweed.output.StoredText;
+import io.fireweed.cli.fireweed.output.TimePrinter;
 import io.fireweed.cli.fireweed.output.WriteOut;
 import io.fireweed.cli.print.FindingJson;
 import io.fireweed.cli.print.Table;
@@ -24,7 +29,6 @@ import java.io.PrintStream;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.time.temporal.ChronoUnit;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
@@ -107,7 +111,7 @@ record PointsPrinter(PrintStream out, WriteOut format, InstantSource clock) {
                           + StoredText.shown(record.cause())));
       entry
           .windows()
-          .holes()
+          .datedHoles(entry.folder())
           .forEach(
               hole ->
                   out.println(
@@ -116,7 +120,8 @@ record PointsPrinter(PrintStream out, WriteOut format, InstantSource clock) {
                           + ": revisions "
                           + hole.span()
                           + ": "
-                          + StoredText.shown(hole.cause())));
+                          + StoredText.shown(hole.cause())
+                          + hole.toldTimes()));
       entry
           .folder()
           .head()
@@ -152,6 +157,7 @@ record PointsPrinter(PrintStream out, WriteOut format, InstantSource clock) {
                         + newest.revision()
                         + ", "
                         + Ages.old(newest.time(), clock.instant())));
+    Reach.find(overview).ifPresent(reach -> out.println(ReachPrinter.line(reach, clock.instant())));
     overview
         .lag()
         .ifPresent(
@@ -192,6 +198,7 @@ record PointsPrinter(PrintStream out, WriteOut format, InstantSource clock) {
         .lag()
         .flatMap(Overview.Lag::tick)
         .ifPresent(tick -> json.name("tick_seconds").value(tick.toMillis() / 1e3));
+    ReachPrinter.describe(json, Reach.find(overview));
     json.name("lines")
         .values(overview.generations().stream().map(ClusterGeneration::id).toList())
         .name("problems")
@@ -247,10 +254,14 @@ record PointsPrinter(PrintStream out, WriteOut format, InstantSource clock) {
     json.end().name("proven").beginArray();
     windows.proven().forEach(span -> begin(json, span).end());
     json.end().name("holes").beginArray();
-    windows
-        .holes()
-        .forEach(hole -> begin(json, hole.span()).name("cause").value(hole.cause()).end());
+    windows.datedHoles(folder).forEach(hole -> describe(json, hole));
     json.end();
+  }
+
+  private static void describe(Json json, Gap hole) {
+    begin(json, hole.span()).name("cause").value(hole.cause());
+    json.name("from").value(hole.times().from().map(TimePrinter::seconds).orElse(""));
+    json.name("until").value(hole.times().until().map(PointsPrinter::time).orElse("")).end();
   }
 
   private static Json begin(Json json, Span span) {
@@ -287,9 +298,7 @@ record PointsPrinter(PrintStream out, WriteOut format, InstantSource clock) {
 
   /// Rounded up, so that it can be typed as a point.
   private static String time(Instant time) {
-    return time.equals(Instant.EPOCH)
-        ? ""
-        : time.plusMillis(999).truncatedTo(ChronoUnit.SECONDS).toString();
+    return time.equals(Instant.EPOCH) ? "" : TimeSpan.roundedUp(time).toString();
   }
 
   private static long seconds(Duration time) {

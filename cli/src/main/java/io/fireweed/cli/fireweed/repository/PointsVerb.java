@@ -43,9 +43,9 @@ public final class PointsVerb {
   private static final String DETAILS =
       """
       Lists each backup series (history) of each machine. It shows which revisions can be restored
-      (complete), which of them a second member has confirmed (proven), and each gap with its cause.
-      It reads only file names and status files, so it needs no recovery kit. To check the contents
-      of the backups, run: fireweed verify REPO
+      (complete), which a second member has confirmed (proven), and each gap with its cause and times.
+      The reach says since when any moment can be restored. It reads only file names and status
+      files, so it needs no recovery kit. To check the contents, run: fireweed verify REPO
 
       REPO may instead be a folder in which another tool keeps snapshots. They are listed by their
       names and lengths, and none is downloaded.

@@ -96,7 +96,7 @@ final class RepositoryVerification {
     table.print(Table.Border.BOX, out);
     results.forEach(
         result ->
-            result.windows().holes().stream()
+            result.windows().datedHoles(result.folder()).stream()
                 .filter(
                     hole -> hole.kind() == Gap.Kind.NEVER_SAVED || hole.kind() == Gap.Kind.ARCHIVED)
                 .forEach(
@@ -108,7 +108,8 @@ final class RepositoryVerification {
                                         + ": revisions "
                                         + hole.span()
                                         + ": "
-                                        + hole.cause()))));
+                                        + hole.cause()
+                                        + hole.toldTimes()))));
     audit.findings().forEach(text -> out.println("finding    " + text));
     out.println("verdict    " + verdict(audit, share));
   }
