@@ -16,7 +16,7 @@ public final class Humanize {
     if (count == 1) {
       return "1 " + one;
     }
-    boolean ies = one.endsWith("y") && !one.endsWith("ey");
+    boolean ies = one.endsWith("y") && !one.endsWith("ey") && !one.endsWith("ay");
     return count + " " + (ies ? one.substring(0, one.length() - 1) + "ies" : one + "s");
   }
 
