@@ -32,8 +32,8 @@
 #listen: 127.0.0.1:9479
 #notify: {webhook: "https://chat.example.org/hooks/secret", heartbeat: "https://ping.example.org/secret"}
 
-# Which full snapshots stay, each with the revisions up to the next. Without it, all do.
-#keep: {last: 10, hourly: 24, daily: 7}
+# Every moment of a week stays, and one full snapshot for each of four weeks. Without it, all stay.
+#keep: {within: 7d, weekly: 4}
 
 # This machine's member, for fireweed node and the guard: see docs/restore/prepare.md.
 #member: {name: m1, data-dir: /var/lib/etcd/default, start: systemctl start etcd, stop: systemctl stop etcd}

@@ -17,7 +17,8 @@ encryption:
   kitSecret: recovery-kit
 
 # More sections of fireweed.yaml: backup, keep, pins, notify, drill, maintenance, ui, environment and rclone-conf.
-# Without keep, no backup is ever deleted. Without maintenance, no member is ever defragmented.
+# Without keep, such as {within: 7d, weekly: 4}, no backup is ever deleted.
+# Without maintenance, no member is ever defragmented.
 settings: {}
 
 # The client URLs of an etcd that already runs. If you set them, the chart runs one agent and no etcd.

@@ -3,7 +3,6 @@ package io.fireweed.settings;
 import io.fireweed.archive.files.FileSelection;
 import io.fireweed.archive.files.FileSource;
 import io.fireweed.archive.object.Keys;
-import io.fireweed.archive.retention.Keep;
 import io.fireweed.client.ClientOptions;
 import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.fault.RefusedException;
@@ -19,7 +18,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -184,7 +182,7 @@ public final class SettingsFile {
         top.find("machine-id").map(id -> Settings.folderName(id.text(), id.where() + ":")),
         backup.flatMap(part -> part.find("work-dir")).map(Setting::path),
         schedule(backup, places.size()),
-        top.find("keep").map(SettingsFile::keep),
+        top.find("keep").map(KeepSettings::read),
         member,
         member.map(Settings.Member::place).or(() -> section.map(SettingsFile::directories)),
         kubeadm,
@@ -389,20 +387,6 @@ public final class SettingsFile {
         given.apply("full").orElse(usual.full()),
         given.apply("witness").orElse(usual.witness()),
         given.apply("witness").isPresent() ? 0 : Math.max(1, repositoryCount));
-  }
-
-  private static Keep keep(Setting setting) {
-    String[] rules = {"last", "hourly", "daily", "weekly", "monthly", "yearly"};
-    Section keep = Section.of(setting, rules);
-    int[] counts =
-        Arrays.stream(rules)
-            .mapToInt(rule -> keep.find(rule).map(Setting::count).orElse(0))
-            .toArray();
-    if (Arrays.stream(counts).allMatch(count -> count == 0)) {
-      throw setting.invalid(
-          "at least one count must be above 0 (without 'keep', everything stays)");
-    }
-    return new Keep(counts[0], counts[1], counts[2], counts[3], counts[4], counts[5]);
   }
 
   private static boolean hasOnlyDirectories(Section member) {

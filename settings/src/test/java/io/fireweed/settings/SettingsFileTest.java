@@ -96,7 +96,7 @@ class SettingsFileTest {
           stop: systemctl stop etcd
           release: 3.5
         backup: {every: 30s, full: 6h, witness: 4m}
-        keep: {last: 10, hourly: 24, daily: 7}
+        keep: {within: 1 week, last: 10, hourly: 24, daily: 7}
         """;
     Path file =
         Files.writeString(
@@ -112,7 +112,7 @@ class SettingsFileTest {
             new Settings.Schedule(
                 Duration.ofSeconds(30), Duration.ofHours(6), Duration.ofMinutes(4)));
     assertThat(read(LEAST).schedule()).isEqualTo(Settings.Schedule.USUAL);
-    assertThat(settings.keep()).contains(new Keep(10, 24, 7, 0, 0, 0));
+    assertThat(settings.keep()).contains(new Keep(Duration.ofDays(7), 10, 24, 7, 0, 0, 0));
     assertThat(settings.member().flatMap(Settings.Member::start))
         .contains("systemctl start ${UNIT}");
     assertThat(settings.member().flatMap(Settings.Member::release).map(EtcdRelease::label))
@@ -173,6 +173,9 @@ class SettingsFileTest {
       backup: {every: 30} | backup.every: expected a duration such as 30s, 4m, 1h30m or 2d, found '30'
       backup: {full: 0s} | from 1ms
       backup: {full: 3651d} | to 3650d
+      keep: {within: 7} | keep.within: expected a duration
+      keep: {within: 6m} | m means minutes
+      keep: {within: 59m59s} | at least 1h
       keep: {last: -1} | a whole number
       keep: {last: 0} | count must be above 0
       keep: &a {last: *a} | expected a text

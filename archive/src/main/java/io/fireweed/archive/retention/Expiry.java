@@ -51,7 +51,7 @@ import java.util.stream.Stream;
 /// folder that is still written unless that identity opens its newest chain.
 public final class Expiry {
   /// Long enough for any restore that began before the mark.
-  private static final Duration GRACE = Duration.ofDays(1);
+  public static final Duration GRACE = Duration.ofDays(1);
 
   static final String PLANS = "plans/";
   private static final int MAX_PLAN_BYTES = 16 << 20;
@@ -59,6 +59,7 @@ public final class Expiry {
   private final Catalog catalog;
   private final Repository repository;
   private final Instant now;
+  private final Window window;
   private final Set<String> planned = new HashSet<>();
   private final Set<String> gone = new HashSet<>();
 
@@ -148,6 +149,7 @@ public final class Expiry {
     this.catalog = catalog;
     this.repository = catalog.repository();
     this.now = now;
+    this.window = new Window(catalog);
     if (catalog.folders().stream().anyMatch(folder -> !folder.path().matches("([^/]+/){3}"))) {
       throw new RefusedException(
           repository.store().location()
@@ -184,18 +186,25 @@ public final class Expiry {
   }
 
   public Change plan(Folder folder, Keep keep) throws IOException {
-    return plan(folder, keep.choose(folder.all(ObjectKind.BASE)));
+    return planWithWindow(folder, keep.choose(folder.all(ObjectKind.BASE)), keep);
   }
 
   /// @param folder one of [Retirement#folders]
   public Change planRetired(Folder folder, Retirement retirement, Keep keep) throws IOException {
-    Change change = plan(folder, retirement.keptBases(folder, keep));
+    Change change = planWithWindow(folder, retirement.keptBases(folder, keep), keep);
     if (!change.deleted().isEmpty()) {
       Folder heir = retirement.heir();
       requireWhole(
           heir, new ChainIndex(heir).findFurthest().map(BackupChain::needed).orElse(List.of()));
     }
     return change;
+  }
+
+  private Change planWithWindow(Folder folder, Set<ObjectName> counted, Keep keep)
+      throws IOException {
+    Set<ObjectName> kept = new HashSet<>(counted);
+    kept.addAll(window.keptBases(folder, keep.within()));
+    return plan(folder, kept);
   }
 
   /// @param kept the bases that stay, each with its segments

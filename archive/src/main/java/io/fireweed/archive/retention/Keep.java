@@ -2,6 +2,7 @@ package io.fireweed.archive.retention;
 
 import io.fireweed.archive.object.ObjectName;
 import java.time.DayOfWeek;
+import java.time.Duration;
 import java.time.OffsetDateTime;
 import java.time.YearMonth;
 import java.time.ZoneOffset;
@@ -17,14 +18,29 @@ import java.util.function.Function;
 ///
 /// `last` counts bases. The others count the hours, days, weeks, months and years (UTC) that have a
 /// base, and keep the newest of each. No rule asks what time it is now.
-public record Keep(int last, int hourly, int daily, int weekly, int monthly, int yearly) {
+///
+/// @param within how long every revision stays, as a [Window] measures it; zero for no such rule
+public record Keep(
+    Duration within, int last, int hourly, int daily, int weekly, int monthly, int yearly) {
+  /// To restic, `6m` is six months. Here it would be six minutes, and delete nearly everything.
+  public static final Duration SHORTEST_WINDOW = Duration.ofHours(1);
+
+  /// Says [#SHORTEST_WINDOW] in an error.
+  public static final String WINDOW_RULE = "at least 1h, such as 7d (m means minutes)";
+
   public Keep {
-    if ((last | hourly | daily | weekly | monthly | yearly) <= 0) {
-      throw new IllegalArgumentException("keep expected counts from 0, at least one above 0");
+    int counts = last | hourly | daily | weekly | monthly | yearly;
+    if (counts < 0 || within.isNegative() || (counts == 0 && within.isZero())) {
+      throw new IllegalArgumentException("keep expected rules from 0, at least one above 0");
     }
   }
 
-  /// {@return those that stay}
+  /// A policy of counts alone.
+  public Keep(int last, int hourly, int daily, int weekly, int monthly, int yearly) {
+    this(Duration.ZERO, last, hourly, daily, weekly, monthly, yearly);
+  }
+
+  /// {@return those that the counts keep}
   ///
   /// @param bases the oldest first
   Set<ObjectName> choose(List<ObjectName> bases) {

@@ -542,7 +542,9 @@ class CopierPropertyTest {
         random -> {
           begin();
           List<ModelMachine> machines = List.of(a, site.machine("b", a.cluster).save());
-          Keep keep = new Keep(random.nextInt(1, 4), 0, random.nextInt(3), random.nextInt(2), 0, 0);
+          Duration within = Duration.ofDays(random.nextInt(4));
+          Keep keep =
+              new Keep(within, random.nextInt(1, 4), 0, random.nextInt(3), random.nextInt(2), 0, 0);
           int hours = random.nextInt(4, 13);
           int rarity = random.nextInt(1, 8);
           for (int step = 0; step < 20; step++) {

@@ -71,7 +71,7 @@ final class CommandGuide {
       # Remove that pin
       fireweed pin s3://backups/etcd --remove before-upgrade
       # Preview a retention policy; add --confirm to apply it
-      fireweed expire s3://backups/etcd prod --keep-last 4 --keep-daily 7
+      fireweed expire s3://backups/etcd prod --keep-within 7d --keep-weekly 4
       # Make or update a protected copy
       fireweed copy s3://backups/etcd /srv/etcd-copy
       # End the alarm of the configured copy

@@ -391,6 +391,10 @@ class RepositoryPointsIT extends BackupScene {
     repo.run("expire", "", "--confirm").requireExit(2);
     repo.run("expire", "", "--history=", "--confirm").requireExit(2);
     repo.run("expire", "", "", "--keep-last=1", "--confirm").requireExit(2);
+    assertThat(repo.run("expire", "", "--keep-within=6m").requireExit(2).err())
+        .contains("m means minutes");
+    assertThat(repo.run("expire", "", "--keep-within=1h").requireExit(0).out())
+        .contains("would delete 0 objects");
     repo.run("expire", "", "pro", "--keep-last=1", "--confirm").requireExit(5);
     Files.delete(repo.root.resolve("prod/a/head"));
     assertThat(repo.verify().requireExit(3).err()).contains("no status file");

@@ -50,7 +50,16 @@ class MonthlyUseIT {
       assertThat(doctor(saver))
           .contains(
               "runs in a busy month: about 35,000 ", "listings in a busy month: about 43,000 ")
+          .contains("keep guarantees no span of time")
           .doesNotContain("grow by", "temporary increments in");
+
+      saver.settings = member + "keep: {within: 7d}";
+      long baseBytes = saver.current().sizeBytes(List.of(saver.head().base()));
+      assertThat(doctor(saver))
+          .contains("every moment of 7 days takes about " + Humanize.bytes(33 * baseBytes))
+          .doesNotContain("keep guarantees");
+      assertThat(saver.read("init", "").requireSuccess().err())
+          .contains("about 33 compressed full snapshots");
     }
   }
 

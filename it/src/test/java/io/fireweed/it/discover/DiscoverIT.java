@@ -59,12 +59,12 @@ class DiscoverIT {
     String preview = machine.run(first + " --dry-run").out();
     assertThat(files()).isEqualTo(before);
     assertThat(machine.run(first).err())
-        .contains("the identity opens", "verdict  ready")
+        .contains("the identity opens", "every moment of 7 days takes about", "verdict  ready")
         .doesNotContain("AGE-SECRET", "LINK-KEY");
     String written = configuration();
     assertThat(written)
         .startsWith(preview)
-        .contains("start: systemctl start etcd\n")
+        .contains("start: systemctl start etcd\n", "keep: {within: 7d")
         .doesNotContain("AGE-SECRET");
     assertThat(machine.run("stat -c %a " + CONFIGURATION).out()).isEqualTo("600\n");
     assertThat(machine.file("/run/fireweed-agent.enabled")).exists();

@@ -64,6 +64,7 @@ class ChartTemplatesIT {
     "encryption.recipients={age1short}, recipients",
     "settings.machine-id=a, machine-id",
     "settings.keep.dayly=7, dayly",
+    "settings.keep.within=7, within",
     "settings.backup.every=30, every",
     "settings.backup.tick=fast, tick",
     "settings.backup.spool=1, spool",
@@ -87,7 +88,7 @@ class ChartTemplatesIT {
   @Test
   void scalingAndSettingsRestartNoPodButAnotherRepositoryDoes() {
     assertThat(podChecksum("replicas=3"))
-        .isEqualTo(podChecksum("replicas=5,settings.keep.last=3"))
+        .isEqualTo(podChecksum("replicas=5,settings.keep.last=3,settings.keep.within=7d"))
         .isNotEqualTo(podChecksum("repository=s3://other/etcd"));
   }
 

@@ -16,6 +16,7 @@ import io.fireweed.it.cluster.Kind;
 import io.fireweed.it.node.site.Box;
 import io.fireweed.it.node.site.Site;
 import io.fireweed.restore.repository.MonthlyUse;
+import io.fireweed.settings.KeepSettings;
 import io.fireweed.settings.WritingKeys;
 import io.fireweed.setup.discover.ConfigurationDraft;
 import io.fireweed.store.ObjectStore;
@@ -63,7 +64,8 @@ class IdleCostIT {
       site.every = "30s, may-wait: " + ConfigurationDraft.KUBERNETES_HEARTBEATS;
       site.settings =
           server.environmentSetting()
-              + "keep: {last: 4, daily: 7, weekly: 4}\nfiles: [stop]\n"
+              + KeepSettings.USUAL
+              + "\nfiles: [stop]\n"
               + new WritingKeys(List.of(Keys.newPair().recipient()), Keys.newLinkKey()).yaml();
       boxes.forEach(Box::start);
       plane.idleOn(site.endpoints(boxes.getFirst()));

@@ -176,6 +176,10 @@ public record MonthlyUse(
         segmentBytes);
   }
 
+  long growthBytesIn(Duration time) {
+    return Math.round(growthBytes * (time.toSeconds() / (double) MONTH.toSeconds()));
+  }
+
   /// {@return a sentence with the price of all requests, and the prices that it assumes}
   public String describeCost() {
     return String.format(

@@ -2,7 +2,7 @@
 /// [RepositoryAudit] reads all that it holds.
 ///
 /// Callers: the command line, and `restore.point`. Invariant: nothing is printed.
-/// [MonthlyUse] estimates what it costs.
+/// [MonthlyUse] estimates what it costs, and [RetentionNotes] what its policy keeps.
 @NullMarked
 package io.fireweed.restore.repository;
 

@@ -5,6 +5,7 @@ import io.fireweed.format.text.Json;
 import io.fireweed.kubernetes.kubeadm.Component;
 import io.fireweed.kubernetes.kubeadm.KubeadmFolder;
 import io.fireweed.recovery.kubeadm.KubeadmSettings;
+import io.fireweed.settings.KeepSettings;
 import io.fireweed.settings.Settings;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -111,7 +112,7 @@ public record ConfigurationDraft(
           may-wait: [%s]
         """
             .formatted(String.join(", ", mayWait));
-    return (mayWait.isEmpty() ? "" : backup) + "keep: {last: 4, daily: 7, weekly: 4}\n";
+    return (mayWait.isEmpty() ? "" : backup) + KeepSettings.USUAL + "\n";
   }
 
   /// {@return the lines below `files`}

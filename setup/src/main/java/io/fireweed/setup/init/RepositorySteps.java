@@ -5,6 +5,7 @@ import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.object.Repository;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.restore.repository.MonthlyUse;
+import io.fireweed.restore.repository.RetentionNotes;
 import io.fireweed.settings.Settings;
 import io.fireweed.settings.WritingKeys;
 import io.fireweed.setup.kit.RecoveryKit;
@@ -90,6 +91,7 @@ record RepositorySteps(InitContext context) {
       boolean hasNoClusters =
           settings.filter(all -> all.configured().names().isEmpty()).isPresent();
       context.note((hasNoClusters ? "for each cluster, " : "") + use.describeCost());
+      settings.flatMap(all -> new RetentionNotes(all, use).findSize()).ifPresent(context::note);
     }
   }
 }

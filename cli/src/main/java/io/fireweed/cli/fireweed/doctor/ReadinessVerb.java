@@ -23,6 +23,7 @@ import io.fireweed.recovery.machine.Machine;
 import io.fireweed.recovery.saved.OtherRepository;
 import io.fireweed.restore.repository.MonthlyUse;
 import io.fireweed.restore.repository.OpenRepository;
+import io.fireweed.restore.repository.RetentionNotes;
 import io.fireweed.restore.repository.StoreProbe;
 import io.fireweed.settings.Settings;
 import io.fireweed.store.ObjectStore;
@@ -237,13 +238,7 @@ public final class ReadinessVerb {
   }
 
   private static List<String> estimates(MonthlyUse use, ObjectStore store, Settings settings) {
-    List<String> lines = new ArrayList<>();
-    if (settings.keep().isEmpty()) {
-      lines.add(
-          "nothing is deleted, so the backups grow by about "
-              + Humanize.bytes(use.growthBytes())
-              + " a month; to limit that, set keep: {last: 10, daily: 7}");
-    }
+    List<String> lines = new ArrayList<>(new RetentionNotes(settings, use).all());
     if (MonthlyUse.mayBeBilled(store)) {
       use.ticks()
           .ifPresent(

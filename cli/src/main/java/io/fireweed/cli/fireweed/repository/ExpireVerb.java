@@ -22,6 +22,7 @@ import io.fireweed.format.text.Humanize;
 import io.fireweed.format.text.Json;
 import io.fireweed.restore.repository.OpenRepository;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -32,6 +33,7 @@ import java.util.stream.Stream;
 
 /// `fireweed expire REPO [FOLDER...] --keep-… [--confirm]`.
 public final class ExpireVerb {
+  private static final String WITHIN = "keep-within";
   private static final List<String> RULES =
       List.of("last", "hourly", "daily", "weekly", "monthly", "yearly");
   private static final String DETAILS =
@@ -39,7 +41,8 @@ public final class ExpireVerb {
       Removes old full snapshots (bases), each with the incremental backups that follow it.
       A FOLDER is CLUSTER, CLUSTER/MACHINE or
       CLUSTER/MACHINE/HISTORY; without one, all of REPO. The rules count in each history by itself, as
-      restic's do. Its newest chain always stays, and so does what a file under plans/ names.
+      restic's do; --keep-within counts back from the cluster's newest backup.
+      A history's newest chain always stays, and so does what a file under plans/ names.
 
       What expires is marked, and deleted by a call at least a day later, so that restores under way
       finish. Without --confirm nothing is changed.
@@ -65,6 +68,7 @@ public final class ExpireVerb {
                             + " full snapshots"));
     Stream<Flag> others =
         Stream.of(
+            Flag.span(WITHIN, "0s", "keep every revision of this time, such as 7d"),
             Flag.strings("history", "", "remove the whole history of this `id`"),
             Flag.onOff(
                 "now",
@@ -72,7 +76,7 @@ public final class ExpireVerb {
             Flag.onOff("confirm", "mark and delete, instead of only showing what would expire"));
     return new Command(
         "expire",
-        "REPO [FOLDER...] --keep-last N",
+        "REPO [FOLDER...] --keep-within 7d",
         "Removes old backups",
         DETAILS,
         RepositoryFlags.flags(Stream.concat(rules, others).toArray(Flag[]::new)),
@@ -159,15 +163,20 @@ public final class ExpireVerb {
             .mapToInt(
                 count -> count < 0 ? Integer.MAX_VALUE : Math.clamp(count, 0, Integer.MAX_VALUE))
             .toArray();
-    boolean hasRule = IntStream.of(counts).anyMatch(count -> count > 0);
+    Duration within = call.duration(WITHIN);
+    if (call.isGiven(WITHIN) && within.compareTo(Keep.SHORTEST_WINDOW) < 0) {
+      throw new CommandFailure(ExitCode.USAGE, "--keep-within must be " + Keep.WINDOW_RULE);
+    }
+    boolean hasRule = within.isPositive() || IntStream.of(counts).anyMatch(count -> count > 0);
     if (hasRule != call.list("history").isEmpty()) {
       throw new CommandFailure(
           ExitCode.USAGE,
-          "give either a rule above 0 such as --keep-last 10, or --history ID"
+          "give either a rule above 0 such as --keep-within 7d, or --history ID"
               + (hasRule ? ", not both" : ""));
     }
     return hasRule
-        ? Optional.of(new Keep(counts[0], counts[1], counts[2], counts[3], counts[4], counts[5]))
+        ? Optional.of(
+            new Keep(within, counts[0], counts[1], counts[2], counts[3], counts[4], counts[5]))
         : Optional.empty();
   }
 
