@@ -18,6 +18,12 @@ public final class SiteClock implements InstantSource {
     return now.isBefore(notBefore) ? notBefore : now;
   }
 
+  /// Begins a story in the past, so that its days can pass. Starting a member by hand ends that.
+  public synchronized void goBack(Duration time) {
+    ahead = time.negated();
+    notBefore = Instant.EPOCH;
+  }
+
   /// Returns once that time has passed.
   public void pass(Instant time) {
     synchronized (this) {
