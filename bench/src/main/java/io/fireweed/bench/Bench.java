@@ -26,6 +26,7 @@ import java.util.Optional;
 /// | `agent harm` | `[name=number...]` | whether agents stall a cluster; see [AgentHarm] |
 /// | `recover` | `[rounds [installation] [row...]]` | a lost cluster returns; see [RecoverBench] |
 /// | `objects` | `[store] [name=number...]` | a million objects; see [ObjectsBench] |
+/// | `week` | `[installation]` | a week of backups beside a day; see [WeekBench] |
 /// | `fleet` | `[name=number...]` | many clusters; see [FleetBench] |
 /// | `undo`, `ui` | `[rounds [installation]]` | see [UndoBench] and [UiBench] |
 /// | `replay` | `DIRECTORY OUTPUT` | one [ReplayPhase], which `offline` runs in JVMs of their own |
@@ -146,6 +147,12 @@ public final class Bench {
         System.exit(0);
       }
     }
+    if (!words.isEmpty() && words.size() <= 2 && words.getFirst().equals("week")) {
+      machine();
+      Path ours = root.resolve(words.size() == 2 ? words.get(1) : ".");
+      new WeekBench(new Installation(ours, work.resolve("week"))).run();
+      System.exit(0);
+    }
     IO.print(
         """
         usage: ./dev bench offline [small|1.2g|8g] [rounds]  or  ./dev bench raft [forks]  or
@@ -153,6 +160,7 @@ public final class Bench {
                ./dev bench recover [rounds [installation] [backup|guide|lost|later|survive|standby...] [megabytes=2000] [members=1]]  or
                ./dev bench fleet [clusters=100] [megabytes=1000] [warm=40] [seconds=30]  or
                ./dev bench objects [file|s3] [objects=1000000] [seconds=60]  or
+               ./dev bench week [installation]  or
                ./dev bench backup [rounds [installation] [runs|harm|replay|tenfold|file|s3|base...]]  or
                ./dev bench agent [rounds [installation] [lag|cost|latency|idle|flat|visitor|standby...]]  or
                ./dev bench agent harm [megabytes=1000] [compaction=120] [seconds=600] [runs=3] [every=30]  or

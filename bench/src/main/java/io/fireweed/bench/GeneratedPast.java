@@ -1,16 +1,8 @@
 package io.fireweed.bench;
 
-import io.fireweed.archive.catalog.Catalog;
-import io.fireweed.archive.catalog.Folder;
-import io.fireweed.archive.object.Head;
-import io.fireweed.archive.object.Keys;
-import io.fireweed.archive.object.Label;
 import io.fireweed.archive.object.ObjectKind;
 import io.fireweed.archive.object.ObjectName;
-import io.fireweed.archive.object.OpenObject;
-import io.fireweed.archive.object.Repository;
-import io.fireweed.store.ObjectStore;
-import io.fireweed.store.open.Stores;
+import io.fireweed.archive.object.PackedObject;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,15 +13,15 @@ import java.time.format.DateTimeFormatter;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
+import java.util.function.IntFunction;
 
-/// Gives a history that has only its first base the past of an agent on a busy cluster.
+/// What an agent on a busy cluster has saved up to the first revision that a base holds.
 ///
-/// The objects of that past have the names of linked chains, but are hard links to a few files of
-/// zeros. So they are made in seconds, and a command that reads one reports damage.
+/// The objects have the names of linked chains, but are hard links to a few files of zeros. So they
+/// are made in seconds, and a command that reads one reports damage. Only the segments may be real.
 final class GeneratedPast {
   private static final Duration RUN = Duration.ofSeconds(30);
-  private static final int REVISIONS_A_RUN = 1_000;
+  private static final int REVISIONS_A_RUN = 10;
   private static final int RUNS_A_BASE = 720;
   private static final int RUNS_A_COMPACTION = 10;
 
@@ -39,56 +31,49 @@ final class GeneratedPast {
   private static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern("uuuuMMdd't'HHmmss.SSS'z'", Locale.ROOT).withZone(ZoneOffset.UTC);
 
-  private final Path directory;
   private final ObjectName base;
   private final int runCount;
-  private Path original;
+  private Path original = Path.of("");
   private int fileCount;
 
-  private GeneratedPast(Path directory, ObjectName base, int objectCount) {
-    this.directory = directory;
+  GeneratedPast(ObjectName base, Duration time) {
     this.base = base;
-    this.original = directory;
-    // Each compaction brings a proof and a checksum.
-    this.runCount = objectCount * RUNS_A_COMPACTION / (RUNS_A_COMPACTION + 2);
+    this.runCount = Math.toIntExact(time.dividedBy(RUN));
   }
 
-  /// Adds about so many objects to a repository, in equal parts to its histories.
-  static void addTo(Path root, int objectCount, Path scratch) throws IOException {
-    try (ObjectStore store = Stores.open(root.toString(), Map.of())) {
-      Repository repository = new Repository(store, Keys.NONE);
-      List<Folder> folders = Catalog.read(repository, "").folders();
-      for (Folder folder : folders) {
-        GeneratedPast past =
-            new GeneratedPast(
-                root.resolve(folder.path()),
-                folder.head().orElseThrow().base(),
-                objectCount / folders.size());
-        past.writeChains();
-        past.renumber(repository, folder, scratch);
-      }
-    }
+  /// {@return the time in which an agent stores so many objects}
+  static Duration timeOf(int objectCount) {
+    // Each compaction brings a proof and a checksum.
+    return RUN.multipliedBy(objectCount * RUNS_A_COMPACTION / (RUNS_A_COMPACTION + 2));
   }
 
   /// The last chain has twice the usual length, which is the most that a list ever has to show.
-  private void writeChains() throws IOException {
+  ///
+  /// @param segments the [GeneratedSegments], or none
+  void writeTo(Path directory, List<PackedObject> segments) throws IOException {
+    IntFunction<String> link = run -> link(run, segments);
     for (int run = 0; run <= runCount; run++) {
       int left = runCount - run;
-      long compacted = revision(run - run % RUNS_A_COMPACTION - RUNS_A_COMPACTION);
-      if (run > 0) {
-        write(ObjectKind.SEGMENT, revision(run - 1), run, link(run - 1) + "." + link(run));
+      long compacted = revision(Math.max(0, run - run % RUNS_A_COMPACTION - RUNS_A_COMPACTION));
+      if (run > 0 && segments.isEmpty()) {
+        String tag = link.apply(run - 1) + "." + link.apply(run);
+        write(directory, ObjectKind.SEGMENT, revision(run - 1), run, tag);
+      } else if (run > 0) {
+        PackedObject segment = segments.get(run - 1);
+        Files.createLink(directory.resolve(segment.name().text()), segment.file());
       }
       if (run == 0 || (left % RUNS_A_BASE == 0 && left > RUNS_A_BASE)) {
-        write(ObjectKind.BASE, compacted, run, link(run));
-        write(ObjectKind.WITNESS, compacted, run, link(run) + ".equal");
+        write(directory, ObjectKind.BASE, compacted, run, link.apply(run));
+        write(directory, ObjectKind.WITNESS, compacted, run, link.apply(run) + ".equal");
       } else if (run % RUNS_A_COMPACTION == 0 && left > 0) {
-        write(ObjectKind.PROOF, compacted, run, link(run) + ".0.equal");
-        write(ObjectKind.CHECKSUM, compacted, run, link(run));
+        write(directory, ObjectKind.PROOF, compacted, run, link.apply(run) + ".0.equal");
+        write(directory, ObjectKind.CHECKSUM, compacted, run, link.apply(run));
       }
     }
   }
 
-  private void write(ObjectKind kind, long from, int run, String tag) throws IOException {
+  private void write(Path directory, ObjectKind kind, long from, int run, String tag)
+      throws IOException {
     Path file =
         directory.resolve(
             ObjectName.prefix(kind, from, revision(run))
@@ -105,37 +90,24 @@ final class GeneratedPast {
     }
   }
 
-  /// Moves the record to the start of the past, and the real base to its end.
-  private void renumber(Repository repository, Folder folder, Path scratch) throws IOException {
-    Head head = folder.head().orElseThrow();
-    try (OpenObject old = repository.open(folder.path(), base)) {
-      Label label = old.label().with("serial", runCount + 2);
-      head = head.after(repository.put(folder.path(), label, old, scratch).name(), label);
-    }
-    repository.store().put(folder.headPath(), head.label(head.written(), "").encode(Keys.NONE));
-    repository.put(
-        folder.path(),
-        folder
-            .record()
-            .orElseThrow()
-            .label()
-            .with("from", revision(0))
-            .with("to", revision(0))
-            .with("time", time(0)));
-    for (ObjectName name : List.of(base, folder.all(ObjectKind.HISTORY).getFirst())) {
-      repository.store().delete(folder.path() + name);
-    }
+  int runCount() {
+    return runCount;
   }
 
-  private long revision(int run) {
-    return base.to() - (long) (runCount - run) * REVISIONS_A_RUN;
+  long revision(int run) {
+    return base.from() - (long) (runCount - run) * REVISIONS_A_RUN;
   }
 
-  private Instant time(int run) {
+  Instant time(int run) {
     return base.timeOrEpoch().minus(RUN.multipliedBy(runCount - run));
   }
 
-  private String link(int run) {
-    return run == runCount ? base.end().link() : HexFormat.of().toHexDigits(run);
+  private String link(int run, List<PackedObject> segments) {
+    if (segments.isEmpty()) {
+      return HexFormat.of().toHexDigits(run);
+    }
+    return run == 0
+        ? segments.getFirst().name().start().link()
+        : segments.get(run - 1).name().end().link();
   }
 }

@@ -2,19 +2,15 @@ package io.fireweed.bench;
 
 import io.fireweed.fixtures.ClusterPlan;
 import io.fireweed.fixtures.LoggedProcess;
-import io.fireweed.testkit.GeneratedHistory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Collectors;
 
 /// What a million objects in a repository cost, beside 10,000; `docs/internals/benchmarks.md` has
 /// the figures.
@@ -28,22 +24,11 @@ final class ObjectsBench {
   static final List<String> STORES = List.of("file", "s3");
 
   private static final int FEW_OBJECTS = 10_000;
-  private static final int KEY_COUNT = 1_000;
   private static final int AGENT_WARMING_SECONDS = 15;
-
-  /// Two more machines save the one member, so that the repository has three histories.
-  private static final String BACK_UP =
-      """
-      for m in m2 m3; do sed "/^member/d; s/m1/$m/" m1.yaml >$m.yaml; done
-      for m in m2 m3 m1; do "$FIREWEED" backup -c $m.yaml; done
-      """;
 
   private final Installation installation;
   private final Arguments arguments;
-  private final List<String> columns = new ArrayList<>();
-
-  /// By row, and then by column.
-  private final Map<String, Map<String, String>> cells = new LinkedHashMap<>();
+  private final ColumnTable table = new ColumnTable();
 
   ObjectsBench(Installation installation, Arguments arguments) {
     this.installation = installation;
@@ -54,30 +39,20 @@ final class ObjectsBench {
   void run() throws IOException {
     for (String store : arguments.parts()) {
       for (int objectCount : List.of(FEW_OBJECTS, arguments.number("objects"))) {
-        columns.add("%s, %,d".formatted(store, objectCount));
+        table.beginColumn("%s, %,d".formatted(store, objectCount));
         measure(store, objectCount);
       }
     }
     installation.remove("");
-    IO.println("| | " + String.join(" | ", columns) + " |\n|---|" + "---:|".repeat(columns.size()));
-    cells.forEach(
-        (title, row) ->
-            IO.println(
-                columns.stream()
-                    .map(column -> row.getOrDefault(column, ""))
-                    .collect(Collectors.joining(" | ", "| " + title + " | ", " |"))));
+    table.print();
   }
 
   private void measure(String store, int objectCount) throws IOException {
     installation.remove("");
     Files.createDirectories(installation.folder());
     Machines machines = new Machines(installation, ClusterPlan.of(1));
-    machines.configure("file:store", "");
     try {
-      machines.start(new GeneratedHistory(KEY_COUNT), KEY_COUNT, "10000000000");
-      machines.shell(BACK_UP + "rm -r state");
-      GeneratedPast.addTo(machines.file("store"), objectCount, installation.folder());
-      machines.shell("first_write\n" + BACK_UP + "\"$FIREWEED\" save file:store -c m1.yaml");
+      AgedRepository.withNames(machines, objectCount);
       if (store.equals("file")) {
         measure(machines, Optional.empty());
       } else {
@@ -93,24 +68,25 @@ final class ObjectsBench {
 
   private void measure(Machines machines, Optional<SortedBucket> bucket) throws IOException {
     // The writes that follow show that this restore was only a trial.
-    note(
+    table.note(
         "`restore @latest`",
         machines.time(
             "\"$FIREWEED\" restore @latest -c m1.yaml --members $MEMBERS --output-dir restored"));
     measureAgent(machines, bucket);
     long before = requestCount(bucket);
-    note("`status`", machines.time("\"$FIREWEED\" status -c m1.yaml"));
-    bucket.ifPresent(one -> note("`status`, requests", Long.toString(one.requestCount() - before)));
+    table.note("`status`", machines.time("\"$FIREWEED\" status -c m1.yaml"));
+    bucket.ifPresent(
+        one -> table.note("`status`, requests", Long.toString(one.requestCount() - before)));
     machines.shell(Machines.STOP + "; rm -r cluster/m1 state");
-    note("the page's overview", timeOverview());
-    note(
+    table.note("the page's overview", timeOverview());
+    table.note(
         "`node guard` on a wiped machine",
         machines.time(
             "\"$FIREWEED\" node guard -c m1.yaml && code=0 || code=$?; echo $code >code"));
-    note(
+    table.note(
         "its exit code; 0 if the store was too slow",
         Files.readString(machines.file("code")).strip());
-    note("`node recover`", machines.recover(Machines.NODE_RECOVER));
+    table.note("`node recover`", machines.recover(Machines.NODE_RECOVER));
   }
 
   /// The agent runs and lists ten times as often as usual, and its member gets a put every second.
@@ -129,9 +105,10 @@ final class ObjectsBench {
         megabytes.add(agent.residentMegabytes());
       }
       Collections.sort(megabytes);
-      note("agent: median memory, MB", "%.0f".formatted(megabytes.get(megabytes.size() / 2)));
-      note("agent: CPU, s", "%.1f".formatted(agent.cpu().minus(cpu).toMillis() / 1e3));
-      bucket.ifPresent(one -> note("agent: requests", Long.toString(one.requestCount() - before)));
+      table.note("agent: median memory, MB", "%.0f".formatted(megabytes.get(megabytes.size() / 2)));
+      table.note("agent: CPU, s", "%.1f".formatted(agent.cpu().minus(cpu).toMillis() / 1e3));
+      bucket.ifPresent(
+          one -> table.note("agent: requests", Long.toString(one.requestCount() - before)));
     }
   }
 
@@ -163,14 +140,5 @@ final class ObjectsBench {
 
   private static long requestCount(Optional<SortedBucket> bucket) {
     return bucket.map(SortedBucket::requestCount).orElse(0L);
-  }
-
-  private void note(String title, Machines.Cost cost) {
-    note(title + ", s (CPU)", "%.1f (%.1f)".formatted(cost.seconds(), cost.cpuSeconds()));
-  }
-
-  private void note(String title, String cell) {
-    System.err.println(columns.getLast() + ": " + title + ": " + cell);
-    cells.computeIfAbsent(title, _ -> new HashMap<>()).put(columns.getLast(), cell);
   }
 }

@@ -6,6 +6,7 @@
 /// make; [ReplayPhase] times the middle of a salvage apart.
 ///
 /// [RecoverBench] recovers [Machines] from [RecoverInputs], and fills a [RecoverTable].
+/// [ObjectsBench] and [WeekBench] measure an [AgedRepository], and fill a [ColumnTable].
 @NullMarked
 package io.fireweed.bench;
 
