@@ -1,45 +1,82 @@
 package io.fireweed.it.cluster;
 
 import static io.fireweed.it.cluster.Kind.GO_3_5;
+import static io.fireweed.it.cluster.Kind.GO_3_6;
+import static io.fireweed.it.cluster.Kind.GO_3_7;
 import static io.fireweed.it.cluster.Kind.OURS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.Slow;
+import io.fireweed.it.conformance.ProxyProcess;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
-/// A cluster that began at 3.7 goes down release by release, until Go's 3.5 takes its directories.
+/// A cluster that began at 3.7 goes down to an older release, and comes back.
 @Slow
 class DowngradeIT {
   @TempDir Path temporary;
 
+  @ParameterizedTest
+  @EnumSource(names = {"OURS", "GO_3_7"})
+  void aDowngradeEndsWithTheLastMemberAndAReturnRaisesTheVersion(Kind kind) {
+    GO_3_6.programs();
+    try (Cluster cluster = Cluster.found(temporary, List.of(kind, kind, kind))) {
+      Member last = cluster.members().getLast();
+      cluster.fill("k", 20);
+      lower(cluster, "3.6");
+      replace(cluster, cluster.members().subList(0, 2), GO_3_6);
+      cluster.makeLeader(last);
+      assertThat(ProxyProcess.curl(last.place().peerUrl() + "/version").out())
+          .contains("\"etcdserver\":\"3.7.");
+      assertThat(last.status().getDowngradeInfo().getEnabled()).isTrue();
+      replace(cluster, List.of(last), GO_3_6);
+      await(last, () -> !last.status().getDowngradeInfo().getEnabled());
+      replace(cluster, cluster.members(), kind);
+      cluster.members().forEach(member -> awaitStorage(member, "3.7.0"));
+      cluster.agree();
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"OURS", "GO_3_7"})
+  void aCancelledDowngradeIsTakenBackByAnyLeader(Kind kind) {
+    try (Cluster cluster = Cluster.found(temporary, List.of(kind))) {
+      Member member = cluster.members().getFirst();
+      cluster.insist("downgrade", "validate", "3.6");
+      assertThat(member.status().getDowngradeInfo().getEnabled()).isFalse();
+      assertThat(cluster.etcdctl("downgrade", "validate", "3.5").err())
+          .contains("invalid downgrade target");
+      lower(cluster, "3.6");
+      replace(cluster, List.of(member), kind);
+      assertThat(member.status().getDowngradeInfo().getEnabled()).isTrue();
+      cluster.etcdctl("downgrade", "cancel").requireSuccess();
+      assertThat(member.status().getDowngradeInfo().getEnabled()).isFalse();
+      awaitStorage(member, "3.7.0");
+    }
+  }
+
+  /// Upstream's members would have to be replaced by 3.6 between the two steps.
   @Test
-  void theOlderReleaseStartsWhereMembersSaidThatTheyAreReady() {
+  void membersOfOursGoDownTwoReleasesWithoutTheOneBetween() {
     GO_3_5.programs();
     try (Cluster cluster = Cluster.found(temporary, List.of(OURS, OURS, OURS))) {
       cluster.fill("k", 50);
-      for (String target : List.of("3.6", "3.5")) {
-        String ready = "The server is ready to downgrade\",\"target-version\":\"" + target;
-        cluster.insist("downgrade", "validate", target);
-        cluster.etcdctl("downgrade", "enable", target).requireSuccess();
-        for (Member member : cluster.members()) {
-          Eventually.within(
-              Member.PATIENCE, member::lastWords, () -> member.running().logText().contains(ready));
-        }
-      }
+      lower(cluster, "3.6");
+      lower(cluster, "3.5");
       assertThat(cluster.etcdctl("downgrade", "enable", "3.4").err())
           .contains("invalid downgrade target");
-      // Etcd 3.5 does not join while a downgrade is under way.
-      Member first = cluster.members().getFirst();
-      Eventually.within(
-          Member.PATIENCE, first::lastWords, () -> !first.status().getDowngradeInfo().getEnabled());
       List<Member> ours = List.copyOf(cluster.members());
-      cluster.join(GO_3_5);
       long revision = cluster.agree();
-      for (Member member : ours) {
+      replace(cluster, ours.subList(0, 1), GO_3_5);
+      // Etcd 3.5 does not join while a downgrade is under way; its first member holds the version.
+      cluster.insist("downgrade", "cancel");
+      cluster.join(GO_3_5);
+      for (Member member : ours.subList(1, 3)) {
         member.kill();
         member.become(GO_3_5);
         member.restart();
@@ -49,46 +86,39 @@ class DowngradeIT {
   }
 
   @Test
-  void aCancelledDowngradeIsTakenBack() {
-    try (Cluster cluster = Cluster.found(temporary, List.of(OURS), "--downgrade-check-time=1h")) {
-      Member member = cluster.members().getFirst();
-      cluster.insist("downgrade", "validate", "3.6");
-      assertThat(member.status().getDowngradeInfo().getEnabled()).isFalse();
-      assertThat(cluster.etcdctl("downgrade", "validate", "3.5").err())
-          .contains("invalid downgrade target");
-
-      cluster.etcdctl("downgrade", "enable", "3.6").requireSuccess();
-      awaitStorage(member, "3.6.0");
-      assertThat(cluster.etcdctl("downgrade", "validate", "3.5").err()).contains("in progress");
-
-      cluster.etcdctl("downgrade", "cancel").requireSuccess();
-      assertThat(member.status().getDowngradeInfo().getEnabled()).isFalse();
-      awaitStorage(member, "3.7.0");
+  void aSecondStepIsRefusedBesideAnUpstreamMemberThatHasNotMadeTheFirst() {
+    try (Cluster cluster = Cluster.found(temporary, List.of(OURS, GO_3_7))) {
+      lower(cluster, "3.6");
+      String ours = "--endpoints=" + cluster.members().getFirst().place().clientUrl();
+      assertThat(OURS.programs().etcdctl(List.of(ours, "downgrade", "enable", "3.5")).err())
+          .contains("in progress");
     }
   }
 
-  @Test
-  void theFlagRaisesTheVersionAgainAfterADowngrade() {
-    try (Cluster cluster = Cluster.found(temporary, List.of(OURS, OURS, OURS))) {
-      Member first = cluster.members().getFirst();
-      cluster.insist("downgrade", "validate", "3.6");
-      cluster.etcdctl("downgrade", "enable", "3.6").requireSuccess();
-      awaitStorage(first, "3.6.0");
-      Eventually.within(
-          Member.PATIENCE, first::lastWords, () -> !first.status().getDowngradeInfo().getEnabled());
-      for (Member member : cluster.members()) {
-        member.kill();
-        member.start(cluster.present(), "existing", "--fireweed-cluster-version=3.7");
-        member.awaitReady();
-      }
-      cluster.members().forEach(member -> awaitStorage(member, "3.7.0"));
+  private static void lower(Cluster cluster, String target) {
+    String ready = "The server is ready to downgrade\",\"target-version\":\"" + target;
+    cluster.insist("downgrade", "validate", target);
+    cluster.etcdctl("downgrade", "enable", target).requireSuccess();
+    for (Member member : cluster.members()) {
+      await(member, () -> member.running().logText().contains(ready));
+      awaitStorage(member, target + ".0");
     }
+  }
+
+  private static void replace(Cluster cluster, List<Member> members, Kind kind) {
+    for (Member member : members) {
+      member.stop();
+      member.become(kind);
+      member.restart();
+    }
+    cluster.awaitReady();
   }
 
   private static void awaitStorage(Member member, String version) {
-    Eventually.within(
-        Member.PATIENCE,
-        member::lastWords,
-        () -> member.status().getStorageVersion().equals(version));
+    await(member, () -> member.status().getStorageVersion().equals(version));
+  }
+
+  private static void await(Member member, Eventually.Condition condition) {
+    Eventually.within(Member.PATIENCE, member::lastWords, condition);
   }
 }

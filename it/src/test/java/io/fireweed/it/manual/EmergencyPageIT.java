@@ -178,9 +178,8 @@ class EmergencyPageIT {
       operator.await(
           "the downgrade to " + version,
           () ->
-              logs.stream().allMatch(log -> log.get().contains("The server is ready to downgrade"))
-                  && logs.stream()
-                      .anyMatch(log -> log.get().contains("the cluster has been downgraded")));
+              logs.stream()
+                  .allMatch(log -> log.get().contains("The server is ready to downgrade")));
     }
   }
 

@@ -202,6 +202,7 @@ final class ClientSide {
                 rights,
                 state,
                 config.backend().shownQuotaBytes(),
+                dialogue::releases,
                 workers,
                 pauses
                     ? () -> standard.pausedFor("defrag is active", state::defragment)

@@ -31,6 +31,7 @@ import io.fireweed.server.state.Upkeep;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
@@ -82,12 +83,7 @@ final class Dialogue {
             threads);
     Optional<EtcdVersion> wanted = config.bootstrap().version().map(EtcdRelease::version);
     this.versions =
-        new VersionMonitor(
-            member,
-            survey(requestTimeout),
-            founded(config, member),
-            wanted,
-            config.integrity().downgradeCheckTime());
+        new VersionMonitor(member, survey(requestTimeout), founded(config, member), wanted);
     ReadableLog log =
         new ReadableLog(
             running.log(), running.state(), survey(requestTimeout), () -> awaitsJoiners(running));
@@ -163,6 +159,11 @@ final class Dialogue {
       }
       Waiting.sleep(retry.nextPause());
     }
+  }
+
+  /// {@return which releases the other members are, once they have answered}
+  CompletableFuture<VersionSurvey.Outcome> releases() {
+    return CompletableFuture.supplyAsync(survey(requestTimeout)::take, threads);
   }
 
   private VersionSurvey survey(Duration limit) {

@@ -178,7 +178,7 @@ public final class ClusterRoutes {
   private Versions versions() {
     String storage = release.storage();
     return new Versions(
-        release.forPeers().toString(),
+        Release.SERVER.toString(),
         release.cluster().map(Object::toString).orElse("not_decided"),
         storage.isEmpty() ? "unknown" : storage);
   }

@@ -14,14 +14,14 @@ import java.util.Optional;
 /// | has none | some are silent | 3.0, as from etcd's leaders: no release is above it |
 /// | is being downgraded, to 3.5 or newer | | the target |
 /// | has one | all answer, some are etcd's own | raised to the lowest release among those |
-/// | has one | all answer, all are ours | raised to what the operator wants, if anything |
+/// | has one | all answer, all are ours | raised to what is wanted, if anything |
 /// | has one | some are silent | stays |
 ///
 /// Without members of etcd's own nobody needs a newer version, and an older etcd could not take the
 /// cluster back.
 ///
 /// @param founded what a new cluster of ours begins with
-/// @param wanted up to which version an operator wants a cluster of ours raised
+/// @param wanted up to which version a cluster of ours is raised
 record ClusterVersionRule(EtcdVersion founded, Optional<EtcdVersion> wanted) {
   private static final EtcdVersion FIRST = new EtcdVersion(3, 0, 0);
 

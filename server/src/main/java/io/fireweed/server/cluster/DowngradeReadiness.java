@@ -41,7 +41,8 @@ public final class DowngradeReadiness implements StateListener {
     this.upkeep = upkeep;
     this.release = new Release(member);
     this.known = release.cluster();
-    this.owed = new AtomicReference<>(known.filter(release.forPeers()::equals));
+    this.owed =
+        new AtomicReference<>(known.equals(release.downgradeTarget()) ? known : Optional.empty());
   }
 
   @Override
@@ -62,6 +63,11 @@ public final class DowngradeReadiness implements StateListener {
       owed.set(version.compareTo(known.get()) < 0 ? Optional.of(version) : Optional.empty());
     }
     known = Optional.of(version);
+  }
+
+  /// {@return whether the snapshot has yet to be taken}
+  boolean isOwed() {
+    return owed.get().isPresent();
   }
 
   /// A step that somebody else takes. It blocks until the snapshot is written.

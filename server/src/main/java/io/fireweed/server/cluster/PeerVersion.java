@@ -12,9 +12,6 @@ import java.util.Optional;
 /// Members of ours answer with the header [#OURS] as well, which etcd's own members pass over. They
 /// can do what any release from 3.4 on does, so their version sets no limit to a cluster.
 ///
-/// Members of ours report 3.7.1, and during a downgrade the release that it goes to, so that no
-/// leader of etcd's waits for them.
-///
 /// Source: etcd api/version, 3.4.23 to 3.7.1.
 ///
 /// @param server the release it says to be

@@ -11,7 +11,7 @@ import java.util.Optional;
 
 /// Which etcd a member speaks as, and which release its cluster is on.
 public final class Release {
-  /// What clients are told as the server's version.
+  /// What clients and other members are told as the server's version.
   public static final EtcdVersion SERVER = new EtcdVersion(3, 7, 1);
 
   /// The first version that is too new.
@@ -26,18 +26,6 @@ public final class Release {
   /// {@return the cluster's version, once it is decided}
   public Optional<EtcdVersion> cluster() {
     return member.state().look(tables -> tables.members().clusterVersion());
-  }
-
-  /// {@return what other members are told as the server's version}
-  ///
-  /// While the cluster is being downgraded this member already is the older release: it can do what
-  /// that does, and no leader would see the end of the downgrade otherwise.
-  public EtcdVersion forPeers() {
-    return downgrade()
-        .flatMap(row -> EtcdVersion.find(row.targetVersion()))
-        .filter(target -> target.compareTo(SERVER) < 0)
-        .filter(ClusterVersionRule::canBeLoweredTo)
-        .orElse(SERVER);
   }
 
   /// {@return the release whose rows the db may hold, as text; empty while nothing is decided, and
@@ -65,6 +53,11 @@ public final class Release {
           Advice.of("start it with the release that wrote it, and lower the version: ")
               .run("etcdctl downgrade enable"));
     }
+  }
+
+  /// {@return the version that a downgrade which is under way goes to}
+  public Optional<EtcdVersion> downgradeTarget() {
+    return downgrade().map(DowngradeRow::targetVersion).flatMap(EtcdVersion::find);
   }
 
   /// {@return the downgrade that is under way, if one is}

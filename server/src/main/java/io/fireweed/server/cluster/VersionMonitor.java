@@ -1,13 +1,10 @@
 package io.fireweed.server.cluster;
 
 import io.fireweed.api.rpc.InternalRaftRequest;
-import io.fireweed.api.rpc.membership.DowngradeInfoSetRequest;
-import io.fireweed.format.schema.DowngradeRow;
 import io.fireweed.format.schema.EtcdVersion;
 import io.fireweed.server.member.Member;
 import io.fireweed.server.state.RefusedCall;
 import io.fireweed.storage.auth.AuthStore.Caller;
-import java.time.Duration;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
@@ -15,7 +12,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// The leader's care for the cluster's version: sets the first one, raises it when all members are
-/// newer, lowers it for a downgrade, and ends that when every member has become the older release.
+/// newer, and lowers it for a downgrade. A downgrade is over when every member is the older
+/// release, so it is never a leader of ours that ends it.
 ///
 /// A step that somebody else takes, every [VersionTimer#PERIOD] and when this member begins to
 /// lead. It blocks until the others have answered and the change is applied.
@@ -26,12 +24,7 @@ public final class VersionMonitor {
   private final Release release;
   private final VersionSurvey survey;
   private final EtcdVersion founded;
-  private final WantedVersion wanted;
-
-  /// Every how many turns the end of a downgrade is looked for; 0 for never.
-  private final long checkTurns;
-
-  private long turnsSinceCheck;
+  private final Optional<EtcdVersion> wanted;
 
   /// Whether a new cluster was given one more turn to start: members seldom start all at once, and
   /// until they have, nobody knows its version.
@@ -39,26 +32,18 @@ public final class VersionMonitor {
 
   /// @param founded what a new cluster of ours begins with
   /// @param wanted up to which version the operator wants a cluster of ours raised
-  /// @param downgradeCheck between two looks for the end of a downgrade; zero for none
   public VersionMonitor(
-      Member member,
-      VersionSurvey survey,
-      EtcdVersion founded,
-      Optional<EtcdVersion> wanted,
-      Duration downgradeCheck) {
+      Member member, VersionSurvey survey, EtcdVersion founded, Optional<EtcdVersion> wanted) {
     this.member = member;
     this.release = new Release(member);
     this.survey = survey;
     this.founded = founded;
-    this.wanted = new WantedVersion(wanted);
-    this.checkTurns =
-        downgradeCheck.isZero() ? 0 : Math.max(1, downgradeCheck.dividedBy(VersionTimer.PERIOD));
+    this.wanted = wanted;
   }
 
   /// Does what there is to do, if this member leads.
   public synchronized void look() {
-    wanted.see(release.cluster(), target());
-    long term = member.cluster().term();
+
     if (!leads()) {
       return;
     }
@@ -74,36 +59,18 @@ public final class VersionMonitor {
       hasWaited = true;
       return;
     }
-    Optional<EtcdVersion> target = target();
-    Optional<EtcdVersion> next =
-        new ClusterVersionRule(founded, wanted.find(term)).next(cluster, target, others);
-    if (next.isPresent()) {
-      target.ifPresent(lower -> wanted.lowering(lower, term));
-      set(cluster, next.get(), EntryForm.of(others, cluster));
-    } else if (target.isPresent()
-        && target.equals(cluster)
-        && isCheckDue()
-        && isReached(target.get(), others)) {
-      wanted.finished();
-      LOG.atInfo()
-          .addKeyValue("cluster-version", target.get())
-          .log("the cluster has been downgraded");
-      propose(
-          InternalRaftRequest.newBuilder()
-              .setDowngradeInfoSet(DowngradeInfoSetRequest.newBuilder().setEnabled(false)));
-    }
+    new ClusterVersionRule(founded, wanted.or(this::afterDowngrade))
+        .next(cluster, release.downgradeTarget(), others)
+        .ifPresent(next -> set(cluster, next, EntryForm.of(others, cluster)));
   }
 
-  private Optional<EtcdVersion> target() {
-    return release.downgrade().map(DowngradeRow::targetVersion).flatMap(EtcdVersion::find);
-  }
-
-  private boolean isCheckDue() {
-    if (checkTurns == 0) {
-      return false;
-    }
-    turnsSinceCheck = (turnsSinceCheck + 1) % checkTurns;
-    return turnsSinceCheck == 0;
+  /// {@return our own release, if the cluster was ever being downgraded} Whoever cancels a
+  /// downgrade or returns from one expects that, and knows the way down.
+  private Optional<EtcdVersion> afterDowngrade() {
+    return member
+        .state()
+        .look(tables -> tables.members().downgrade())
+        .map(_ -> new EtcdVersion(Release.SERVER.major(), Release.SERVER.minor(), 0));
   }
 
   private static void tellNewer(EtcdVersion version) {
@@ -115,14 +82,6 @@ public final class VersionMonitor {
 
   private boolean leads() {
     return member.cluster().leader() == member.id();
-  }
-
-  /// Members of ours are every release, so they are the target as soon as it is set.
-  private static boolean isReached(EtcdVersion target, VersionSurvey.Outcome others) {
-    return others.isComplete()
-        && others.ofGo().stream()
-            .allMatch(
-                version -> version.major() == target.major() && version.minor() == target.minor());
   }
 
   private void set(Optional<EtcdVersion> from, EtcdVersion to, EntryForm form) {

@@ -1,6 +1,8 @@
 package io.fireweed.server.cluster;
 
 import io.fireweed.server.member.StateListener;
+import io.fireweed.storage.apply.Answered;
+import io.fireweed.storage.apply.ApplyResult;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.Executors;
@@ -51,10 +53,22 @@ public final class VersionTimer implements StateListener, AutoCloseable {
   /// A new leader does not wait for the next turn: clients of a new cluster wait for its version.
   @Override
   public void leads() {
+    lookSoon();
+  }
+
+  /// Nor does a lowered version: tools replace a member as soon as it reports that version.
+  @Override
+  public void applied(Answered answered) {
+    if (answered.result() instanceof ApplyResult.ClusterVersionSet && downgrade.isOwed()) {
+      lookSoon();
+    }
+  }
+
+  private void lookSoon() {
     try {
       thread.execute(this::look);
     } catch (RejectedExecutionException ended) {
-      LOG.atDebug().log("leads, but ends");
+      LOG.atDebug().log("the member ends before it looks at the versions");
     }
   }
 

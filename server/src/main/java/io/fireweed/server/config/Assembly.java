@@ -56,9 +56,7 @@ final class Assembly {
             Duration.ofSeconds(settings.count("auth-token-ttl"))),
         compaction(),
         new IntegrityChecks(
-            settings.span("corrupt-check-time"),
-            settings.span("compact-hash-check-time"),
-            settings.span("downgrade-check-time")),
+            settings.span("corrupt-check-time"), settings.span("compact-hash-check-time")),
         telemetry(),
         logging,
         gates());

@@ -64,7 +64,11 @@ final class OperationFlags {
               DURATION,
               "10m0s",
               "Between notes to quiet watchers."),
-          Flag.of("downgrade-check-time", DURATION, "5s", "Between looks at a downgrade."),
+          Flag.of(
+              "downgrade-check-time",
+              DURATION,
+              "5s",
+              "Taken and ignored: the older release ends a downgrade."),
           Flag.of(
               "bootstrap-defrag-threshold-megabytes",
               UINT,

@@ -27,6 +27,7 @@ import io.fireweed.format.schema.MemberRow;
 import io.fireweed.server.auth.Need;
 import io.fireweed.server.auth.Rights;
 import io.fireweed.server.cluster.Release;
+import io.fireweed.server.cluster.VersionSurvey;
 import io.fireweed.server.member.ClusterView;
 import io.fireweed.server.member.Member;
 import io.fireweed.server.state.Permit;
@@ -49,6 +50,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -74,12 +76,14 @@ public final class MaintenanceService implements BindableService {
   }
 
   /// @param quotaBytes largest size of the db, less than 0 if there is none
+  /// @param others asks the other members which releases they are
   /// @param workers for what takes long
   public MaintenanceService(
       Member member,
       Rights rights,
       Upkeep upkeep,
       long quotaBytes,
+      Supplier<CompletableFuture<VersionSurvey.Outcome>> others,
       Executor workers,
       Defragmenter defragmenter) {
     this.defragmenter = defragmenter;
@@ -90,7 +94,7 @@ public final class MaintenanceService implements BindableService {
     this.quotaBytes = quotaBytes;
     this.workers = workers;
     this.headers = new Headers(member);
-    this.downgrades = new Downgrades(member, release, headers);
+    this.downgrades = new Downgrades(member, release, headers, others);
   }
 
   @Override
