@@ -18,6 +18,8 @@ import static io.fireweed.it.conformance.Accounts.login;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Test;
+import java.nio.file.Files;
 import com.google.protobuf.ByteString;
 import io.fireweed.api.rpc.ClusterGrpc;
 import io.fireweed.api.rpc.CompactionRequest;
@@ -102,7 +104,42 @@ class RightsBehindIT {
         aPasswordIsChanged();
         theRootRoleIsGranted();
         aClientHangsUpWhileItsLockIsWritten();
-        authIsDisabled();
+ aTokenComesFromAnotherCluster();
+ authIsDisabled();
+      }
+    }
+    softly.assertAll();
+  }
+
+  /// Upstream's member neither waits for a signed token, nor lets a lock outlast its revision.
+  @Test
+  void aSignedTokenIsGoodAtAFollowerThatIsBehindAndForAsLongAsALockWaits() throws IOException {
+    Path secret = Files.writeString(temporary.resolve("secret"), "s".repeat(64));
+    List<Kind> kinds = List.of(Kind.OURS, Kind.OURS, Kind.OURS);
+    String signed = "--auth-token=jwt,sign-method=HS256,priv-key=" + secret;
+    try (TappedCluster started =
+        new TappedCluster(temporary, "http", kinds, "--bcrypt-cost=4", "--election-timeout=5000", signed)) {
+      tapped = started;
+      Member first = tapped.startAll().awaitLeader();
+      behind = tapped.cluster().members().stream().filter(m -> m != first).findFirst().orElseThrow();
+      try (Client atLeader = first.connect();
+          Client atFollower = behind.connect()) {
+        leader = atLeader;
+        behind.catchUp();
+        tapped.holdBack(behind);
+        guard(leader);
+        Client user = atFollower.with("token", token("root")).patientFor(Member.PATIENCE);
+        expect("auth is enabled", Map.of("Put", () -> user.put("a", "1")), ANSWERED);
+        user.grant(LEASE, 3600);
+        user.grant(LEASE + 1, 3600);
+        user.call(LockGrpc.getLockMethod(), lock("k").toBuilder().setLease(LEASE + 1).build());
+        CompletableFuture<String> waiter =
+            CompletableFuture.supplyAsync(
+                () -> outcome(() -> user.call(LockGrpc.getLockMethod(), lock("k"))), Thread::startVirtualThread);
+        Eventually.within(Member.PATIENCE, () -> "a queue of two", () -> user.range(Ask.prefix("k/")).getCount() == 2);
+        addRole("unrelated").by(user);
+        leader.as("root", "root").revoke(LEASE + 1);
+        assertThat(waiter.join()).isEqualTo(ANSWERED);
       }
     }
     softly.assertAll();
@@ -219,6 +256,14 @@ class RightsBehindIT {
                 () -> "the key of a lock is written and taken away",
                 () -> root.revision() == before + 2));
     softly.assertThat(root.range(Ask.prefix("k/left")).getCount()).isZero();
+  }
+
+  /// Upstream's member waits for the entry that the token names, which never comes.
+  private void aTokenComesFromAnotherCluster() {
+    if (isOurs()) {
+      holdBack();
+      expect("a token is of another cluster", reads("letters.999999"), INVALID_AUTH_TOKEN.text());
+    }
   }
 
   private void authIsDisabled() {

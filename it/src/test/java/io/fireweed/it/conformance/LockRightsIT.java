@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import java.util.concurrent.Future;
 import com.google.protobuf.ByteString;
 import io.fireweed.api.error.EtcdError;
 import io.fireweed.api.rpc.auth.Permission;
@@ -107,6 +108,23 @@ class LockRightsIT extends GuardedServer {
     root.revoke(lease(1));
     assertThatThrownBy(waiter::join).hasMessageContaining(EtcdError.INVALID_AUTH_TOKEN.text());
     awaitQueue(0);
+  }
+
+  @Test
+  void aCallThatIsGivenUpLeavesTheKeyOfItsRepetition() {
+    assumeTrue(isOurs, "upstream's member deletes the key that both calls share");
+    lock(key("n"), 1).by(root);
+    Call<LockRequest, LockResponse> call = lock(key("n"), 2);
+    Future<LockResponse> first = LockGrpc.newFutureStub(user().channel()).lock(call.request());
+    awaitQueue(2);
+    long written = root.revision();
+    CompletableFuture<LockResponse> second = begun(call);
+    Eventually.within(PATIENCE, () -> "the key is written again", () -> root.revision() > written);
+    long applied = root.status().getRaftAppliedIndex();
+    first.cancel(true);
+    Eventually.within(PATIENCE, () -> "the first call has left", () -> root.status().getRaftAppliedIndex() > applied);
+    root.revoke(lease(1));
+    assertThat(second.join().getKey()).isEqualTo(place(key("n"), 2));
   }
 
   private CompletableFuture<LockResponse> waitBehindRoot() {
