@@ -18,8 +18,6 @@ import static io.fireweed.it.conformance.Accounts.login;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.junit.jupiter.api.Test;
-import java.nio.file.Files;
 import com.google.protobuf.ByteString;
 import io.fireweed.api.rpc.ClusterGrpc;
 import io.fireweed.api.rpc.CompactionRequest;
@@ -39,6 +37,7 @@ import io.fireweed.it.served.Refusal;
 import io.fireweed.it.served.WatchStream;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -47,6 +46,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.assertj.core.api.SoftAssertions;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -104,8 +104,8 @@ class RightsBehindIT {
         aPasswordIsChanged();
         theRootRoleIsGranted();
         aClientHangsUpWhileItsLockIsWritten();
- aTokenComesFromAnotherCluster();
- authIsDisabled();
+        aTokenComesFromAnotherCluster();
+        authIsDisabled();
       }
     }
     softly.assertAll();
@@ -118,10 +118,12 @@ class RightsBehindIT {
     List<Kind> kinds = List.of(Kind.OURS, Kind.OURS, Kind.OURS);
     String signed = "--auth-token=jwt,sign-method=HS256,priv-key=" + secret;
     try (TappedCluster started =
-        new TappedCluster(temporary, "http", kinds, "--bcrypt-cost=4", "--election-timeout=5000", signed)) {
+        new TappedCluster(
+            temporary, "http", kinds, "--bcrypt-cost=4", "--election-timeout=5000", signed)) {
       tapped = started;
       Member first = tapped.startAll().awaitLeader();
-      behind = tapped.cluster().members().stream().filter(m -> m != first).findFirst().orElseThrow();
+      behind =
+          tapped.cluster().members().stream().filter(m -> m != first).findFirst().orElseThrow();
       try (Client atLeader = first.connect();
           Client atFollower = behind.connect()) {
         leader = atLeader;
@@ -135,8 +137,12 @@ class RightsBehindIT {
         user.call(LockGrpc.getLockMethod(), lock("k").toBuilder().setLease(LEASE + 1).build());
         CompletableFuture<String> waiter =
             CompletableFuture.supplyAsync(
-                () -> outcome(() -> user.call(LockGrpc.getLockMethod(), lock("k"))), Thread::startVirtualThread);
-        Eventually.within(Member.PATIENCE, () -> "a queue of two", () -> user.range(Ask.prefix("k/")).getCount() == 2);
+                () -> outcome(() -> user.call(LockGrpc.getLockMethod(), lock("k"))),
+                Thread::startVirtualThread);
+        Eventually.within(
+            Member.PATIENCE,
+            () -> "a queue of two",
+            () -> user.range(Ask.prefix("k/")).getCount() == 2);
         addRole("unrelated").by(user);
         leader.as("root", "root").revoke(LEASE + 1);
         assertThat(waiter.join()).isEqualTo(ANSWERED);

@@ -99,6 +99,11 @@ final class TappedCluster implements AutoCloseable {
     tap(member).hold(request -> !request.startsWith("GET /raft/stream/"));
   }
 
+  /// The member hears the others, and `listener` hears it only after [#release].
+  void muffle(Member member, Member listener) {
+    tap(member).hold(streamsTo(listener));
+  }
+
   void release() {
     taps.values().forEach(tap -> tap.hold(PeerTap.NONE));
   }

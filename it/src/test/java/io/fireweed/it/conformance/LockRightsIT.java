@@ -8,7 +8,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import java.util.concurrent.Future;
 import com.google.protobuf.ByteString;
 import io.fireweed.api.error.EtcdError;
 import io.fireweed.api.rpc.auth.Permission;
@@ -28,6 +27,7 @@ import io.fireweed.it.served.Subject;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -122,7 +122,10 @@ class LockRightsIT extends GuardedServer {
     Eventually.within(PATIENCE, () -> "the key is written again", () -> root.revision() > written);
     long applied = root.status().getRaftAppliedIndex();
     first.cancel(true);
-    Eventually.within(PATIENCE, () -> "the first call has left", () -> root.status().getRaftAppliedIndex() > applied);
+    Eventually.within(
+        PATIENCE,
+        () -> "the first call has left",
+        () -> root.status().getRaftAppliedIndex() > applied);
     root.revoke(lease(1));
     assertThat(second.join().getKey()).isEqualTo(place(key("n"), 2));
   }

@@ -213,7 +213,7 @@ final class ClientSide {
             .bindService());
     Passwords passwords = parts.opened(new Passwords(config.auth().bcryptCost()));
     services.add(new AuthService(member, rights, tokens, passwords).bindService());
-    PatientCalls patient = new PatientCalls(member, rights, hub, new Random());
+    PatientCalls patient = parts.opened(new PatientCalls(member, rights, hub, new Random()));
     services.add(new LockService(patient).bindService());
     services.add(new ElectionService(patient).bindService());
     services.addAll(standard.all());

@@ -5,12 +5,15 @@ import io.fireweed.api.rpc.RangeRequest;
 import io.fireweed.api.rpc.RequestOp;
 import io.fireweed.api.rpc.TxnRequest;
 import io.fireweed.api.rpc.mvcc.KeyValue;
+import io.fireweed.format.fault.UnavailableException;
 import io.fireweed.server.state.NoRoomException;
 import io.fireweed.storage.apply.Answered;
 import io.fireweed.storage.apply.ApplyResult;
 import io.fireweed.storage.apply.KvAnswer;
 import io.fireweed.storage.mvcc.RangeRows;
 import io.grpc.Context;
+import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -18,16 +21,19 @@ import java.util.concurrent.TimeUnit;
 /// A key that waits until it is the oldest under its name.
 ///
 /// A call that fails for any reason takes its key away, because nobody else would get a turn while
-/// the lease lives. A key that was the oldest before the call came stays: its owner holds the lock.
+/// the lease lives. A key that was the oldest before the call came stays, because its owner holds
+/// the lock, unless the call before it has failed at this member too.
 ///
 /// A client may repeat a failed call at once, at any member, and find the key still there. So every
 /// call writes the key, and takes it away only if no later call has written it.
 final class Candidate {
   /// How long a failure waits for its key to go before the client is told.
-  private static final long LEAVING_SECONDS = 2;
+  static final Duration LEAVING = Duration.ofSeconds(2);
+
+  private static final CompletableFuture<Boolean> NO = CompletableFuture.completedFuture(false);
 
   /// Where the reads of the key and of the oldest key stand in the branch for a key that exists.
-  private static final int OWN = 1;
+  private static final int OWN = 0;
 
   private static final int OLDEST = 2;
 
@@ -36,17 +42,27 @@ final class Candidate {
   private final ByteString key;
   private final long lease;
 
-  /// Completed when the key is written, which may be after the call has failed.
-  private final CompletableFuture<Answered> written = new CompletableFuture<>();
+  private final Map<Long, CompletableFuture<Boolean>> givenUp;
+  private final CompletableFuture<Boolean> hasFailed = new CompletableFuture<>();
+
+  /// Completed when nothing that the call has written so far is still to be taken away.
+  private volatile CompletableFuture<Void> gone = CompletableFuture.completedFuture(null);
 
   /// What makes the reply once it is the key's turn.
   interface Turn<R> {
     /// @param createRevision of the key
     /// @param revision of the store when the key was found to be the oldest
-    R reply(long createRevision, long revision) throws InterruptedException;
+    R reply(long createRevision, long revision);
   }
 
-  Candidate(LocalClient client, ByteString name, long lease) {
+  /// @param givenUp shared by a member's calls. For the revision at which each has written its key:
+  ///     whether that call takes the key away, so that nobody holds the lock by it
+  Candidate(
+      LocalClient client,
+      ByteString name,
+      long lease,
+      Map<Long, CompletableFuture<Boolean>> givenUp) {
+    this.givenUp = givenUp;
     this.client = client;
     this.name = name;
     this.key = under("/" + Long.toString(lease, 16));
@@ -66,10 +82,13 @@ final class Candidate {
           LocalClient.succeeded(entered)
               ? entered.revision()
               : find(entered, OWN).orElseThrow(NoRoomException::afterwards).getCreateRevision();
-      R reply = turn.reply(created, client.awaitOldest(under("/"), created, entered.revision()));
+      long revision = client.awaitOldest(under("/"), created, entered.revision());
+      claim(created, entered.revision());
+      R reply = turn.reply(created, revision);
       if (Context.current().isCancelled()) {
         throw new InterruptedException("the client has gone");
       }
+      hasFailed.complete(false);
       return reply;
     } catch (InterruptedException | RuntimeException | Error failure) {
       leave();
@@ -89,30 +108,53 @@ final class Candidate {
             .setLimit(1);
     return LocalClient.ifCreated(key, 0)
         .addSuccess(put)
-        .addFailure(put)
         .addFailure(RequestOp.newBuilder().setRequestRange(RangeRequest.newBuilder().setKey(key)))
+        .addFailure(put)
         .addFailure(RequestOp.newBuilder().setRequestRange(oldest));
   }
 
-  private void note(Answered answered) {
-    if (answered.result() instanceof ApplyResult.TxnApplied) {
-      written.complete(answered);
+  /// A failed call that wrote the key after this one may be about to take it away. Writing the key
+  /// once more keeps it from that.
+  private void claim(long created, long written) throws InterruptedException {
+    Optional<KeyValue> now = client.get(key).first();
+    boolean isOwn =
+        now.isPresent()
+            && now.get().getCreateRevision() == created
+            && (now.get().getModRevision() == written
+                || LocalClient.succeeded(
+                    client.putIfCreated(key, created, now.get().getValue(), lease)));
+    if (!isOwn) {
+      throw new UnavailableException("mutex: session is expired");
     }
   }
 
-  private void leave() {
-    CompletableFuture<Void> gone =
-        written.thenCompose(
-            entered ->
-                mayHaveBeenHeld(entered)
-                    ? CompletableFuture.completedFuture(null)
-                    : client.withdraw(key, entered.revision()));
-    if (written.isDone()) {
-      boolean _ =
-          gone.handle((_, _) -> true)
-              .completeOnTimeout(false, LEAVING_SECONDS, TimeUnit.SECONDS)
-              .join();
+  /// Called in the order of the log when the key is written, which may be after the call has
+  /// failed.
+  private void note(Answered entered) {
+    if (!(entered.result() instanceof ApplyResult.TxnApplied)) {
+      return;
     }
+    CompletableFuture<Boolean> wasFree =
+        mayHaveBeenHeld(entered)
+            ? find(entered, OWN).map(KeyValue::getModRevision).map(givenUp::get).orElse(NO)
+            : CompletableFuture.completedFuture(true);
+    CompletableFuture<Boolean> isGivenUp = hasFailed.thenCompose(failed -> failed ? wasFree : NO);
+    long revision = entered.revision();
+    givenUp.put(revision, isGivenUp);
+    gone =
+        isGivenUp
+            .thenCompose(
+                goes ->
+                    goes ? client.withdraw(key, revision) : CompletableFuture.completedFuture(null))
+            .whenComplete((_, _) -> givenUp.remove(revision));
+  }
+
+  private void leave() {
+    hasFailed.complete(true);
+    boolean _ =
+        gone.handle((_, _) -> true)
+            .completeOnTimeout(false, LEAVING.toMillis(), TimeUnit.MILLISECONDS)
+            .join();
   }
 
   private boolean mayHaveBeenHeld(Answered entered) {

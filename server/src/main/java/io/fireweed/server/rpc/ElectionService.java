@@ -44,7 +44,7 @@ public final class ElectionService extends ElectionGrpc.ElectionImplBase {
         call,
         client -> {
           long lease = client.leaseOr(request.getLease());
-          Candidate candidate = new Candidate(client, request.getName(), lease);
+          Candidate candidate = calls.candidate(client, request.getName(), lease);
           LeaderKey.Builder leader =
               LeaderKey.newBuilder()
                   .setName(request.getName())

@@ -6,7 +6,6 @@ import io.fireweed.api.rpc.lock.LockRequest;
 import io.fireweed.api.rpc.lock.LockResponse;
 import io.fireweed.api.rpc.lock.UnlockRequest;
 import io.fireweed.api.rpc.lock.UnlockResponse;
-import io.fireweed.format.fault.UnavailableException;
 import io.fireweed.storage.apply.Answered;
 import io.grpc.stub.StreamObserver;
 
@@ -31,19 +30,16 @@ public final class LockService extends LockGrpc.LockImplBase {
   private void lock(LocalClient client, LockRequest request, StreamObserver<LockResponse> call)
       throws InterruptedException {
     Candidate candidate =
-        new Candidate(client, request.getName(), client.leaseOr(request.getLease()));
+        calls.candidate(client, request.getName(), client.leaseOr(request.getLease()));
     Ending.with(
         call,
         candidate.await(
-            ByteString.EMPTY, (_, revision) -> held(client, candidate.key(), revision)));
-  }
-
-  private LockResponse held(LocalClient client, ByteString key, long revision)
-      throws InterruptedException {
-    if (client.get(key).rows().isEmpty()) {
-      throw new UnavailableException("mutex: session is expired");
-    }
-    return LockResponse.newBuilder().setHeader(headers.at(revision)).setKey(key).build();
+            ByteString.EMPTY,
+            (_, revision) ->
+                LockResponse.newBuilder()
+                    .setHeader(headers.at(revision))
+                    .setKey(candidate.key())
+                    .build()));
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.fireweed.server.rpc;
 
+import com.google.protobuf.ByteString;
 import io.fireweed.server.auth.Rights;
 import io.fireweed.server.member.LiveMember;
 import io.fireweed.server.member.Member;
@@ -8,15 +9,22 @@ import io.grpc.Context;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.random.RandomGenerator;
 
 /// Handles calls that may wait for long, each on a virtual thread, which is interrupted when the
 /// client goes.
-public final class PatientCalls {
+public final class PatientCalls implements AutoCloseable {
   private final LiveMember member;
   private final Rights rights;
   private final WatchHub hub;
   private final RandomGenerator chance;
+  private final Set<Thread> running = ConcurrentHashMap.newKeySet();
+  private final Map<Long, CompletableFuture<Boolean>> givenUp = new ConcurrentHashMap<>();
 
   /// What a call does. It answers itself; what it throws ends the call.
   interface Work {
@@ -37,6 +45,24 @@ public final class PatientCalls {
     return member;
   }
 
+  Candidate candidate(LocalClient client, ByteString name, long lease) {
+    return new Candidate(client, name, lease, givenUp);
+  }
+
+  /// Ends the calls, and gives them a moment to take their keys away.
+  @Override
+  public void close() {
+    running.forEach(Thread::interrupt);
+    long end = System.nanoTime() + Candidate.LEAVING.toNanos();
+    try {
+      for (Thread thread : running) {
+        boolean _ = thread.join(Duration.ofNanos(end - System.nanoTime()));
+      }
+    } catch (InterruptedException hurried) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
   void handle(StreamObserver<?> call, Work work) {
     Ending.guarded(call, () -> withoutCode(() -> begin(call, work)));
   }
@@ -52,7 +78,8 @@ public final class PatientCalls {
     thread.start();
   }
 
-  private static void run(StreamObserver<?> call, LocalClient client, Work work) {
+  private void run(StreamObserver<?> call, LocalClient client, Work work) {
+    running.add(Thread.currentThread());
     Ending.guarded(
         call,
         () -> {
@@ -60,6 +87,8 @@ public final class PatientCalls {
             withoutCode(() -> work.run(client));
           } catch (InterruptedException clientIsGone) {
             Thread.currentThread().interrupt();
+          } finally {
+            running.remove(Thread.currentThread());
           }
         });
   }
