@@ -7,10 +7,12 @@ import static io.fireweed.it.cluster.Kind.OURS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.fixtures.Eventually;
+import io.fireweed.fixtures.ProgramRun;
 import io.fireweed.fixtures.Slow;
 import io.fireweed.it.conformance.ProxyProcess;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -74,7 +76,7 @@ class DowngradeIT {
       long revision = cluster.agree();
       replace(cluster, ours.subList(0, 1), GO_3_5);
       // Etcd 3.5 does not join while a downgrade is under way; its first member holds the version.
-      cluster.insist("downgrade", "cancel");
+      await(ours.getLast(), () -> downgradeAt(ours.getLast(), "cancel").exitCode() == 0);
       cluster.join(GO_3_5);
       for (Member member : ours.subList(1, 3)) {
         member.kill();
@@ -89,8 +91,7 @@ class DowngradeIT {
   void aSecondStepIsRefusedBesideAnUpstreamMemberThatHasNotMadeTheFirst() {
     try (Cluster cluster = Cluster.found(temporary, List.of(OURS, GO_3_7))) {
       lower(cluster, "3.6");
-      String ours = "--endpoints=" + cluster.members().getFirst().place().clientUrl();
-      assertThat(OURS.programs().etcdctl(List.of(ours, "downgrade", "enable", "3.5")).err())
+      assertThat(downgradeAt(cluster.members().getFirst(), "enable", "3.5").err())
           .contains("in progress");
     }
   }
@@ -101,8 +102,15 @@ class DowngradeIT {
     cluster.etcdctl("downgrade", "enable", target).requireSuccess();
     for (Member member : cluster.members()) {
       await(member, () -> member.running().logText().contains(ready));
-      awaitStorage(member, target + ".0");
+      // A db of 3.5 records no storage version.
+      awaitStorage(member, target.equals("3.5") ? "" : target + ".0");
     }
+  }
+
+  /// Runs `etcdctl downgrade`, which the etcdctl of 3.5 lacks.
+  private static ProgramRun downgradeAt(Member member, String... words) {
+    Stream<String> first = Stream.of("--endpoints=" + member.place().clientUrl(), "downgrade");
+    return OURS.programs().etcdctl(Stream.concat(first, Stream.of(words)).toList());
   }
 
   private static void replace(Cluster cluster, List<Member> members, Kind kind) {

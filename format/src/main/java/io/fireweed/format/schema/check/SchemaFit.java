@@ -122,15 +122,17 @@ public final class SchemaFit {
         edit);
   }
 
+  private Optional<EtcdVersion> findNewerClusterVersion() {
+    return row(EtcdBucket.CLUSTER, ClusterKey.CLUSTER_VERSION.bytes())
+        .map(row -> EtcdVersion.decode(row, "cluster version", where("cluster")))
+        .filter(this::isAbove);
+  }
+
   private void checkClusterVersion() {
-    Optional<MemorySegment> row = row(EtcdBucket.CLUSTER, ClusterKey.CLUSTER_VERSION.bytes());
-    if (row.isEmpty()) {
-      return;
-    }
-    EtcdVersion version = EtcdVersion.decode(row.get(), "cluster version", where("cluster"));
-    if (!isAbove(version)) {
-      return;
-    }
+    findNewerClusterVersion().ifPresent(this::lowerClusterVersion);
+  }
+
+  private void lowerClusterVersion(EtcdVersion version) {
     boolean reads = target.isAtLeast(EtcdRelease.V3_6);
     add(
         reads ? Weight.BLOCKS_START : Weight.STALE,
@@ -165,14 +167,22 @@ public final class SchemaFit {
       return;
     }
     DowngradeRow downgrade = DowngradeRow.decode(row.get(), where("cluster"));
-    boolean isEnabled = downgrade.state() == DowngradeRow.State.ENABLED;
-    if (isEnabled || target.equals(EtcdRelease.V3_4)) {
-      add(
-          Weight.STALE,
-          "cluster/downgrade to " + downgrade.targetVersion(),
-          isEnabled ? "; the new cluster would go on with it" : "; etcd 3.4 does not know it",
-          new Edit.Delete(EtcdBucket.CLUSTER, key));
+    String trouble;
+    if (downgrade.state() == DowngradeRow.State.ENABLED) {
+      trouble = "; the new cluster would go on with it";
+    } else if (target.equals(EtcdRelease.V3_4)) {
+      trouble = "; etcd 3.4 does not know it";
+    } else if (findNewerClusterVersion().isPresent()) {
+      trouble = "; Fireweed's members would raise the cluster version again";
+    } else {
+      return;
     }
+    add(
+        Weight.STALE,
+        "cluster/downgrade"
+            + (downgrade.targetVersion().isEmpty() ? "" : " to " + downgrade.targetVersion()),
+        trouble,
+        new Edit.Delete(EtcdBucket.CLUSTER, key));
   }
 
   private void checkAlarms(Collection<MemberId> members) {

@@ -84,6 +84,21 @@ class SchemaFitTest {
     }
   }
 
+  @Test
+  void anEndedDowngradeIsDroppedOnlyWithALoweredVersion() {
+    SampleDb sample =
+        SampleDb.ofOneMember()
+            .put(EtcdBucket.CLUSTER, "clusterVersion", "3.6.0")
+            .put(EtcdBucket.CLUSTER, "downgrade", "{\"target-version\":\"\",\"enabled\":false}");
+    try (DbFile db = sample.open();
+        ReadTx tx = db.read()) {
+      assertThat(SchemaFit.find(tx, EtcdRelease.V3_6, List.of(OLD))).isEmpty();
+      assertThat(SchemaFit.find(tx, EtcdRelease.V3_5, List.of(OLD)))
+          .extracting(SchemaFit.Misfit::edit)
+          .contains(delete(EtcdBucket.CLUSTER, "downgrade"));
+    }
+  }
+
   private static SchemaFit.Edit put(EtcdBucket bucket, String key, String value) {
     return new SchemaFit.Edit.Put(bucket, Bytes.ofUtf8(key), Bytes.ofUtf8(value));
   }
