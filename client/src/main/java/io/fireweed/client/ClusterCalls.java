@@ -239,8 +239,7 @@ final class ClusterCalls {
         return renewingToken(endpoint, body);
       } catch (StatusRuntimeException e) {
         if (!CallFaults.isOvertaken(e)
-            || (hasSignedToken() && options.login().isEmpty())
-            || attempt == MAX_OVERTAKEN
+            || !mayRepeatOvertaken(attempt)
             || (attempt > 1 && !pause(deadline, OVERTAKEN_PAUSE_MILLIS))) {
           throw e;
         }
@@ -249,6 +248,11 @@ final class ClusterCalls {
         }
       }
     }
+  }
+
+  /// {@return whether a call that was overtaken so many times may succeed the next time}
+  boolean mayRepeatOvertaken(int count) {
+    return count < MAX_OVERTAKEN && (!hasSignedToken() || options.login().isPresent());
   }
 
   /// A JWT, which has three parts, names its auth revision. For a simple token or a certificate the

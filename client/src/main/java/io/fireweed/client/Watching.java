@@ -58,6 +58,9 @@ public final class Watching implements AutoCloseable {
   private Endpoint endpoint;
   private int added;
 
+  /// How many creations in a row a change of users has overtaken. Belongs to the thread that waits.
+  private int overtakenCount;
+
   private Watching(ClusterCalls calls) {
     this.calls = calls;
     this.endpoint = calls.standingEndpoint();
@@ -112,7 +115,11 @@ public final class Watching implements AutoCloseable {
       try {
         Optional<WatchResponse> response =
             current.next(Duration.ofNanos(Math.min(leftNanos, SILENCE.toNanos())));
-        if (response.isPresent()) {
+        if (response.filter(Watching::isOvertaken).isPresent()
+            && calls.mayRepeatOvertaken(++overtakenCount)) {
+          reopen();
+        } else if (response.isPresent()) {
+          overtakenCount = 0;
           learners.clear();
           take(response.get());
         } else if (calls.isAstray(endpoint)) {
@@ -132,6 +139,11 @@ public final class Watching implements AutoCloseable {
     synchronized (this) {
       stream.close();
     }
+  }
+
+  private static boolean isOvertaken(WatchResponse response) {
+    return response.getCreated()
+        && response.getCancelReason().contains(EtcdError.AUTH_OLD_REVISION.text());
   }
 
   private synchronized void take(WatchResponse response) {

@@ -12,6 +12,10 @@ import io.fireweed.api.rpc.PutRequest;
 import io.fireweed.api.rpc.PutResponse;
 import io.fireweed.api.rpc.RangeRequest;
 import io.fireweed.api.rpc.RangeStreamResponse;
+import io.fireweed.api.rpc.WatchCreateRequest;
+import io.fireweed.api.rpc.WatchGrpc;
+import io.fireweed.api.rpc.WatchRequest;
+import io.fireweed.api.rpc.WatchResponse;
 import io.fireweed.fixtures.Slow;
 import io.grpc.Server;
 import io.grpc.netty.NettyServerBuilder;
@@ -48,6 +52,7 @@ class OldRevisionTest {
         NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
             .addService(new Keys())
             .addService(new Logins())
+            .addService(new Watches())
             .build()
             .start();
     options =
@@ -113,6 +118,27 @@ class OldRevisionTest {
     assertThat(pieces).hasSize(1);
   }
 
+  @Test
+  void aWatchIsCreatedAgainWithANewToken() throws InterruptedException {
+    token = "header.claims.signature";
+    assertThat(firstNews(options.withLogin(LOGIN)).getCanceled()).isFalse();
+    assertThat(logins).hasValue(4);
+  }
+
+  @Test
+  void aWatchWhoseTokenCannotBeRenewedIsEnded() throws InterruptedException {
+    assertThat(firstNews(options.withToken("header.claims.signature")).getCancelReason())
+        .contains(error.text());
+  }
+
+  private static WatchResponse firstNews(ClientOptions options) throws InterruptedException {
+    try (EtcdClient client = EtcdClient.open(options);
+        Watching watching = client.watch()) {
+      watching.add(WatchCreateRequest.getDefaultInstance());
+      return ((WatchNews.Told) watching.next(PATIENCE).orElseThrow()).response();
+    }
+  }
+
   private static void put(ClientOptions options) {
     try (EtcdClient client = EtcdClient.open(options)) {
       var _ = client.ask(Rpc.PUT, PUT);
@@ -134,6 +160,33 @@ class OldRevisionTest {
     public void rangeStream(RangeRequest request, StreamObserver<RangeStreamResponse> call) {
       call.onNext(RangeStreamResponse.getDefaultInstance());
       call.onError(error.status().asRuntimeException());
+    }
+  }
+
+  private final class Watches extends WatchGrpc.WatchImplBase {
+    private final AtomicInteger creations = new AtomicInteger();
+
+    @Override
+    public StreamObserver<WatchRequest> watch(StreamObserver<WatchResponse> call) {
+      return new StreamObserver<>() {
+        @Override
+        public void onNext(WatchRequest request) {
+          WatchResponse.Builder created = WatchResponse.newBuilder().setCreated(true);
+          if (creations.incrementAndGet() <= refusals) {
+            String reason = "rpc error: code = InvalidArgument desc = " + error.text();
+            call.onNext(created.setCanceled(true).setCancelReason(reason).build());
+          } else {
+            call.onNext(created.build());
+            call.onNext(WatchResponse.getDefaultInstance());
+          }
+        }
+
+        @Override
+        public void onError(Throwable gone) {}
+
+        @Override
+        public void onCompleted() {}
+      };
     }
   }
 
