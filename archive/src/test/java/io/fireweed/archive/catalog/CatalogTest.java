@@ -1,10 +1,13 @@
 package io.fireweed.archive.catalog;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.object.Repository;
+import io.fireweed.archive.point.choose.PointRequest;
+import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.store.ObjectStore;
 import io.fireweed.store.open.Stores;
 import java.io.IOException;
@@ -29,6 +32,21 @@ class CatalogTest {
               List.of(own, other, unassigned));
 
       assertThat(all.ofCluster(Optional.of("prod")).damage()).containsExactly(own, unassigned);
+    }
+  }
+
+  @Test
+  void aPinIsNotFoundWhereNoFolderCanBeRead(@TempDir Path root) throws IOException {
+    PointRequest request =
+        new PointRequest(
+            new Moment.Pinned("before"),
+            Optional.empty(),
+            PointRequest.Shape.AS_IT_WAS,
+            PointRequest.Dissent.REFUSED);
+    try (ObjectStore store = Stores.openDisposable(root)) {
+      Catalog none = new Catalog(new Repository(store, Keys.NONE), List.of(), List.of());
+
+      assertThatThrownBy(() -> request.withPin(none)).isInstanceOf(NotFoundException.class);
     }
   }
 

@@ -7,7 +7,9 @@ import com.fasterxml.jackson.core.StreamReadConstraints;
 import io.fireweed.format.wire.Bytes;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.InputStreamReader;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /// Moves forward through JSON of any length and depth, without a copy of it. What is malformed, or
@@ -28,7 +30,9 @@ public final class JsonCursor implements AutoCloseable {
   private final JsonParser parser;
 
   public JsonCursor(Bytes json) throws IOException {
-    parser = FACTORY.createParser(stream(json.buffer()));
+    // Given bytes, the library would guess their encoding. Go writes only UTF-8.
+    parser =
+        FACTORY.createParser(new InputStreamReader(stream(json.buffer()), StandardCharsets.UTF_8));
   }
 
   /// Moves to the outermost value.

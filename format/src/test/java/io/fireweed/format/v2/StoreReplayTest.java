@@ -18,6 +18,8 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// What a real server cannot easily be brought to write.
 class StoreReplayTest {
@@ -111,6 +113,13 @@ class StoreReplayTest {
       Bytes cut = json.slice(0, length);
       assertThatThrownBy(() -> StoreReader.read(cut, "cut")).isInstanceOf(CorruptException.class);
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"\0{\0\0", "\0\0{\0", "\0\0\0{"})
+  void aBeginningThatLooksLikeAnotherEncodingIsRefused(String text) {
+    assertThatThrownBy(() -> StoreReader.read(Bytes.ofUtf8(text), "other"))
+        .isInstanceOf(CorruptException.class);
   }
 
   private static ProtoWriter put(String path) {

@@ -48,7 +48,8 @@ public record PointRequest(
     Optional<Pin> found =
         pin.isEmpty() && moment instanceof Moment.Pinned(String name)
             ? Optional.of(
-                new Pins(catalog.repository()).require(catalog.clusters().getFirst(), name))
+                new Pins(catalog.repository())
+                    .require(catalog.requireAny().clusters().getFirst(), name))
             : pin;
     return new PointRequest(
         moment,
