@@ -29,6 +29,11 @@ record FuzzRun(String type, Path folder, String classPath, int maxFindings) {
   /// For the start of a JVM and its first pass over a corpus, on a busy machine.
   private static final Duration PATIENCE = Duration.ofMinutes(10);
 
+  /// Jazzer reads every class on its path before it begins, within the target's heap.
+  private static final Pattern UNUSED_LIBRARY =
+      Pattern.compile(
+          ".*/(bytebuddy|archunit|awssdk|azure|commons-math3|vertx|etcd|projectreactor|assertj)/.*\\.jar");
+
   private static final Pattern FINDING =
       Pattern.compile("(?m)^(== Java Exception: |==\\d+== ?ERROR: ).*(\n\tat .*){0,8}");
 
@@ -42,7 +47,11 @@ record FuzzRun(String type, Path folder, String classPath, int maxFindings) {
   }
 
   static FuzzRun of(String type, Path folder) {
-    return new FuzzRun(type, folder, System.getProperty("java.class.path"), 20);
+    String classPath =
+        Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
+            .filter(UNUSED_LIBRARY.asMatchPredicate().negate())
+            .collect(Collectors.joining(File.pathSeparator));
+    return new FuzzRun(type, folder, classPath, 20);
   }
 
   /// {@return a run that prefers the classes below `classes`, and ends at its first finding}
@@ -87,6 +96,7 @@ record FuzzRun(String type, Path folder, String classPath, int maxFindings) {
         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
         "-Xmx256m",
         "-XX:+UseSerialGC",
+        "-XX:+UseTransparentHugePages",
         "-XX:-OmitStackTraceInFastThrow",
         "-XX:+EnableDynamicAgentLoading",
         "-Djdk.attach.allowAttachSelf=true",

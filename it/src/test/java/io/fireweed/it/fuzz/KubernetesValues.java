@@ -4,6 +4,7 @@ import io.fireweed.fixtures.FuzzTarget;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.kubernetes.meta.Encryption;
 import io.fireweed.kubernetes.meta.Metadata;
+import io.fireweed.kubernetes.meta.Ownership;
 import io.fireweed.kubernetes.value.FieldChanges;
 import io.fireweed.kubernetes.value.JsonText;
 import io.fireweed.kubernetes.value.Node;
@@ -47,6 +48,7 @@ abstract class KubernetesValues implements FuzzTarget {
 
   private static void readMetadata(Bytes value) {
     Metadata.find(value);
+    Ownership.findRestored(Ownership.without(value), value);
     Encryption.find(value);
     Encryption.findKmsKeyId(value);
   }

@@ -19,12 +19,18 @@ import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.it.fuzz.ChangedRepository.Recordings;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
+import java.util.TreeMap;
 
 /// One compressed object of a repository, with its label and its body: rows, a hash or saved files.
 public final class ObjectsFuzzTarget implements FuzzTarget {
   private final Recordings recordings;
+
+  /// The path of one recorded segment.
+  private final String segment;
 
   public ObjectsFuzzTarget() throws IOException {
     recordings =
@@ -33,6 +39,11 @@ public final class ObjectsFuzzTarget implements FuzzTarget {
             Seeds.REPOSITORIES + "repository-1-ticks.zip",
             Seeds.REPOSITORIES + "repository-1-proofs.zip");
     addSavedFiles(recordings.all().getFirst());
+    segment =
+        recordings.all().getFirst().keySet().stream()
+            .filter(path -> path.contains("/segment") && path.endsWith(".zst"))
+            .findFirst()
+            .orElseThrow();
   }
 
   /// Files are saved only in encrypted repositories, so the recorded ones are decrypted first.
@@ -51,12 +62,20 @@ public final class ObjectsFuzzTarget implements FuzzTarget {
 
   @Override
   public List<byte[]> seeds() throws IOException {
-    return recordings.seeds(path -> path.endsWith(".zst"));
+    List<byte[]> seeds = new ArrayList<>(recordings.seeds(path -> path.endsWith(".zst")));
+    seeds.add(recordings.all().getFirst().get(segment).toArray());
+    return seeds;
   }
 
   @Override
   public List<Reader> readers() {
-    return List.of(input -> read(recordings.changedBy(input)));
+    return List.of(input -> read(recordings.changedBy(input)), this::readAsStored);
+  }
+
+  /// The input is the file itself, with the frame of its label.
+  private void readAsStored(byte[] input) throws IOException {
+    MemoryStore store = new MemoryStore(new TreeMap<>(Map.of(segment, Bytes.of(input))));
+    read(new ChangedRepository(new Repository(store, Keys.NONE), segment));
   }
 
   private static void read(ChangedRepository changed) throws IOException {

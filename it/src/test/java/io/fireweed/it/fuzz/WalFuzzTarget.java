@@ -36,12 +36,14 @@ public final class WalFuzzTarget implements FuzzTarget {
   private static final Path FOLDER = Path.of("wal");
   private static final Path FILE = FOLDER.resolve(SegmentName.FIRST.fileName());
   private static final int SEED_BYTES = 2048;
+  private static final int ENTRIES_BYTES = 16 << 10;
+  private static final String FIRST_SEGMENTS = ".*-0{16}\\.wal";
   private static final int MAX_RECORDS = 1000;
   private static final Origin ENTRY = new Origin("entry", 0);
 
   @Override
   public List<byte[]> seeds() {
-    List<byte[]> files = Seeds.ofEtcd(".*-0{16}\\.wal", SEED_BYTES);
+    List<byte[]> files = Seeds.ofEtcd(FIRST_SEGMENTS, SEED_BYTES);
     return Stream.concat(files.stream().map(WalFuzzTarget::inputOf), files.stream().limit(2))
         .toList();
   }
@@ -49,6 +51,22 @@ public final class WalFuzzTarget implements FuzzTarget {
   @Override
   public List<Reader> readers() {
     return List.of(WalFuzzTarget::readStrictly, WalFuzzTarget::readLeniently);
+  }
+
+  /// {@return the entries at the beginnings of the recorded files}
+  static List<Entry> recordedEntries() throws IOException {
+    List<Entry> entries = new ArrayList<>();
+    for (byte[] file : Seeds.ofEtcd(FIRST_SEGMENTS, ENTRIES_BYTES)) {
+      Disk disk = new MemoryDisk(FILE, file);
+      for (LogPiece piece : LenientWal.scan(disk, FOLDER).pieces()) {
+        try (EntryCursor cursor = piece.read(disk)) {
+          while (cursor.next()) {
+            entries.add(cursor.entry());
+          }
+        }
+      }
+    }
+    return entries;
   }
 
   private static void readStrictly(byte[] input) throws IOException {

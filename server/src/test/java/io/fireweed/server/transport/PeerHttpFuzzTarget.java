@@ -11,6 +11,7 @@ import io.fireweed.net.http.HttpBody;
 import io.fireweed.net.http.HttpHead;
 import io.fireweed.net.http.HttpReply;
 import io.fireweed.raft.message.LogMessage.Append;
+import io.fireweed.server.cluster.PeerBodies;
 import io.fireweed.server.config.BadSettingException;
 import io.fireweed.server.config.UrlText;
 import java.io.ByteArrayInputStream;
@@ -68,8 +69,10 @@ public final class PeerHttpFuzzTarget implements FuzzTarget {
             HTTP/1.0 200 OK
 
             {"header":{"revision":9},"hash":4000000000,"compact_revision":-1}\
-            """)
+            """,
+            "{\"etcdserver\":\"3.7.0-rc.1\",\"etcdcluster\":\"3.6.0\"}")
         .forEach(text -> seeds.add(text.replace("\n", "\r\n").getBytes(StandardCharsets.UTF_8)));
+    seeds.add(new byte[] {0x0a, 4, 0x10, 7, 0x18, 9});
     for (StreamKind kind : StreamKind.values()) {
       seeds.add(framesOf(kind));
     }
@@ -88,6 +91,8 @@ public final class PeerHttpFuzzTarget implements FuzzTarget {
         input ->
             PeerHash.read(
                 DialledClient.read(new ByteArrayInputStream(input)).answer().body(), "peer"),
+        PeerBodies::readVersion,
+        PeerBodies::readLeaseMessage,
         input -> readFrames(StreamKind.APPENDS, input),
         input -> readFrames(StreamKind.MESSAGES, input));
   }
