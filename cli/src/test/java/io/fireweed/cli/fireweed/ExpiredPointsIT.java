@@ -60,6 +60,43 @@ class ExpiredPointsIT extends BackupScene {
   }
 
   @Test
+  void everyCommandSaysThatThePointHasExpiredAndNamesItsNeighbours() {
+    Path output = folder.resolve("output");
+    FireweedRun.of("init", folder.resolve("other")).requireExit(0);
+    for (String point : List.of(expired, "rev:5")) {
+      assertThat(
+              List.of(
+                  repo.run("drill", point),
+                  repo.run("verify", point),
+                  repo.run("pin", point, "--name=late"),
+                  repo.ls(point),
+                  repo.run("get", point, "k"),
+                  repo.run("log", point, "k"),
+                  repo.run("diff", point, repo.root + "@latest"),
+                  repo.run("diff", "latest", repo.root + "@" + point),
+                  repo.run("serve", point),
+                  putBack(point, "--rate=0"),
+                  repo.run("recover", "", "--at=" + point),
+                  repo.restore(point, plan, output),
+                  repo.run("import", point, folder.resolve("other"), "--cluster=prod"),
+                  repo.run("extract", point, "--output=" + output),
+                  repo.run("files ls", point),
+                  repo.run("files restore", point, "--root=" + output)))
+          .allSatisfy(
+              run ->
+                  assertThat(run.requireExit(5, Code.POINT_UNAVAILABLE).err())
+                      .contains(
+                          "expired",
+                          "revision 4 of " + lastBefore + " and revision 7 of " + firstAfter,
+                          "@rev:4",
+                          "@rev:7"));
+    }
+    assertThat(output).doesNotExist();
+    etcd.requireShown(repo.ls(lastBefore.toString()).requireExit(0), 4);
+    etcd.requireShown(repo.ls(firstAfter.toString()).requireExit(0), 7);
+  }
+
+  @Test
   void forceWritesThePointBeforeAndNamesItsTime() {
     assertThat(putBack(expired, "--force").requireExit(0).err())
         .contains("have expired; this point is the state of " + lastBefore);
