@@ -86,7 +86,7 @@ public final class TimeWindows {
   /// {@return from when on a break is the work of retention} It may begin with a hole, or before
   /// the backups began.
   private Optional<Instant> findExpiredSince(Break gap) {
-    long last = gap.before().map(window -> window.revisions().last()).orElse(0L);
+    long saved = gap.before().map(window -> window.revisions().last()).orElse(0L);
     return linked(
             records(ObjectKind.EXPIRY).stream()
                 .map(mark -> new Span(mark.from(), mark.to()))
@@ -97,9 +97,10 @@ public final class TimeWindows {
         .findFirst()
         .flatMap(
             marked ->
-                marked.first() <= last
+                marked.first() <= saved
                     ? gap.before().map(Window::until)
-                    : dates.findLastStartIn(new Span(last, marked.first())));
+                    : dates.findLastStartIn(
+                        new Span(/* first= */ saved, /* last= */ marked.first())));
   }
 
   /// {@return whether a record of a hole or of expiry begins where a break begins}
