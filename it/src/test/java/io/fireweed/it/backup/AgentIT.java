@@ -94,8 +94,8 @@ class AgentIT {
                     .requireSuccess()
                     .out()
                     .lines())
-            .hasSize(6)
-            .element(4)
+            .hasSize(7)
+            .element(5)
             .asString()
             .contains("never drilled");
         assertThatThrownBy(saver::agent)
