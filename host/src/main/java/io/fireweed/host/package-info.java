@@ -11,6 +11,7 @@
 /// | [Defragmentation] | when a changed db is written anew |
 /// | [WorkDiskErrors] | says that the work directory is full or cannot be written |
 /// | [RunsIn], [MountTable] | whether this is a container, and what is mounted in it |
+/// | [ListenCheck] | whether a port is free |
 /// | [BulkInput] | the base of a stream that reads arrays |
 /// | `verify` | what a snapshot file is worth |
 @NullMarked

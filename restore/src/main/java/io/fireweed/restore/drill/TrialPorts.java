@@ -1,9 +1,10 @@
 package io.fireweed.restore.drill;
 
+import io.fireweed.host.ListenCheck;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;
-import java.net.ServerSocket;
+import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -72,7 +73,7 @@ record TrialPorts(List<Member> members) {
 
   private static boolean isFree(int port) throws IOException {
     try {
-      new ServerSocket(port, 1, InetAddress.ofLiteral("127.0.0.1")).close();
+      ListenCheck.requireFree(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), port));
       return true;
     } catch (BindException taken) {
       return false;

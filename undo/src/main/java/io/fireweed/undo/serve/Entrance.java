@@ -2,11 +2,11 @@ package io.fireweed.undo.serve;
 
 import io.fireweed.format.fault.FailureText;
 import io.fireweed.format.fault.RefusedException;
+import io.fireweed.host.ListenCheck;
 import java.io.IOException;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 
 /// Where clients connect.
@@ -51,8 +51,8 @@ public sealed interface Entrance {
     }
 
     private void requireBindable() {
-      try (ServerSocket trial = new ServerSocket()) {
-        trial.bind(new InetSocketAddress(address, port));
+      try {
+        ListenCheck.requireFree(new InetSocketAddress(address, port));
       } catch (IOException taken) {
         throw new RefusedException(
             "cannot listen on " + url() + ": " + FailureText.of(taken),
