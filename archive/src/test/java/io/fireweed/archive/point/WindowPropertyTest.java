@@ -55,16 +55,23 @@ class WindowPropertyTest extends ModelScene {
     machines.addAll(List.of(a, site.machine("b", prod).save()));
     keep = new Keep(Duration.ofHours(random.nextInt(24, 240)), random.nextInt(2), 0, 0, 0, 0, 0);
     Duration error = Duration.ofHours(random.nextInt(3) == 0 ? 0 : random.nextInt(-96, 96));
+    Duration largestError = error.abs();
     for (int step = 0; step < 24; step++) {
       happen(random, error);
+      if (!error.isZero() && step % 8 == 5) {
+        Duration jump = Duration.ofHours(random.nextInt(26, 96));
+        ModelMachine machine = machines.get(random.nextInt(machines.size()));
+        machine.clockError = machine.clockError.plus(jump);
+        largestError = largestError.plus(jump);
+      }
       backUp(Duration.ofMinutes(random.nextInt(1, 24 * 60)));
     }
 
     machines.forEach(machine -> machine.clockError = Duration.ZERO);
     Instant calm = site.now;
-    backUpFor(keep.within().plus(error.abs()).plusDays(4), DAY);
+    backUpFor(keep.within().plus(largestError).plusDays(4), DAY);
     expireAll();
-    site.pass(DAY.plus(error.abs()));
+    site.pass(DAY.plus(largestError));
     expireAll();
     // A folder that a wrong clock has ended may pass for another cluster's, and then more stays.
     if (error.isZero()
@@ -121,6 +128,27 @@ class WindowPropertyTest extends ModelScene {
     backUpFor(Duration.ofDays(2), HALF_A_DAY);
 
     assertThat(bases(folderAt(a.path()))).hasSizeGreaterThan(6);
+  }
+
+  @Test
+  void severalJumpsAheadCostNothingOfTheWindow() throws IOException {
+    keep = within(Duration.ofDays(7));
+    machines.add(a);
+    backUpFor(Duration.ofDays(8), HALF_A_DAY);
+    for (int hours : List.of(96, 26, 11, 96, 400, 48)) {
+      a.clockError = a.clockError.plusHours(hours);
+      backUpFor(DAY, HALF_A_DAY);
+    }
+
+    assertThat(bases(folderAt(a.path()))).hasSizeGreaterThan(14);
+  }
+
+  @Test
+  void weeklyBackupsLeaveTheWindowToo() throws IOException {
+    machines.add(a);
+    backUpFor(Duration.ofDays(84), Duration.ofDays(7));
+
+    assertThat(bases(folderAt(a.path()))).hasSizeLessThan(9);
   }
 
   @Test
