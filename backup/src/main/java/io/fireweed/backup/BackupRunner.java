@@ -530,7 +530,6 @@ final class BackupRunner implements SlowStoreWork {
           .removeExpired(run.clock().instant())
           .forEach(pin -> run.note("the pin " + pin.name() + " has ended"));
       Catalog all = Catalog.read(run.job().repository(), run.job().cluster().name() + "/");
-      noteDamage(all);
       Expiry expiry = new Expiry(all, run.clock().instant());
       for (Folder folder :
           all.folders().stream()
@@ -541,6 +540,7 @@ final class BackupRunner implements SlowStoreWork {
           expireRetired(expiry, new Retirement(all, folder), keep);
         }
       }
+      noteLastBreak(all);
     } catch (Fault | IOException failure) {
       throw new IOException(
           "saved up to revision "
@@ -552,13 +552,13 @@ final class BackupRunner implements SlowStoreWork {
   }
 
   /// Records in the head what only a full listing shows, so that `status` needs no such listing.
-  private void noteDamage(Catalog all) throws IOException {
+  private void noteLastBreak(Catalog all) throws IOException {
     Head head = run.writer().head();
     Optional<Instant> since =
         all.folders().stream()
             .filter(folder -> folder.history().equals(head.history()))
             .findFirst()
-            .flatMap(own -> Reach.findEndOfDamage(all.kin(own)));
+            .flatMap(own -> Reach.findEndOfLastBreak(all.kin(own)));
     if (!since.equals(head.findIntactSince())) {
       run.writer().change(last -> last.withIntactSince(since));
       publishHead();

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 /// It begins after the last hole, after what has expired, is lost, archived or disputed, and with
 /// the first backup of a restored cluster. A short listing shows all of that, except the damage
 /// inside its unlisted chains. Retention lists everything after each base, and notes in its
-/// machine's head where such damage ends.
+/// machine's head where the last break ends.
 public record Reach(Instant since, Instant until) {
   /// {@return the reach of the only current generation; nothing if its newest backups are damaged}
   public static Optional<Reach> find(Overview overview) {
@@ -32,24 +32,23 @@ public record Reach(Instant since, Instant until) {
         .filter(window -> window.revisions().last() >= saved)
         .flatMap(
             window ->
-                Stream.concat(Stream.of(window.from()), notedEndsOfDamage(folders))
+                Stream.concat(Stream.of(window.from()), notedEndsOfBreaks(folders))
                     .max(Instant::compareTo))
         .map(since -> new Reach(since, newest.time()));
   }
 
-  private static Stream<Instant> notedEndsOfDamage(List<Folder> folders) {
+  private static Stream<Instant> notedEndsOfBreaks(List<Folder> folders) {
     return folders.stream().allMatch(folder -> folder.unlisted().isEmpty())
         ? Stream.empty()
         : folders.stream().flatMap(folder -> folder.head().flatMap(Head::findIntactSince).stream());
   }
 
-  /// {@return the time of the first backup after the last break that no record explains}
+  /// {@return the time of the first backup after the last break between two windows}
   ///
   /// @param folders of one cluster, listed in full
-  public static Optional<Instant> findEndOfDamage(List<Folder> folders) {
-    TimeWindows windows = windowsOf(folders);
-    return windows.breaks().reversed().stream()
-        .filter(one -> !windows.isRecorded(one))
+  public static Optional<Instant> findEndOfLastBreak(List<Folder> folders) {
+    return windowsOf(folders).breaks().reversed().stream()
+        .filter(one -> one.before().isPresent())
         .findFirst()
         .map(one -> one.after().from());
   }

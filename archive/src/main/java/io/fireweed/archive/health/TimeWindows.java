@@ -88,7 +88,8 @@ public final class TimeWindows {
   private Optional<Instant> findExpiredSince(Break gap) {
     long saved = gap.before().map(window -> window.revisions().last()).orElse(0L);
     return linked(
-            records(ObjectKind.EXPIRY).stream()
+            folders.stream()
+                .flatMap(folder -> folder.all(ObjectKind.EXPIRY).stream())
                 .map(mark -> new Span(mark.from(), mark.to()))
                 .toList())
         .stream()
@@ -101,24 +102,6 @@ public final class TimeWindows {
                     ? gap.before().map(Window::until)
                     : dates.findLastStartIn(
                         new Span(/* first= */ saved, /* last= */ marked.first())));
-  }
-
-  /// {@return whether a record of a hole or of expiry begins where a break begins}
-  boolean isRecorded(Break gap) {
-    return gap.before().stream()
-        .map(window -> window.revisions().last())
-        .allMatch(
-            last ->
-                records(ObjectKind.HOLE, ObjectKind.EXPIRY).stream()
-                    .anyMatch(name -> name.from() <= last && last < name.to()));
-  }
-
-  private List<ObjectName> records(ObjectKind... kinds) {
-    List<ObjectKind> wanted = List.of(kinds);
-    return folders.stream()
-        .flatMap(folder -> folder.objects().keySet().stream())
-        .filter(name -> wanted.contains(name.kind()))
-        .toList();
   }
 
   /// {@return the break that holds a revision}

@@ -78,7 +78,7 @@ class ReachTest extends ModelScene {
     saveChain(a);
     saveChain(a);
     requireReach(first);
-    assertThat(Reach.findEndOfDamage(site.catalog().folders())).isEmpty();
+    assertThat(Reach.findEndOfLastBreak(site.catalog().folders())).isEmpty();
   }
 
   @Test
@@ -93,7 +93,7 @@ class ReachTest extends ModelScene {
     site.expire(2, Expiry.Change::atOnce);
 
     requireReach(kept);
-    assertThat(Reach.findEndOfDamage(site.catalog().folders())).isEmpty();
+    assertThat(Reach.findEndOfLastBreak(site.catalog().folders())).isEmpty();
     assertThat(failure(times.getFirst())).contains("have expired; the next point is revision 17");
     assertThat(failure(new Moment.AtTime(first.minusSeconds(9)))).contains("the backups begin at");
   }
@@ -110,7 +110,7 @@ class ReachTest extends ModelScene {
     Instant after = baseTime(a.save());
     saveChain(a);
     requireReach(after);
-    assertThat(Reach.findEndOfDamage(site.catalog().folders())).isEmpty();
+    assertThat(Reach.findEndOfLastBreak(site.catalog().folders())).contains(after);
   }
 
   @Test
@@ -143,7 +143,23 @@ class ReachTest extends ModelScene {
     loseSegment(1);
 
     a.publish(
-        a.head.orElseThrow().withIntactSince(Reach.findEndOfDamage(site.catalog().folders())));
+        a.head.orElseThrow().withIntactSince(Reach.findEndOfLastBreak(site.catalog().folders())));
+
+    assertThat(new BothListings(site).recent().isFull()).isFalse();
+    requireReach(next);
+  }
+
+  @Test
+  void aHoleOfOneMachineHidesNoLostSegmentOfAnother() throws IOException {
+    ModelMachine b = site.machine("b", prod).save();
+    Instant next = saveChain(b);
+    saveChain(b);
+    a.save();
+    saveChain(a, b);
+    site.store.delete(site.store.names(b.path() + "segment-").get(1));
+
+    a.publish(
+        a.head.orElseThrow().withIntactSince(Reach.findEndOfLastBreak(site.catalog().folders())));
 
     assertThat(new BothListings(site).recent().isFull()).isFalse();
     requireReach(next);

@@ -155,9 +155,10 @@ class ExpiredPointsIT extends BackupScene {
 
   @Test
   void retentionNotesTheDamageThatItsFullListingShows() throws IOException {
+    String afterExpiry = "intact-since " + firstAfter.minusMillis(999).toEpochMilli();
     repo.keep = Optional.of(new Keep(9, 0, 0, 0, 0, 0));
     repo.save(etcd.write(1), "a", Due.BASE);
-    assertThat(storedHead()).doesNotContain("intact-since");
+    assertThat(storedHead()).contains(afterExpiry);
 
     Instant next = repo.now;
     Path lost = repo.files("segment-0*7-0*8-").getFirst();
@@ -167,7 +168,7 @@ class ExpiredPointsIT extends BackupScene {
 
     Files.move(aside, lost);
     repo.save(etcd.write(1), "a", Due.BASE);
-    assertThat(storedHead()).doesNotContain("intact-since");
+    assertThat(storedHead()).contains(afterExpiry);
   }
 
   private String storedHead() throws IOException {

@@ -64,7 +64,8 @@ class LastWeekIT extends Scenarios {
 
     requireOldBackupsGone();
     backUpAfter(MOMENT);
-    m1.fireweed("status").ends(0, "0 holes");
+    assertThat(m1.fireweed("status").ends(0, "0 holes").text())
+        .containsPattern("any moment since .* \\([789] days\\)");
   }
 
   private void configureAsInitDoes() throws IOException {
