@@ -14,6 +14,7 @@ import io.fireweed.format.fault.FailureText;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.text.ListText;
+import io.fireweed.host.CallLog;
 import io.fireweed.net.PortUrl;
 import io.fireweed.net.port.ListeningPorts;
 import io.fireweed.restore.repository.OpenRepository;
@@ -57,6 +58,7 @@ public final class Agent {
   private volatile Optional<Supplier<List<AgentAlarm>>> podAlarms = Optional.empty();
   private volatile Setup setup;
   private FileContents sharedContents;
+  private CallLog.Listening verbosity = CallLog.Listening.NONE;
 
   /// Nothing until the work directory is open.
   private volatile Optional<Fleet> fleet = Optional.empty();
@@ -148,7 +150,9 @@ public final class Agent {
 
   private void runLoops(Supervisor supervisor) throws IOException {
     Optional<PortUrl> address = setup.settings().agent().listen();
+    followVerbosity();
     try (notifier;
+        Closeable _ = () -> verbosity.close();
         Closeable _ = this::closeLoops) {
       Optional<ListeningPorts> port =
           address.isPresent() ? Optional.of(listen(address.get())) : Optional.empty();
@@ -363,6 +367,7 @@ public final class Agent {
         next.open(location, "", Persistence.NONE).close();
       }
       setup = next;
+      followVerbosity();
       sharedContents = contents;
       settingsAlarms = List.of();
       host.log().accept("", Fleet.READ_AGAIN);
@@ -383,6 +388,14 @@ public final class Agent {
                       + (isGuardOff() ? "; until then, the guard lets etcd start unchecked" : ""),
                   told.hint()));
     }
+  }
+
+  private void followVerbosity() {
+    verbosity.close();
+    verbosity =
+        setup.settings().agent().isVerbose()
+            ? CallLog.listen(line -> host.log().accept("", line))
+            : CallLog.Listening.NONE;
   }
 
   /// The guard reads the configuration at each start of etcd, and has no old settings to keep.

@@ -4,6 +4,7 @@ import io.fireweed.agent.status.AgentAlarm;
 import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.AdviceSink;
 import io.fireweed.format.fault.Fault;
+import io.fireweed.host.CallLog;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -49,6 +50,7 @@ final class FailureTracker {
     if (logged == null || now - logged > REPEAT.toNanos()) {
       loggedNanos.put(failure.getClass(), now);
       log.accept(Advice.of("warning: " + task + " failed: ").and(describe(failure)));
+      CallLog.explain(failure);
     }
     last = Optional.of(failure);
   }

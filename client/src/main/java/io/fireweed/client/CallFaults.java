@@ -110,7 +110,7 @@ final class CallFaults {
   }
 
   /// The member's own words, or the network's.
-  private static String reason(Status status) {
+  static String reason(Status status) {
     String description =
         status.getDescription() == null
             ? null

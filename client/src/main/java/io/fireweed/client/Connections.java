@@ -148,6 +148,7 @@ final class Connections implements AutoCloseable {
                 : dialler.toHost(endpoint.host(), endpoint.port()))
             .directExecutor()
             .maxInboundMessageSize(options.wires().receiveLimitBytes())
+            .intercept(new LoggedCalls(endpoint))
             .disableServiceConfigLookUp()
             .disableRetry();
     Optional<SslContext> tls =

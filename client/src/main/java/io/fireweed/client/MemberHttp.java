@@ -1,5 +1,7 @@
 package io.fireweed.client;
 
+import io.fireweed.format.fault.FailureText;
+import io.fireweed.host.CallLog;
 import io.fireweed.net.dial.GrpcDialler;
 import io.fireweed.net.tls.TlsFiles;
 import java.io.IOException;
@@ -26,6 +28,20 @@ record MemberHttp(Endpoint endpoint, TlsFiles tls) {
   /// @param body of the request, or empty
   /// @throws IOException if no whole answer has come in time
   HttpResponse<byte[]> get(String path, String body, Duration limit) throws IOException {
+    String call = "etcd GET " + path + " at " + endpoint;
+    long beganNanos = System.nanoTime();
+    try {
+      HttpResponse<byte[]> answer = request(path, body, limit);
+      CallLog.ended(call, beganNanos, "status " + answer.statusCode());
+      return answer;
+    } catch (IOException failure) {
+      CallLog.ended(call, beganNanos, FailureText.of(failure));
+      throw failure;
+    }
+  }
+
+  private HttpResponse<byte[]> request(String path, String body, Duration limit)
+      throws IOException {
     try {
       HttpRequest.Builder request = HttpRequest.newBuilder(address(path));
       if (!body.isEmpty()) {

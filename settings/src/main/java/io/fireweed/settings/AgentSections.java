@@ -64,7 +64,8 @@ final class AgentSections {
             .filter(part -> !(part.node() instanceof ScalarNode))
             .flatMap(part -> standbySection(part).find("every"))
             .map(AgentSections::standbyEvery)
-            .orElse(usual.standbyEvery()));
+            .orElse(usual.standbyEvery()),
+        top.find("verbose").filter(AgentSections::isSwitchedOn).isPresent());
   }
 
   private static Section standbySection(Setting setting) {

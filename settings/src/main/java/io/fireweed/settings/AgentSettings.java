@@ -20,6 +20,7 @@ import java.util.Optional;
 ///     serves every local user
 /// @param standby the folder in which the newest point is kept; restores look there too
 /// @param standbyEvery how often the standby lists the repository
+/// @param isVerbose whether the log has each call to etcd and to the storage
 public record AgentSettings(
     Capture capture,
     Optional<CopySettings> copy,
@@ -34,7 +35,8 @@ public record AgentSettings(
     MaintenanceSettings maintenance,
     Optional<PageSettings> page,
     Optional<Path> standby,
-    Duration standbyEvery) {
+    Duration standbyEvery,
+    boolean isVerbose) {
   public static final AgentSettings USUAL =
       new AgentSettings(
           Capture.ON,
@@ -50,7 +52,8 @@ public record AgentSettings(
           MaintenanceSettings.OFF,
           Optional.empty(),
           Optional.empty(),
-          Duration.ofSeconds(1));
+          Duration.ofSeconds(1),
+          false);
 
   public AgentSettings {
     mayWait = List.copyOf(mayWait);

@@ -132,7 +132,8 @@ public final class SettingsFile {
         "standby",
         "pins",
         "maintenance",
-        "ui");
+        "ui",
+        "verbose");
   }
 
   static Settings read(Section top, ControlPlane.Reader reader) throws IOException {

@@ -47,6 +47,22 @@ class ServersTest {
     return asked.target().contains("restype") ? PlayedServer.NO_BLOBS : PlayedServer.EMPTY_LIST;
   }
 
+  @ParameterizedTest
+  @CsvSource({"s3, x-amz-request-id", "azblob, x-ms-request-id"})
+  void anErrorKeepsTheServersMessageAndRequestIdButNoCredential(String kind, String idHeader)
+      throws IOException {
+    String body =
+        "<Error><Code>AccessDenied</Code><Message>The policy forbids sig=hunter2 with quoted-key\nTime:now</Message></Error>";
+    Map<String, String> keys = PlayedServer.keys("AWS_SECRET_ACCESS_KEY", "quoted-key");
+    try (PlayedServer server =
+            new PlayedServer(_ -> Reply.of(403, "application/xml", body).with(idHeader, "R-17"));
+        ObjectStore store = Stores.open(server.location(kind), keys)) {
+      requireTold(
+          () -> store.list(""),
+          "its message is \"The policy forbids (hidden) with (hidden)\"; the request id is R-17");
+    }
+  }
+
   private static void requireTold(ThrowingCallable call, String words) {
     assertThatThrownBy(call)
         .isInstanceOf(Fault.class)

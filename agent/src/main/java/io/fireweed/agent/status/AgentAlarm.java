@@ -5,6 +5,7 @@ import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.FailureText;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.Finding;
+import io.fireweed.host.ProcessLimit;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Locale;
@@ -83,7 +84,10 @@ public record AgentAlarm(Kind kind, Code code, String text, Advice hint) {
     return switch (failure) {
       case UncheckedIOException e -> FailureText.of(Objects.requireNonNull(e.getCause()));
       case Fault _, IOException _ -> FailureText.of(failure);
-      default -> FailureText.ofDefect(failure);
+      default ->
+          ProcessLimit.find(failure)
+              .map(limit -> limit.message() + "; " + limit.hint().text())
+              .orElseGet(() -> FailureText.ofDefect(failure));
     };
   }
 }

@@ -12,10 +12,10 @@ import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.schema.SnapshotImage;
+import io.fireweed.host.NamedOutput;
 import io.fireweed.host.Room;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayDeque;
@@ -178,7 +178,7 @@ public record SurvivingRowCheck(Catalog catalog, Disk disk, Path file) {
   private void copy(OpenObject base) throws IOException {
     long size = base.label().number("bytes");
     byte[] piece = new byte[PIECE_BYTES];
-    try (OutputStream out = Files.newOutputStream(file, StandardOpenOption.CREATE_NEW)) {
+    try (OutputStream out = NamedOutput.open(file, StandardOpenOption.CREATE_NEW)) {
       long copied = 0;
       for (int count = base.read(piece); count >= 0; count = base.read(piece)) {
         copied += count;

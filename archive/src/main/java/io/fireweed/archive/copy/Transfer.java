@@ -7,6 +7,7 @@ import io.fireweed.format.checksum.Sha256Trailer;
 import io.fireweed.format.fault.Finding;
 import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.wire.Bytes;
+import io.fireweed.host.NamedOutput;
 import io.fireweed.host.Progress;
 import io.fireweed.host.Room;
 import java.io.ByteArrayOutputStream;
@@ -134,7 +135,7 @@ final class Transfer {
       try (Scratch scratch = new Scratch(route.scratch())) {
         Path local = scratch.fresh("object");
         boolean isWhole;
-        try (OutputStream out = Files.newOutputStream(local)) {
+        try (OutputStream out = NamedOutput.open(local)) {
           isWhole = download(file, out);
         }
         if (isWhole) {

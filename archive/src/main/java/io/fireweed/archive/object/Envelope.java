@@ -6,6 +6,7 @@ import io.fireweed.format.checksum.Sha256Trailer;
 import io.fireweed.format.fault.FailureText;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.wire.Bytes;
+import io.fireweed.host.NamedOutput;
 import io.fireweed.host.WriteBehind;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
@@ -14,7 +15,6 @@ import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.channels.Channels;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.security.DigestOutputStream;
@@ -74,7 +74,7 @@ final class Envelope {
             new DigestOutputStream(
                 new BufferedOutputStream(
                     new CheckedOutputStream(
-                        Files.newOutputStream(target, StandardOpenOption.WRITE), checksum),
+                        NamedOutput.open(target, StandardOpenOption.WRITE), checksum),
                     BUFFER_BYTES),
                 digest);
         OutputStream stored = isBase(label) ? WriteBehind.to(file) : file;

@@ -38,6 +38,7 @@ import io.fireweed.format.schema.hash.RowChecksum;
 import io.fireweed.format.schema.hash.StatusHash;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.format.wire.Origin;
+import io.fireweed.host.NamedOutput;
 import io.fireweed.host.verify.Examination;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
@@ -295,7 +296,7 @@ public final class Tail implements AutoCloseable {
     Label before = repository.label(point.chain().folder().path(), last);
     Chain links = new Chain(repository.keys(), last.to(), before.bytes("link"));
     Path rows = folder.resolve("rows");
-    try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(rows))) {
+    try (OutputStream out = new BufferedOutputStream(NamedOutput.open(rows))) {
       for (RowSource source = new DbRows(tx); links.revision() < revision; ) {
         if (!links.extend(source, row -> row.writeTo(out))) {
           throw new CorruptException(

@@ -20,13 +20,13 @@ import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.fault.UnsupportedException;
 import io.fireweed.format.wire.Bytes;
+import io.fireweed.host.NamedOutput;
 import io.fireweed.store.ObjectStore;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.security.DigestInputStream;
 import java.security.MessageDigest;
 import java.time.Duration;
@@ -186,7 +186,8 @@ public final class Renewal {
       if (name.kind() != ObjectKind.BASE && isOld(name.timeOrEpoch())) {
         MessageDigest digest = Sha256Trailer.digest();
         try (InputStream in = new DigestInputStream(store.open(folder.path() + name), digest)) {
-          Files.copy(in, file, StandardCopyOption.REPLACE_EXISTING);
+          Files.deleteIfExists(file);
+          NamedOutput.copy(in, file);
           if (name.hasDigest(Bytes.of(digest.digest()))) {
             store.put(folder.path() + name, file);
           }

@@ -1,5 +1,6 @@
 package io.fireweed.cli.command;
 
+import io.fireweed.host.CallLog;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -12,12 +13,20 @@ import java.util.stream.Collectors;
 
 /// Runs one call of a program, from its words to its exit code.
 public final class CommandLine {
+  /// The flag of `fireweed` that prints the [CallLog].
+  public static final Flag VERBOSE =
+      Flag.onOff(
+          "verbose", "print each call to etcd and to the storage, and the causes of a failure");
+
   private static final String HELP = "help";
   private static final String VERSION = "version";
 
   private final Command program;
   private final Dialect dialect;
   private final Terminal terminal;
+
+  /// It lasts until a failure of the command has been explained.
+  private CallLog.Listening verbosity = CallLog.Listening.NONE;
 
   public CommandLine(Command program, Dialect dialect, Terminal terminal) {
     this.program = program;
@@ -46,8 +55,10 @@ public final class CommandLine {
       code = tellUsage(e);
     } catch (ReaderGoneException end) {
       throw end;
-    } catch (RuntimeException | IOException | VirtualMachineError e) {
+    } catch (RuntimeException | IOException | VirtualMachineError | LinkageError e) {
       code = Failures.tell(e, dialect, terminal);
+    } finally {
+      verbosity.close();
     }
     terminal.out().flush();
     if (terminal.out().checkError() && code == ExitCode.DONE) {
@@ -68,6 +79,15 @@ public final class CommandLine {
       asCommand.set(0, VERSION);
       return dispatch(asCommand);
     }
+    Optional<String> signpost =
+        words.stream().findFirst().flatMap(program.guidance()::findSignpost);
+    if (signpost.isPresent()) {
+      throw new UsageException(
+          List.of(program),
+          words.getFirst()
+              + " is not a command, but these commands do that:\n\n"
+              + signpost.get().indent(2));
+    }
     FlagParser.Parsed parsed = FlagParser.parse(program, words);
     Command command = parsed.path().getLast();
     if (parsed.wantsHelp()) {
@@ -83,13 +103,17 @@ public final class CommandLine {
           throw new UsageException(parsed.path(), complaint.get());
         }
         warnOfOverridden(parsed);
-        yield action.run(
+        Invocation call =
             new Invocation(
                 parsed.path(),
                 parsed.arguments(),
                 parsed.afterDash(),
                 withEnvironment(parsed.flags()),
-                terminal));
+                terminal);
+        if (program.flags().contains(VERBOSE) && call.isOn(VERBOSE.name())) {
+          verbosity = CallLog.listen(terminal.err()::println);
+        }
+        yield action.run(call);
       }
     };
   }

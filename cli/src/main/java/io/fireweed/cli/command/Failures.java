@@ -6,10 +6,13 @@ import io.fireweed.format.fault.ConflictException;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.FailureText;
 import io.fireweed.format.fault.Fault;
+import io.fireweed.format.fault.Finding;
 import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.fault.UnavailableException;
 import io.fireweed.format.fault.UnsupportedException;
+import io.fireweed.host.CallLog;
+import io.fireweed.host.ProcessLimit;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.AccessDeniedException;
@@ -19,7 +22,7 @@ import java.util.Optional;
 
 /// Tells a person what went wrong, never with a stack trace, and picks the exit code.
 public final class Failures {
-  /// Set to see the stack trace of a failure, for a report about a defect.
+  /// Set to see the stack trace of a failure. etcd's programs have no `--verbose`.
   public static final String TRACE_VARIABLE = "FIREWEED_TRACE";
 
   private Failures() {}
@@ -33,11 +36,19 @@ public final class Failures {
             ? fault.code()
             : Optional.empty();
     String label = "Error: " + code.map(known -> known.tag() + " ").orElse("");
-    FailureText.findAdvice(failure)
+    Optional<Finding> limit = ProcessLimit.find(failure);
+    limit
+        .map(Finding::statement)
+        .filter(_ -> !(failure instanceof Fault))
+        .or(() -> FailureText.findAdvice(failure))
         .ifPresentOrElse(
             advice -> terminal.err().println(Advice.of(label).and(advice)),
             () -> terminal.err().println(label + message(failure)));
-    hint(failure, dialect).ifPresent(hint -> terminal.err().println(Advice.of("hint: ").and(hint)));
+    limit
+        .map(Finding::hint)
+        .or(() -> hint(failure, dialect))
+        .ifPresent(hint -> terminal.err().println(Advice.of("hint: ").and(hint)));
+    CallLog.explain(failure);
     if (terminal.environment().containsKey(TRACE_VARIABLE)) {
       failure.printStackTrace(terminal.err());
     }
@@ -74,7 +85,10 @@ public final class Failures {
       case InternalError _ -> Optional.of(Advice.of("work on a copy that no program changes"));
       default ->
           Optional.of(
-              Advice.of("run again with " + TRACE_VARIABLE + "=1 and report what is printed"));
+              Advice.of(
+                  "run again with "
+                      + (dialect == Dialect.FIREWEED ? "--verbose" : TRACE_VARIABLE + "=1")
+                      + " and report what is printed"));
     };
   }
 

@@ -4,12 +4,14 @@ import io.fireweed.cli.command.Command;
 import io.fireweed.cli.command.Guidance;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
 /// The groups of `fireweed --help`, and the examples in the help of every command.
 final class CommandGuide {
   private static final List<Guidance.Topic> TOPICS =
       List.of(
-          topic("Set up", "init", "kit", "doctor", "drill"),
+          topic("In an emergency", "doctor"),
+          topic("Set up", "init", "kit", "drill"),
           topic(
               "Back up", "run", "backup", "save", "status", "points", "verify", "pin", "expire",
               "copy"),
@@ -21,12 +23,56 @@ final class CommandGuide {
 
   private static final String FIRST_EXAMPLES =
       """
+      # Something is wrong: find out what has happened, and what to run
+      fireweed doctor
       # Check that the backups are up to date
       fireweed status
       # Find a deletion, and the command that undoes it
       fireweed changes --since 2h --deleted
-      # Recover a cluster that has lost its quorum; run this on every machine
-      fireweed node recover --identity recovery-kit.txt
+      # On a reinstalled machine, begin with the recovery kit
+      fireweed doctor --identity recovery-kit.txt
+      """;
+
+  private static final String UNDO =
+      """
+      # Find a deletion, and the command that undoes it
+      fireweed changes --since 2h --deleted
+      # Bring back the keys under a prefix; leave out --confirm for a preview
+      fireweed put-back '@10m ago' --prefix /shop/ --confirm
+      """;
+
+  private static final String ROLLBACK =
+      """
+      # To bring back only some keys, find them, and the command that puts them back
+      fireweed changes --since 2h
+      # To take the whole cluster back and lose every later write, first back up the present
+      fireweed backup
+      # Then write the plan
+      fireweed recover --at 'today 14:05' --drop-stale-locks
+      # Then stop every machine
+      fireweed node stop
+      # Then run this on every machine
+      fireweed node recover
+      """;
+
+  private static final String EXPORT =
+      """
+      # Export any moment of the backups as a snapshot file
+      fireweed extract '@10m ago' --bump auto --output snapshot.db
+      # List keys with their values as JSON
+      fireweed ls @latest /shop/ --values -w json
+      """;
+
+  private static final String SNAPSHOT =
+      """
+      # Save a snapshot of the running cluster
+      fireweed save backup.db
+      # Make a snapshot of any moment of the backups
+      fireweed extract '@10m ago' --bump auto --output snapshot.db
+      # Check a snapshot
+      fireweed verify backup.db
+      # Build data directories from a snapshot
+      fireweed restore backup.db --members members.yaml --output-dir restored
       """;
 
   /// Pairs of lines. Each example appears in the help of the command that it calls.
@@ -42,8 +88,12 @@ final class CommandGuide {
       fireweed init /srv/etcd-copy --copy-from s3://backups/etcd --identity recovery-kit.txt --enable
       # Pack this machine's programs and configuration
       fireweed kit --output kit.tar.gz
+      # Find out what has happened, and what to run
+      fireweed doctor
       # Check that a recovery would work
       fireweed doctor --identity recovery-kit.txt
+      # Write a file to attach to a bug report
+      fireweed doctor --report report.txt
       # Find out why a member does not start
       fireweed doctor /var/lib/etcd
       # Destroy and restore a throwaway cluster
@@ -173,7 +223,19 @@ final class CommandGuide {
   /// {@return the program, with its groups and the examples of all its commands}
   static Command addTo(Command program) {
     return withExamples(program, program.name(), parse(EXAMPLES))
-        .withGuidance(new Guidance(parse(FIRST_EXAMPLES), TOPICS));
+        .withGuidance(
+            new Guidance(
+                parse(FIRST_EXAMPLES),
+                TOPICS,
+                Map.of(
+                    "undo",
+                    parse(UNDO),
+                    "rollback",
+                    parse(ROLLBACK),
+                    "export",
+                    parse(EXPORT),
+                    "snapshot",
+                    parse(SNAPSHOT))));
   }
 
   private static Command withExamples(Command command, String call, List<Guidance.Example> all) {

@@ -78,7 +78,7 @@ public final class Fireweed {
         "[command]",
         "Continuous backup, point-in-time recovery and undo for etcd",
         DETAILS,
-        List.of(WriteOut.flag()),
+        List.of(WriteOut.flag(), CommandLine.VERBOSE),
         new Command.Body.Group(
             List.of(
                 InitVerb.command(),

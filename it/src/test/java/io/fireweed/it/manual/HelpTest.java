@@ -3,13 +3,22 @@ package io.fireweed.it.manual;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.cli.command.Command;
+import io.fireweed.cli.command.CommandLine;
+import io.fireweed.cli.command.Dialect;
 import io.fireweed.cli.command.ExitCode;
 import io.fireweed.cli.command.Guidance;
+import io.fireweed.cli.command.Terminal;
 import io.fireweed.cli.fireweed.Fireweed;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// The groups and examples in the help of `fireweed`.
 class HelpTest {
@@ -38,6 +47,25 @@ class HelpTest {
   @Test
   void everyCommandShowsExamplesWithValidFlagsAndArguments() {
     requireExamples(PARSER, PARSER.name());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"undo, put-back", "rollback, recover", "export, extract", "snapshot, save"})
+  void aWordThatPeopleTypeAnswersWithCommandsThatExist(String word, String command) {
+    ByteArrayOutputStream said = new ByteArrayOutputStream();
+    PrintStream err = new PrintStream(said, true, StandardCharsets.UTF_8);
+
+    assertThat(
+            new CommandLine(PARSER, Dialect.FIREWEED, new Terminal(err, err, false, Map.of()))
+                .run(word, "--since", "2h"))
+        .isEqualTo(2);
+
+    assertThat(
+            said.toString(StandardCharsets.UTF_8)
+                .lines()
+                .filter(line -> line.startsWith("  fireweed ")))
+        .anyMatch(line -> line.startsWith("  fireweed " + command + " "))
+        .allSatisfy(line -> assertThat(run(line)).isEqualTo("accepted"));
   }
 
   private static void requireExamples(Command command, String call) {

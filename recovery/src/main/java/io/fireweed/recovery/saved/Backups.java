@@ -29,6 +29,7 @@ import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.fault.StoredAdvice;
 import io.fireweed.format.schema.EtcdVersion;
 import io.fireweed.format.schema.Revision;
+import io.fireweed.host.NamedOutput;
 import io.fireweed.host.Progress;
 import io.fireweed.restore.locks.DroppedLocks;
 import io.fireweed.restore.locks.LockPolicy;
@@ -432,7 +433,7 @@ public final class Backups implements BackupView {
     repository().readBack(from, name);
     Path copy = scratch.fresh("adopted");
     try (InputStream in = repository().store().open(from + name)) {
-      Files.copy(in, copy);
+      NamedOutput.copy(in, copy);
     }
     repository().store().put(to + name, copy);
     Files.delete(copy);
@@ -491,7 +492,7 @@ public final class Backups implements BackupView {
   public Path unpack(Folder folder, ObjectName base) throws IOException {
     Path file = scratch.fresh("older.db");
     try (OpenObject object = repository().open(folder.path(), base)) {
-      Files.copy(object, file);
+      NamedOutput.copy(object, file);
       object.finish();
     }
     return file;

@@ -10,6 +10,7 @@ import io.fireweed.format.disk.Disk;
 import io.fireweed.format.fault.FailureText;
 import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.fault.UnavailableException;
+import io.fireweed.host.NamedOutput;
 import io.fireweed.host.Retry;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
@@ -186,7 +187,7 @@ final class LostCluster {
     while (true) {
       // Not from the member alone: it answers after it has caught up with the leader.
       long before = member.range(ANY_KEY).getHeader().getRevision();
-      try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(snapshot), 1 << 16)) {
+      try (OutputStream out = new BufferedOutputStream(NamedOutput.open(snapshot), 1 << 16)) {
         member.snapshot(endpoint, out, SAVE_LIMIT);
       }
       long after = member.status(endpoint).getHeader().getRevision();

@@ -12,6 +12,7 @@ import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.fault.UnsupportedException;
 import io.fireweed.format.schema.SnapshotImage;
 import io.fireweed.format.text.ShellWord;
+import io.fireweed.host.NamedOutput;
 import io.fireweed.host.Progress;
 import io.fireweed.host.Retry;
 import io.fireweed.host.verify.Examination;
@@ -262,7 +263,7 @@ public record FolderReader(
       }
       scratch.requireRoom(sizeBytes, file.shownName());
       try (InputStream in = isEncrypted ? AgeFile.decrypt(stored, keys, where) : stored;
-          OutputStream out = Files.newOutputStream(target)) {
+          OutputStream out = NamedOutput.open(target)) {
         byte[] piece = new byte[PIECE_BYTES];
         long done = 0;
         for (int count; (count = in.readNBytes(piece, 0, piece.length)) > 0; ) {

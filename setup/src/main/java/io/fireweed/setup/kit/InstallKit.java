@@ -3,6 +3,7 @@ package io.fireweed.setup.kit;
 import io.fireweed.format.disk.AtomicFile;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.wire.Bytes;
+import io.fireweed.host.NamedOutput;
 import io.fireweed.settings.PortableSettings;
 import java.io.IOException;
 import java.io.InputStream;
@@ -40,7 +41,7 @@ public record InstallKit(Installation installation, PortableSettings configurati
     }
     try (AtomicFile file = AtomicFile.create(new LocalDisk(), output)) {
       try (TarWriter tar =
-              new TarWriter(new QuickGzip(Files.newOutputStream(file.file().path())), clock);
+              new TarWriter(new QuickGzip(NamedOutput.open(file.file().path())), clock);
           InputStream script = InstallKit.class.getResourceAsStream("install")) {
         for (Map.Entry<String, Bytes> entry : configuration.files().entrySet()) {
           tar.add(FOLDER + "config/" + entry.getKey(), TarWriter.SECRET, entry.getValue());

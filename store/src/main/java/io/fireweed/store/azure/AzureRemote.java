@@ -51,6 +51,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// A prefix in a container of Azure Blob Storage.
@@ -294,14 +296,24 @@ public record AzureRemote(BlobContainerClient container, String prefix, Attempts
   private static Setback translate(Exception failure) {
     return failure instanceof HttpResponseException e
         ? StoreErrors.answered(
-            e.getResponse().getStatusCode(),
-            code(e),
-            Optional.ofNullable(e.getResponse().getHeaderValue(HttpHeaderName.RETRY_AFTER)))
+                e.getResponse().getStatusCode(),
+                code(e),
+                Optional.ofNullable(e.getResponse().getHeaderValue(HttpHeaderName.RETRY_AFTER)))
+            .explainedBy(explanation(e))
         : Setback.of(StoreErrors.unanswered(failure));
   }
 
   private static String code(HttpResponseException e) {
     return Objects.toString(
         e.getResponse().getHeaderValue(HttpHeaderName.fromString("x-ms-error-code")), "");
+  }
+
+  /// The library quotes the whole answer. Its other elements may repeat the request's signature.
+  private static Setback.Explanation explanation(HttpResponseException e) {
+    Matcher message = Pattern.compile("<Message>([^<]*+)").matcher(String.valueOf(e.getMessage()));
+    return new Setback.Explanation(
+        message.find() ? message.group(1) : "",
+        Objects.toString(
+            e.getResponse().getHeaderValue(HttpHeaderName.fromString("x-ms-request-id")), ""));
   }
 }

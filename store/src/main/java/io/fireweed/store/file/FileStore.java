@@ -11,6 +11,7 @@ import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.fault.UnavailableException;
 import io.fireweed.format.wire.Bytes;
+import io.fireweed.host.NamedOutput;
 import io.fireweed.host.WorkDiskErrors;
 import io.fireweed.store.Names;
 import io.fireweed.store.ObjectStore;
@@ -397,6 +398,6 @@ public final class FileStore implements ObjectStore {
           path + ": no space left: the disk is full, or the quota used up",
           "enlarge that disk, or make room there; old backups can go with fireweed expire");
     }
-    return failure;
+    return NamedOutput.named(path, failure);
   }
 }

@@ -2,6 +2,7 @@ package io.fireweed.store.open;
 
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.store.Locations;
+import io.fireweed.store.LoggedStore;
 import io.fireweed.store.ObjectLocks;
 import io.fireweed.store.ObjectStore;
 import io.fireweed.store.OldVersions;
@@ -40,17 +41,21 @@ public final class Stores {
       throws IOException {
     String scheme = Locations.scheme(location);
     String rest = scheme.isEmpty() ? location : location.substring(scheme.length() + 1);
-    return switch (scheme) {
-      case "" -> FileStore.at(rest);
-      case "file" -> FileStore.at(Locations.pathOfUrl(rest));
-      case "s3" -> S3Remote.open(location, new Variables(environment), persistence);
-      case "azblob" -> AzureRemote.open(location, new Variables(environment), persistence);
-      case "rclone" -> RcloneRemote.open(rest, new Variables(environment), persistence);
-      default ->
-          throw new RefusedException(
-              "a location must begin with file:, s3:, azblob: or rclone:, not with " + scheme + ":",
-              "rclone reaches other stores: rclone:REMOTE:PATH");
-    };
+    ObjectStore store =
+        switch (scheme) {
+          case "" -> FileStore.at(rest);
+          case "file" -> FileStore.at(Locations.pathOfUrl(rest));
+          case "s3" -> S3Remote.open(location, new Variables(environment), persistence);
+          case "azblob" -> AzureRemote.open(location, new Variables(environment), persistence);
+          case "rclone" -> RcloneRemote.open(rest, new Variables(environment), persistence);
+          default ->
+              throw new RefusedException(
+                  "a location must begin with file:, s3:, azblob: or rclone:, not with "
+                      + scheme
+                      + ":",
+                  "rclone reaches other stores: rclone:REMOTE:PATH");
+        };
+    return new LoggedStore(store);
   }
 
   /// {@return a store in a directory that may be removed, and is made again by the next write}
@@ -62,19 +67,21 @@ public final class Stores {
   ///
   /// @param store one that was written to, since only that shows whether it keeps versions
   public static OldVersions examineVersions(ObjectStore store) throws IOException {
-    return store instanceof RemoteStore remote
+    return LoggedStore.unwrap(store) instanceof RemoteStore remote
         ? remote.remote().examineVersions()
         : new OldVersions.NotKept();
   }
 
   /// {@return the locks, if the store's location asks for them}
   public static Optional<ObjectLocks> findLocks(ObjectStore store) {
-    return store instanceof RemoteStore remote ? remote.remote().findLocks() : Optional.empty();
+    return LoggedStore.unwrap(store) instanceof RemoteStore remote
+        ? remote.remote().findLocks()
+        : Optional.empty();
   }
 
   /// {@return the bucket's Object Lock, if the location does not ask for it and the store tells}
   public static Optional<UnusedLock> findUnusedLock(ObjectStore store) throws IOException {
-    return store instanceof RemoteStore remote
+    return LoggedStore.unwrap(store) instanceof RemoteStore remote
         ? remote.remote().findUnusedLock()
         : Optional.empty();
   }
@@ -100,6 +107,6 @@ public final class Stores {
   }
 
   private static String serverOf(ObjectStore store) {
-    return store instanceof RemoteStore remote ? remote.remote().server() : "";
+    return LoggedStore.unwrap(store) instanceof RemoteStore remote ? remote.remote().server() : "";
   }
 }

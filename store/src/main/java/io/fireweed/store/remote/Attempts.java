@@ -7,7 +7,9 @@ import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.fault.UnavailableException;
 import io.fireweed.format.text.DurationText;
+import io.fireweed.format.text.Redaction;
 import io.fireweed.format.wire.Bytes;
+import io.fireweed.host.CallLog;
 import io.fireweed.host.Retry;
 import io.fireweed.host.Waiting;
 import io.fireweed.store.Locations;
@@ -21,6 +23,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.FutureTask;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 
 /// Tries a request again, each time within a time limit. No library retries below it.
 public final class Attempts {
@@ -37,12 +40,17 @@ public final class Attempts {
 
   private static final long SLOWEST_BYTES_PER_SECOND = 32 << 10;
 
+  private static final int MAX_EXPLANATION_LENGTH = 300;
+  private static final String SAID = "; its message is \"";
+  private static final String REQUEST_ID = "; the request id is ";
+
   private final String location;
   private final Duration timeout;
   private final Function<Exception, Setback> translation;
   private final Diagnosis diagnosis;
   private final Persistence persistence;
   private final Duration longestWait;
+  private final Redaction redaction;
   private volatile boolean hasAnswered;
   private volatile boolean hasTakenLarge;
 
@@ -68,6 +76,7 @@ public final class Attempts {
     this.translation = translation;
     this.diagnosis = diagnosis;
     this.persistence = persistence;
+    this.redaction = Redaction.of(variables.values());
     this.longestWait =
         variables
             .find(VARIABLE)
@@ -129,6 +138,7 @@ public final class Attempts {
     Optional<Retry> waiting = Optional.empty();
     try {
       for (int tries = 1; ; tries++) {
+        long beganNanos = System.nanoTime();
         try {
           T answer = once(limit, request);
           hasAnswered = true;
@@ -136,6 +146,10 @@ public final class Attempts {
         } catch (IOException | RuntimeException failure) {
           Setback setback =
               failure instanceof Fault told ? Setback.of(told) : translation.apply(failure);
+          CallLog.ended(
+              "storage try " + tries + " of " + where(name),
+              beganNanos,
+              setback.fault().getMessage() + serversWords(setback));
           boolean isBriefOver =
               tries >= TRIES || setback.pause().compareTo(LONGEST_BRIEF_PAUSE) > 0;
           boolean mayWait =
@@ -188,12 +202,19 @@ public final class Attempts {
 
   private Fault located(String name, Setback setback, int tries, Exception cause) {
     Fault fault = diagnosis.explain(setback, hasAnswered);
-    String message = where(name) + ": " + fault.getMessage();
+    String message =
+        where(name)
+            + ": "
+            + fault.getMessage()
+            + (tries > 1 && fault instanceof UnavailableException
+                ? " (tried " + tries + " times)"
+                : "")
+            + serversWords(setback);
     Fault located =
         fault instanceof UnavailableException
             ? new UnavailableException(
                 fault.code().orElse(Code.STORAGE_UNREACHABLE),
-                message + (tries == 1 ? "" : " (tried " + tries + " times)"),
+                message,
                 fault.hint().orElse(Advice.of("check the store and the way to it, then try again")))
             : fault instanceof NotFoundException
                 ? new NotFoundException(
@@ -206,5 +227,23 @@ public final class Attempts {
     located.setStackTrace(cause.getStackTrace());
     StoreErrors.noteAnswer(setback, located);
     return located;
+  }
+
+  /// {@return the text of a failure without the server's own words, which differ each time}
+  public static String withoutServersWords(String text) {
+    return text.split(Pattern.quote(SAID) + "|" + Pattern.quote(REQUEST_ID), 2)[0];
+  }
+
+  private String serversWords(Setback setback) {
+    String message = harmless(setback.explanation().message());
+    String id = harmless(setback.explanation().requestId());
+    return (message.isEmpty() ? "" : SAID + message + "\"") + (id.isEmpty() ? "" : REQUEST_ID + id);
+  }
+
+  /// A server may quote the request with its credentials, and may send anything.
+  private String harmless(String text) {
+    String line = redaction.apply(text).strip().lines().findFirst().orElse("");
+    return line.substring(0, Math.min(line.length(), MAX_EXPLANATION_LENGTH))
+        .replaceAll("[^ -~]", "?");
   }
 }

@@ -6,6 +6,7 @@ import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.Finding;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.store.IncompleteTransferException;
+import io.fireweed.store.LoggedStore;
 import io.fireweed.store.ObjectStore;
 import java.io.IOException;
 import java.io.InputStream;
@@ -26,7 +27,7 @@ public final class LargeTransferTrial {
   public static List<Finding> run(ObjectStore store, String name, Bytes content)
       throws IOException {
     List<Finding> warnings = new ArrayList<>();
-    if (store instanceof RemoteStore(Remote remote, Attempts attempts)) {
+    if (LoggedStore.unwrap(store) instanceof RemoteStore(Remote remote, Attempts attempts)) {
       try {
         attempts.run(name, () -> requireRest(remote, name, content));
       } catch (Fault failure) {

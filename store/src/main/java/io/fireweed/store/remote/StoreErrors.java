@@ -130,7 +130,8 @@ public final class StoreErrors {
         retryAfter
             .flatMap(StoreErrors::findPause)
             .orElse(status == 429 ? AFTER_TOO_MANY : Duration.ZERO),
-        Optional.of(new Setback.Answer(status, code)));
+        Optional.of(new Setback.Answer(status, code)),
+        Setback.Explanation.NONE);
   }
 
   /// The header has seconds, or a date.

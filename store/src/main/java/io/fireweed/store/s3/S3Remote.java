@@ -515,11 +515,12 @@ public final class S3Remote implements Remote {
   private static Setback translate(Exception failure) {
     return failure instanceof S3Exception e
         ? StoreErrors.answered(
-            e.statusCode(),
-            code(e),
-            Optional.ofNullable(e.awsErrorDetails())
-                .map(AwsErrorDetails::sdkHttpResponse)
-                .flatMap(answer -> answer.firstMatchingHeader("Retry-After")))
+                e.statusCode(),
+                code(e),
+                Optional.ofNullable(e.awsErrorDetails())
+                    .map(AwsErrorDetails::sdkHttpResponse)
+                    .flatMap(answer -> answer.firstMatchingHeader("Retry-After")))
+            .explainedBy(explanation(e))
         : Setback.of(StoreErrors.unanswered(failure));
   }
 
@@ -529,5 +530,11 @@ public final class S3Remote implements Remote {
 
   private static String code(S3Exception e) {
     return e.awsErrorDetails() == null ? "" : Objects.toString(e.awsErrorDetails().errorCode(), "");
+  }
+
+  private static Setback.Explanation explanation(S3Exception e) {
+    return new Setback.Explanation(
+        Optional.ofNullable(e.awsErrorDetails()).map(AwsErrorDetails::errorMessage).orElse(""),
+        Objects.toString(e.requestId(), ""));
   }
 }

@@ -6,6 +6,7 @@ import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.store.Names;
 import io.fireweed.store.OldVersions;
+import io.fireweed.store.remote.Attempts;
 import io.fireweed.store.remote.ResumingInput;
 import java.io.IOException;
 import java.io.InputStream;
@@ -43,7 +44,8 @@ record S3VersionTrial(S3Remote remote, S3VersionCalls calls) {
       return tryOn(start + Names.unique() + "/split");
     } catch (RefusedException refusal) {
       return new OldVersions.Protected(
-          FailureText.of(refusal).replaceFirst(".*" + Pattern.quote(start) + ".*?: ", ""));
+          Attempts.withoutServersWords(FailureText.of(refusal))
+              .replaceFirst(".*" + Pattern.quote(start) + ".*?: ", ""));
     }
   }
 

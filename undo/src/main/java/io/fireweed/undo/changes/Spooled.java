@@ -2,6 +2,7 @@ package io.fireweed.undo.changes;
 
 import io.fireweed.archive.timeline.WriteTime;
 import io.fireweed.format.wire.Bytes;
+import io.fireweed.host.NamedOutput;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
@@ -17,8 +18,7 @@ final class Spooled {
   private Spooled() {}
 
   static DataOutputStream create(Path file) throws IOException {
-    return new DataOutputStream(
-        new BufferedOutputStream(Files.newOutputStream(file), BUFFER_BYTES));
+    return new DataOutputStream(new BufferedOutputStream(NamedOutput.open(file), BUFFER_BYTES));
   }
 
   static DataInputStream open(Path file) throws IOException {

@@ -2,11 +2,11 @@ package io.fireweed.undo.putback;
 
 import io.fireweed.format.checksum.Sha256Trailer;
 import io.fireweed.format.wire.ProtoWriter;
+import io.fireweed.host.NamedOutput;
 import java.io.BufferedOutputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
@@ -22,7 +22,7 @@ final class PlanWriter implements AutoCloseable {
     this.out =
         new DataOutputStream(
             new BufferedOutputStream(
-                new DigestOutputStream(Files.newOutputStream(path), sha256), 1 << 16));
+                new DigestOutputStream(NamedOutput.open(path), sha256), 1 << 16));
     out.write(PlanFile.MAGIC.toArray());
     write(PlanRecords.encode(head));
   }

@@ -1,6 +1,7 @@
 package io.fireweed.undo.usage;
 
 import io.fireweed.format.wire.Bytes;
+import io.fireweed.host.NamedOutput;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.Closeable;
@@ -26,7 +27,7 @@ record CountFile(Path path, long sizeBytes) {
 
     Writer(Path path) throws IOException {
       this.path = path;
-      this.out = new BufferedOutputStream(Files.newOutputStream(path), BUFFER_BYTES);
+      this.out = new BufferedOutputStream(NamedOutput.open(path), BUFFER_BYTES);
     }
 
     void write(Bytes name, long[] counts) throws IOException {

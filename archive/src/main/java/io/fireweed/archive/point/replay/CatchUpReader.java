@@ -19,10 +19,10 @@ import io.fireweed.archive.rows.SegmentReader;
 import io.fireweed.archive.rows.Surroundings;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.NotFoundException;
+import io.fireweed.host.NamedOutput;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -77,7 +77,7 @@ public final class CatchUpReader {
             .toList();
     Path rows = scratch.fresh("stride.rows");
     Position end;
-    try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(rows))) {
+    try (OutputStream out = new BufferedOutputStream(NamedOutput.open(rows))) {
       Reading reading = new Reading(repository, scratch, out, from);
       reading.through(chain.folder(), segments, name -> objects.get(objects.indexOf(name) - 1));
       if (plan.ticks().isPresent()) {

@@ -4,6 +4,7 @@ import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.object.OpenObject;
 import io.fireweed.archive.object.Repository;
+import io.fireweed.host.NamedOutput;
 import io.fireweed.host.Waiting;
 import java.io.IOException;
 import java.io.InputStream;
@@ -72,7 +73,7 @@ public final class Downloads implements AutoCloseable {
 
   private long fetch(String path, Path file) throws IOException {
     try (InputStream in = repository.store().open(path)) {
-      return Files.copy(in, file);
+      return NamedOutput.copy(in, file);
     }
   }
 

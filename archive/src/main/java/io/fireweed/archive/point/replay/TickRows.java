@@ -20,6 +20,7 @@ import io.fireweed.archive.rows.Surroundings;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.wire.Bytes;
+import io.fireweed.host.NamedOutput;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -74,7 +75,7 @@ public final class TickRows {
     scratch.requireRoom(2 * run.folder().sizeBytes(run.ticks()), "the newest revisions");
     TickRows rows = new TickRows(repository, plan, scratch.fresh("ticks.rows"));
     try (Downloads downloads = new Downloads(repository, scratch, "objects");
-        OutputStream out = new BufferedOutputStream(Files.newOutputStream(rows.file))) {
+        OutputStream out = new BufferedOutputStream(NamedOutput.open(rows.file))) {
       downloads.begin(run.folder(), run.ticks());
       Optional<Bytes> link = Optional.empty();
       for (ObjectName name : run.ticks()) {

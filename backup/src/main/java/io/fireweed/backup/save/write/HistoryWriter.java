@@ -39,6 +39,7 @@ import io.fireweed.format.fault.FailureText;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.wire.Bytes;
+import io.fireweed.host.NamedOutput;
 import io.fireweed.host.Room;
 import io.fireweed.store.ObjectStore;
 import java.io.BufferedOutputStream;
@@ -435,8 +436,7 @@ public final class HistoryWriter {
     try (RowLedger piece = new RowLedger();
         DiskFile spool = workspace.fresh("rows")) {
       try (DataOutputStream out =
-          new DataOutputStream(
-              new BufferedOutputStream(Files.newOutputStream(spool.path()), 1 << 16))) {
+          new DataOutputStream(new BufferedOutputStream(NamedOutput.open(spool.path()), 1 << 16))) {
         RowSource.Sink sink =
             row -> {
               row.writeTo(out);
