@@ -17,13 +17,15 @@ import java.util.Map;
 /// @param interactive whether a person watches `err`
 /// @param clock the time of day by which commands date what they store and judge its age; limits
 ///     on waiting do not follow it
+/// @param pipes what has been read from `in` and from other pipes
 public record Terminal(
     InputStream in,
     PrintStream out,
     PrintStream err,
     boolean interactive,
     Map<String, String> environment,
-    InstantSource clock) {
+    InstantSource clock,
+    PipedInputs pipes) {
   private static final int OUT_BUFFER_BYTES = 1 << 16;
 
   public Terminal {
@@ -37,7 +39,7 @@ public record Terminal(
       PrintStream err,
       boolean interactive,
       Map<String, String> environment) {
-    this(in, out, err, interactive, environment, InstantSource.system());
+    this(in, out, err, interactive, environment, InstantSource.system(), new PipedInputs());
   }
 
   /// An outside that says nothing, with the system's clock.
@@ -47,7 +49,7 @@ public record Terminal(
   }
 
   public Terminal withClock(InstantSource other) {
-    return new Terminal(in, out, err, interactive, environment, other);
+    return new Terminal(in, out, err, interactive, environment, other, pipes);
   }
 
   /// {@return the streams, the environment and the clock of this process}

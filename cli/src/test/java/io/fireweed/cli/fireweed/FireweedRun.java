@@ -8,6 +8,7 @@ import io.fireweed.cli.command.Terminal;
 import io.fireweed.fixtures.HintCheck;
 import io.fireweed.fixtures.ProgramRun;
 import io.fireweed.format.fault.Code;
+import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -34,6 +35,13 @@ record FireweedRun(int exitCode, String out, String err) {
     return new FireweedRun(run.exitCode(), run.out(), run.err());
   }
 
+  /// The same with a text on standard input.
+  static FireweedRun piping(String input, Object... words) {
+    List<String> texts = Stream.of(words).map(Object::toString).toList();
+    ProgramRun run = run(PROGRAM, texts, Map.of(), input);
+    return new FireweedRun(run.exitCode(), run.out(), run.err());
+  }
+
   static HintCheck newHintCheck() {
     return new HintCheck(
         (words, environment) -> run(FRAME, words, environment),
@@ -42,10 +50,16 @@ record FireweedRun(int exitCode, String out, String err) {
 
   private static ProgramRun run(
       Command program, List<String> words, Map<String, String> environment) {
+    return run(program, words, environment, "");
+  }
+
+  private static ProgramRun run(
+      Command program, List<String> words, Map<String, String> environment, String input) {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     ByteArrayOutputStream err = new ByteArrayOutputStream();
     Terminal terminal =
         new Terminal(
+            new ByteArrayInputStream(input.getBytes(StandardCharsets.UTF_8)),
             new PrintStream(out, false, StandardCharsets.UTF_8),
             new PrintStream(err, true, StandardCharsets.UTF_8),
             false,

@@ -6,6 +6,7 @@ import io.fireweed.format.fault.Advice;
 import io.fireweed.kubernetes.value.StoredValue;
 import io.fireweed.net.PortUrl;
 import io.fireweed.restore.point.ScratchFolders;
+import io.fireweed.restore.repository.KitText;
 import io.fireweed.restore.repository.OpenRepository;
 import io.fireweed.store.Persistence;
 import io.fireweed.testkit.page.PageClient;
@@ -33,7 +34,7 @@ final class Visitor extends PageClient {
             repo.root.toString(),
             Optional.empty(),
             Map.of(),
-            kit.map(Path::toString).stream().toList(),
+            kit.isPresent() ? List.of(KitText.read(kit.get())) : List.of(),
             Optional.empty(),
             Persistence.NONE);
     Shelf.Voice voice =

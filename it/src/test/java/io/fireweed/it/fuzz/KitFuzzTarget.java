@@ -3,12 +3,11 @@ package io.fireweed.it.fuzz;
 import io.fireweed.archive.object.Keys;
 import io.fireweed.fixtures.FuzzTarget;
 import io.fireweed.format.text.HumanText;
+import io.fireweed.restore.repository.KitText;
 import io.fireweed.settings.WritingKeys;
 import io.fireweed.setup.kit.RecoveryKit;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -35,10 +34,11 @@ public final class KitFuzzTarget implements FuzzTarget {
 
   @Override
   public List<Reader> readers() throws IOException {
-    Path file = Path.of("kit");
+
     return List.of(
         input -> {
-          RecoveryKit.locationsIn(Files.write(file, input));
+          KitText file = KitText.of("kit", input);
+          RecoveryKit.locationsIn(file);
           RecoveryKit.findIdentitiesIn(file);
           RecoveryKit.keysIn(List.of(file)).parse("the kit");
         },

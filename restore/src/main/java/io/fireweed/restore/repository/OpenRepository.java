@@ -6,7 +6,6 @@ import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.object.Repository;
 import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.fault.RefusedException;
-import io.fireweed.format.text.HumanText;
 import io.fireweed.format.text.ListText;
 import io.fireweed.format.text.RawWords;
 import io.fireweed.settings.Settings;
@@ -15,7 +14,6 @@ import io.fireweed.store.Locations;
 import io.fireweed.store.Persistence;
 import io.fireweed.store.open.Stores;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
@@ -38,7 +36,6 @@ public record OpenRepository(
     List<String> keysElsewhere,
     List<String> kitRecipients)
     implements AutoCloseable {
-  private static final int MAX_IDENTITY_BYTES = 1 << 20;
 
   public OpenRepository {
     configured = List.copyOf(configured);
@@ -84,23 +81,20 @@ public record OpenRepository(
   ///
   /// @param settings give keys, and the cluster if they have only one and none is named
   /// @param environment for the store; that of the settings, if there are any
-  /// @param identities the names of recovery kits, or of identity files of age; all are used
+  /// @param identities recovery kits, or identity files of age; all are used
   public static OpenRepository of(
       String location,
       Optional<Settings> settings,
       Map<String, String> environment,
-      List<String> identities,
+      List<KitText> identities,
       Optional<String> cluster,
       Persistence persistence)
       throws IOException {
     Keys keys = settings.map(Settings::keys).orElse(Keys.NONE);
     List<String> recipients = new ArrayList<>();
-    for (String file : identities) {
-      try (InputStream in = Files.newInputStream(RawWords.path(file))) {
-        String text = HumanText.decode(in.readNBytes(MAX_IDENTITY_BYTES), file);
-        keys = keys.withIdentityFile(text, file);
-        recipients.addAll(WritingKeys.recipientsInKit(text));
-      }
+    for (KitText kit : identities) {
+      keys = keys.withIdentityFile(kit.text(), kit.name());
+      recipients.addAll(WritingKeys.recipientsInKit(kit.text()));
     }
     List<String> names = settings.map(all -> all.configured().names()).orElse(List.of());
     return new OpenRepository(

@@ -13,6 +13,7 @@ import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Finding;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.wire.Bytes;
+import io.fireweed.restore.repository.KitText;
 import io.fireweed.restore.repository.OpenRepository;
 import io.fireweed.settings.CopySettings;
 import io.fireweed.settings.Settings;
@@ -253,7 +254,7 @@ public final class CopySetup {
             request.from(),
             Optional.empty(),
             context.shell(),
-            kit.map(Path::toString).stream().toList(),
+            kit.isPresent() ? List.of(KitText.read(kit.get())) : List.of(),
             Optional.empty(),
             Persistence.NONE)) {
       Keys keys = source.repository().keys();

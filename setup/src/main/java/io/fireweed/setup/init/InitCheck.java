@@ -4,12 +4,12 @@ import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.object.Repository;
 import io.fireweed.format.fault.Code;
 import io.fireweed.recovery.doctor.Readiness;
+import io.fireweed.restore.repository.KitText;
 import io.fireweed.restore.repository.OpenRepository;
 import io.fireweed.settings.Settings;
 import io.fireweed.setup.kit.RecoveryKit;
 import io.fireweed.store.open.Stores;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -22,7 +22,7 @@ public record InitCheck(
     Settings settings,
     String cluster,
     Optional<String> newIdentity,
-    List<Path> kitFiles,
+    List<KitText> kitFiles,
     boolean isFirstMachine) {
   /// The checks of `doctor`.
   public interface Doctor {
@@ -78,9 +78,9 @@ public record InitCheck(
   }
 
   /// A recovery kit may hold only the keys for writing, and no secret key.
-  private Optional<String> findIdentityInKit() throws IOException {
+  private Optional<String> findIdentityInKit() {
     List<String> identities = new ArrayList<>();
-    for (Path kit : kitFiles) {
+    for (KitText kit : kitFiles) {
       RecoveryKit.findIdentitiesIn(kit).ifPresent(identities::add);
     }
     return identities.stream().reduce((one, other) -> one + "\n" + other);

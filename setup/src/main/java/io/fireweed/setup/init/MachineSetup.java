@@ -10,13 +10,13 @@ import io.fireweed.format.text.Printable;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.recovery.saved.SavedName;
 import io.fireweed.recovery.saved.SavedRecipients;
+import io.fireweed.restore.repository.KitText;
 import io.fireweed.settings.WritingKeys;
 import io.fireweed.setup.discover.ConfigurationDraft;
 import io.fireweed.setup.kit.RecoveryKit;
 import io.fireweed.store.ObjectStore;
 import io.fireweed.store.open.Stores;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -59,7 +59,7 @@ public final class MachineSetup {
   ///
   /// @param earlierKits the files with the keys of the first machine; none on the first machine
   /// @param choice must encrypt, because the backups will hold the machine's secrets
-  public RecoveryKit run(List<Path> earlierKits, KeyChoice choice, KitReceiver receiver)
+  public RecoveryKit run(List<KitText> earlierKits, KeyChoice choice, KitReceiver receiver)
       throws IOException {
     Optional<WritingKeys> given =
         earlierKits.isEmpty() ? Optional.empty() : Optional.of(RecoveryKit.keysIn(earlierKits));

@@ -4,13 +4,12 @@ import io.fireweed.format.disk.AtomicFile;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.RefusedException;
-import io.fireweed.format.text.HumanText;
 import io.fireweed.format.text.PastedText;
 import io.fireweed.format.text.ShellWord;
 import io.fireweed.format.wire.Bytes;
+import io.fireweed.restore.repository.KitText;
 import io.fireweed.settings.WritingKeys;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -35,8 +34,6 @@ public record RecoveryKit(
     /// The files are saved too, but another tool restores the data.
     BACKUP_ONLY
   }
-
-  private static final int MAX_BYTES = 1 << 20;
 
   /// It reads no line twice, so that its time grows only with the size of the file.
   private static final Pattern LOCATION =
@@ -81,15 +78,15 @@ public record RecoveryKit(
         || found.equals(Bytes.ofUtf8(text.replace(comments(BACKING_UP), "")));
   }
 
-  /// {@return the repositories that the kit in a file names; none if it is a bare identity}
-  public static List<String> locationsIn(Path file) throws IOException {
-    return LOCATION.matcher(textOf(file)).results().map(found -> found.group(1)).toList();
+  /// {@return the repositories that a kit names; none if it is a bare identity}
+  public static List<String> locationsIn(KitText kit) {
+    return LOCATION.matcher(textOf(kit)).results().map(found -> found.group(1)).toList();
   }
 
   /// {@return the keys for writing of the last kit among some files} The keys of several kits are
   /// not joined, because an earlier kit may name a key that was given up.
-  public static WritingKeys keysIn(List<Path> files) throws IOException {
-    for (Path file : files.reversed()) {
+  public static WritingKeys keysIn(List<KitText> files) {
+    for (KitText file : files.reversed()) {
       Optional<WritingKeys> keys = findKeysIn(file);
       if (keys.isPresent()) {
         return keys.get();
@@ -101,7 +98,7 @@ public record RecoveryKit(
         "name the file that the first fireweed init wrote");
   }
 
-  private static Optional<WritingKeys> findKeysIn(Path file) throws IOException {
+  private static Optional<WritingKeys> findKeysIn(KitText file) {
     String text = textOf(file);
     List<String> recipients =
         Pattern.compile("(?i)\\bage1[a-z0-9]+")
@@ -118,8 +115,8 @@ public record RecoveryKit(
         .findFirst();
   }
 
-  /// {@return the secret keys that the kit in a file holds, one on each line}
-  public static Optional<String> findIdentitiesIn(Path file) throws IOException {
+  /// {@return the secret keys that a kit holds, one on each line}
+  public static Optional<String> findIdentitiesIn(KitText file) {
     return Pattern.compile("(?i)AGE-SECRET-KEY-1\\w+")
         .matcher(textOf(file))
         .results()
@@ -127,10 +124,8 @@ public record RecoveryKit(
         .reduce((one, other) -> one + "\n" + other);
   }
 
-  private static String textOf(Path file) throws IOException {
-    try (InputStream in = Files.newInputStream(file)) {
-      return PastedText.plain(HumanText.decode(in.readNBytes(MAX_BYTES), file.toString()));
-    }
+  private static String textOf(KitText kit) {
+    return PastedText.plain(kit.text());
   }
 
   /// @param fileName what the commands in the text call the kit's file

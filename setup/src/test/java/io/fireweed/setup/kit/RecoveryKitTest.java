@@ -2,6 +2,7 @@ package io.fireweed.setup.kit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fireweed.restore.repository.KitText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,7 +23,8 @@ class RecoveryKitTest {
             + "# Second repository, if that is lost: "
             + wide;
 
-    assertThat(RecoveryKit.locationsIn(Files.writeString(folder.resolve("kit"), text)))
+    assertThat(
+            RecoveryKit.locationsIn(KitText.read(Files.writeString(folder.resolve("kit"), text))))
         .containsExactly("s3://bucket/prod", wide);
   }
 }

@@ -15,6 +15,9 @@ import java.util.stream.Stream;
 /// @param clusterFlags those that reach the living cluster
 public record CommandWords(
     String repository, List<String> repositoryFlags, List<String> clusterFlags) {
+  /// After `--identity`, it stands for a recovery kit that has no file.
+  public static final String KIT = "KIT";
+
   public CommandWords {
     repositoryFlags = List.copyOf(repositoryFlags);
     clusterFlags = List.copyOf(clusterFlags);
@@ -81,7 +84,9 @@ public record CommandWords(
     for (String word : words) {
       // A shell would take brackets for a pattern.
       boolean isPattern = word.indexOf('[') >= 0 && word.indexOf('\'') < 0;
-      line.append(' ').append(isPattern ? "'" + word + "'" : ShellWord.of(word));
+      boolean isPlaceholder = word.equals(KIT) && line.toString().endsWith(" --identity");
+      line.append(' ')
+          .append(isPattern ? "'" + word + "'" : isPlaceholder ? word : ShellWord.of(word));
     }
     return line.toString();
   }

@@ -24,7 +24,6 @@ import io.fireweed.store.Persistence;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -48,7 +47,7 @@ public final class RepositoryFlags {
                         IDENTITY,
                         "the recovery kit or age identity `file` of an encrypted REPO (or "
                             + IDENTITY_VARIABLE
-                            + "); may be repeated")
+                            + "), or - for standard input; may be repeated")
                     .orShort("i"),
                 clusterFlag()))
         .toList();
@@ -130,26 +129,18 @@ public final class RepositoryFlags {
       throws IOException {
     Map<String, String> environment =
         settings.map(Settings::environment).orElse(call.terminal().environment());
-    List<String> identities =
-        call.isGiven(IDENTITY)
-            ? call.all(IDENTITY)
-            : List.of(environment.getOrDefault(IDENTITY_VARIABLE, ""));
-    if (identities.stream()
-        .anyMatch(name -> name.toUpperCase(Locale.ROOT).contains("AGE-SECRET-KEY-1"))) {
-      throw new CommandFailure(
-          ExitCode.USAGE, "--identity takes the name of a file, not the key itself");
-    }
+    List<String> identities = Kits.names(call, environment);
     // A pod names an optional Secret, which exists only during a recovery.
     boolean isAbsent =
         !call.isGiven(IDENTITY)
             && (settings.filter(Settings::isOfPod).isPresent()
                 || RunsIn.of(environment) == RunsIn.POD)
-            && !Files.exists(RawWords.path(identities.getFirst()));
+            && identities.stream().noneMatch(name -> Files.exists(RawWords.path(name)));
     return OpenRepository.of(
         location.orElseGet(() -> settings.orElseThrow().repository()),
         settings,
         environment,
-        identities.stream().filter(name -> !name.isEmpty() && !isAbsent).distinct().toList(),
+        Kits.read(call, isAbsent ? List.of() : identities.stream().distinct().toList()),
         call.isGiven(CLUSTER) ? Optional.of(call.text(CLUSTER)) : Optional.empty(),
         persistence);
   }

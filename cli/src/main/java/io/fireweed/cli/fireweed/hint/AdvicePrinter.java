@@ -16,7 +16,7 @@ final class AdvicePrinter {
   private static final String KEY_FILES = "KIT >>CONFIGURATION";
   private static final Pattern LABEL =
       Pattern.compile(
-          "(?m)^( *)(?:\\[[a-z-]+] )?((?:hint|note|warning|missing|Error|waiting|next|in doubt):? +)");
+          "(?m)^( *)(?:\\[[a-z-]+] )?((?:hint|note|warning|missing|Error|waiting|next|else|in doubt):? +)");
 
   private final CallContext facts;
   private final String newLine;

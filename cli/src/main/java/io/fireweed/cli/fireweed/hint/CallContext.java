@@ -4,7 +4,9 @@ import io.fireweed.cli.command.CommandFailure;
 import io.fireweed.cli.command.Flag;
 import io.fireweed.cli.command.FlagKind;
 import io.fireweed.cli.command.Invocation;
+import io.fireweed.cli.command.PipedInputs;
 import io.fireweed.cli.fireweed.flags.Configuration;
+import io.fireweed.cli.fireweed.flags.Kits;
 import io.fireweed.cli.fireweed.flags.PointFlags;
 import io.fireweed.cli.fireweed.flags.RepositoryFlags;
 import io.fireweed.format.fault.Fault;
@@ -14,6 +16,7 @@ import io.fireweed.host.RunsIn;
 import io.fireweed.restore.point.BadRequestException;
 import io.fireweed.restore.repository.OpenRepository;
 import io.fireweed.settings.Settings;
+import io.fireweed.undo.changes.CommandWords;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.ArrayList;
@@ -41,19 +44,26 @@ public record CallContext(Invocation call) {
     return findGiven("from").filter(_ -> call.path().get(1).name().equals("node"));
   }
 
-  /// {@return the files with secret keys, in the order given}
+  /// {@return the files with secret keys, in the order given, without pipes}
   ///
   /// A service has its variables from a file, and the operator's shell has not.
   public List<String> identities() {
-    return call.isGiven(RepositoryFlags.IDENTITY)
-        ? call.all(RepositoryFlags.IDENTITY).stream()
-            .flatMap(file -> tellable(file).stream())
-            .toList()
-        : tellable(
-                call.terminal().environment().getOrDefault(RepositoryFlags.IDENTITY_VARIABLE, ""))
-            .filter(file -> !isInPod() && !isMissingSecret(file))
-            .stream()
-            .toList();
+    return Kits.names(call, call.terminal().environment()).stream()
+        .flatMap(file -> tellable(file).stream())
+        .filter(file -> !PipedInputs.isPipe(file))
+        .filter(
+            file -> call.isGiven(RepositoryFlags.IDENTITY) || !(isInPod() || isMissingSecret(file)))
+        .toList();
+  }
+
+  /// {@return whether a recovery kit came from a pipe, which no other command can name again}
+  public boolean hasPipedIdentity() {
+    return Kits.names(call, call.terminal().environment()).stream().anyMatch(PipedInputs::isPipe);
+  }
+
+  /// {@return the name of a recovery kit as a word of a command; `KIT` for a pipe}
+  public static String kitWord(String name) {
+    return PipedInputs.isPipe(name) ? CommandWords.KIT : ShellWord.of(name);
   }
 
   /// The pod of an agent names an optional Secret too, which exists only while backups are read.
@@ -146,7 +156,15 @@ public record CallContext(Invocation call) {
       Flag flag = call.flags().known().get(name);
       boolean isSwitch = flag != null && flag.kind() == FlagKind.SWITCH;
       call.all(name)
-          .forEach(value -> flags.add("--" + name + (isSwitch ? "=" : " ") + ShellWord.of(value)));
+          .forEach(
+              value ->
+                  flags.add(
+                      "--"
+                          + name
+                          + (isSwitch ? "=" : " ")
+                          + (name.equals(RepositoryFlags.IDENTITY)
+                              ? kitWord(value)
+                              : ShellWord.of(value))));
     }
     List<String> words = new ArrayList<>();
     call.path().forEach(command -> words.add(command.name()));

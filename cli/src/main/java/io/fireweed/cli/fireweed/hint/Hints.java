@@ -123,6 +123,7 @@ public record Hints(Action verb) implements Action {
         new AdviceStream(plain.err(), advice),
         plain.interactive(),
         plain.environment(),
-        plain.clock());
+        plain.clock(),
+        plain.pipes());
   }
 }

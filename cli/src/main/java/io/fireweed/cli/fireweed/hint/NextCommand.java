@@ -65,7 +65,7 @@ record NextCommand(PrintedCommand printed, CallContext facts, Machine machine) {
   }
 
   private List<String> inherited() {
-    if (printed.verb().equals("doctor") && !printed.arguments().isEmpty()) {
+    if (isAboutDirectory()) {
       return List.of();
     }
     Stream<String> common =
@@ -117,9 +117,16 @@ record NextCommand(PrintedCommand printed, CallContext facts, Machine machine) {
   /// The guard and the agent run without the recovery kit, but a recovery that they advise needs
   /// it.
   private boolean needsKit() {
-    return printed.verb().matches("node (recover|restore|join)")
-        && !printed.has(RepositoryFlags.IDENTITY)
-        && facts.lacksIdentity();
+    if (!printed.takes(RepositoryFlags.IDENTITY) || printed.has(RepositoryFlags.IDENTITY)) {
+      return false;
+    }
+    return facts.hasPipedIdentity()
+        ? !isAboutDirectory()
+        : printed.verb().matches("changes|node (recover|restore|join)") && facts.lacksIdentity();
+  }
+
+  private boolean isAboutDirectory() {
+    return printed.verb().equals("doctor") && !printed.arguments().isEmpty();
   }
 
   /// The keys of the configuration belong to the old one.

@@ -50,6 +50,9 @@ public final class UndoCommand {
     for (String file : facts.identities()) {
       opening.addAll(List.of("--" + RepositoryFlags.IDENTITY, file));
     }
+    if (facts.hasPipedIdentity()) {
+      opening.addAll(List.of("--" + RepositoryFlags.IDENTITY, CommandWords.KIT));
+    }
     for (String flag : List.of(RepositoryFlags.CLUSTER, "history")) {
       inherit(opening, "--" + flag, facts.findGiven(flag));
     }

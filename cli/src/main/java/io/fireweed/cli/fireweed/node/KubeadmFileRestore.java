@@ -2,21 +2,16 @@ package io.fireweed.cli.fireweed.node;
 
 import io.fireweed.cli.command.Invocation;
 import io.fireweed.cli.fireweed.flags.Configuration;
+import io.fireweed.cli.fireweed.flags.Kits;
 import io.fireweed.cli.fireweed.flags.RepositoryFlags;
-import io.fireweed.cli.fireweed.hint.CallContext;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.FailureText;
 import io.fireweed.format.fault.Fault;
-import io.fireweed.format.text.RawWords;
 import io.fireweed.recovery.build.NewMachine;
 import io.fireweed.restore.repository.OpenRepository;
 import io.fireweed.settings.Settings;
-import io.fireweed.setup.kit.RecoveryKit;
 import io.fireweed.store.Persistence;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.List;
 import java.util.Optional;
 
 /// The first step of `fireweed node` on a kubeadm machine that has lost its files.
@@ -30,7 +25,7 @@ final class KubeadmFileRestore {
     Optional<Settings> settings =
         Configuration.isFilledIn(call) ? Optional.of(Configuration.read(call)) : Optional.empty();
     Optional<String> location =
-        settings.isPresent() ? Optional.of(settings.get().repository()) : findInKit(call);
+        settings.isPresent() ? Optional.of(settings.get().repository()) : Kits.findRepository(call);
     NewMachine.State state =
         settings.isPresent() ? NewMachine.stateOf(settings.get()) : NewMachine.State.BARE;
     if (location.isEmpty() || state == NewMachine.State.WHOLE) {
@@ -65,16 +60,5 @@ final class KubeadmFileRestore {
                           "this machine lacks files, and did not get them: "
                               + FailureText.of(failure)));
     }
-  }
-
-  private static Optional<String> findInKit(Invocation call) throws IOException {
-    for (String name : new CallContext(call).identities().reversed()) {
-      Path kit = RawWords.path(name);
-      List<String> locations = Files.isRegularFile(kit) ? RecoveryKit.locationsIn(kit) : List.of();
-      if (!locations.isEmpty()) {
-        return locations.stream().skip(call.isOn(Configuration.SECOND) ? 1 : 0).findFirst();
-      }
-    }
-    return Optional.empty();
   }
 }

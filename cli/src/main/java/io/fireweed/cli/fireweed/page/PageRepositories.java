@@ -4,8 +4,10 @@ import io.fireweed.agent.page.ConfiguredRoster;
 import io.fireweed.agent.page.Shelf;
 import io.fireweed.cli.command.Flag;
 import io.fireweed.cli.command.Invocation;
+import io.fireweed.cli.command.PipedInputs;
 import io.fireweed.cli.fireweed.flags.ClusterFlags;
 import io.fireweed.cli.fireweed.flags.Configuration;
+import io.fireweed.cli.fireweed.flags.Kits;
 import io.fireweed.cli.fireweed.flags.MachineFlag;
 import io.fireweed.cli.fireweed.flags.RepositoryFlags;
 import io.fireweed.cli.fireweed.hint.CallContext;
@@ -111,6 +113,9 @@ final class PageRepositories implements Closeable {
     new CallContext(call)
         .identities()
         .forEach(kit -> files.merge(RepositoryFlags.IDENTITY, absolute(kit), Flag::joinRepeated));
+    Kits.names(call, call.terminal().environment()).stream()
+        .filter(PipedInputs::isPipe)
+        .forEach(pipe -> files.merge(RepositoryFlags.IDENTITY, pipe, Flag::joinRepeated));
     FILE_FLAGS.stream()
         .filter(call::isGiven)
         .forEach(flag -> files.put(flag, absolute(call.text(flag))));

@@ -9,6 +9,7 @@ import io.fireweed.cli.command.ExitCode;
 import io.fireweed.cli.command.Invocation;
 import io.fireweed.cli.command.ProgressLine;
 import io.fireweed.cli.fireweed.flags.DryRunFlag;
+import io.fireweed.cli.fireweed.flags.Kits;
 import io.fireweed.cli.fireweed.flags.MachineFlag;
 import io.fireweed.cli.fireweed.flags.RepositoryFlags;
 import io.fireweed.cli.fireweed.output.WriteOut;
@@ -49,6 +50,7 @@ record CopyInit(Invocation call, WriteOut format) implements CopySetup.Caller {
           "--copy-from accepts one --identity\nhint: append the other identities to the recovery kit");
     }
     InitFlags.requireEnableFits(call);
+    Kits.requireFiles(call.all(RepositoryFlags.IDENTITY), FLAG);
     InitFlags.requireNamedKit(call);
     return new CopyInit(call, format);
   }

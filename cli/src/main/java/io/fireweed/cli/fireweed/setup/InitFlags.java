@@ -1,9 +1,11 @@
 package io.fireweed.cli.fireweed.setup;
 
 import io.fireweed.cli.command.CommandFailure;
+import io.fireweed.cli.command.CommandLine;
 import io.fireweed.cli.command.ExitCode;
 import io.fireweed.cli.command.Flag;
 import io.fireweed.cli.command.Invocation;
+import io.fireweed.cli.command.PipedInputs;
 import io.fireweed.cli.fireweed.flags.Configuration;
 import io.fireweed.cli.fireweed.flags.DryRunFlag;
 import io.fireweed.cli.fireweed.flags.KeysFlag;
@@ -73,7 +75,8 @@ final class InitFlags {
   static void requireOnly(Invocation call, String flag, Set<String> fitting) {
     for (String given : new TreeSet<>(call.flags().given().keySet())) {
       if (!fitting.contains(given)
-          && !Set.of(flag, Configuration.FLAG, WriteOut.flag().name()).contains(given)) {
+          && !Set.of(flag, Configuration.FLAG, WriteOut.flag().name(), CommandLine.VERBOSE.name())
+              .contains(given)) {
         throw usage("--" + given + " cannot be used with --" + flag);
       }
     }
@@ -95,7 +98,7 @@ final class InitFlags {
 
   static void requireNamedKit(Invocation call) {
     for (Path kit : call.allPaths(RepositoryFlags.IDENTITY)) {
-      if (Files.notExists(kit)) {
+      if (!PipedInputs.isPipe(kit.toString()) && Files.notExists(kit)) {
         throw new NotFoundException(
             "the recovery kit "
                 + CallContext.tellable(kit.toString()).orElse("that --identity names")

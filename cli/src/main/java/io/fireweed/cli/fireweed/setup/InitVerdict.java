@@ -2,8 +2,10 @@ package io.fireweed.cli.fireweed.setup;
 
 import io.fireweed.cli.command.ExitCode;
 import io.fireweed.cli.command.Invocation;
+import io.fireweed.cli.command.PipedInputs;
 import io.fireweed.cli.fireweed.doctor.ReadinessVerb;
 import io.fireweed.cli.fireweed.flags.Configuration;
+import io.fireweed.cli.fireweed.flags.Kits;
 import io.fireweed.cli.fireweed.flags.RepositoryFlags;
 import io.fireweed.cli.fireweed.hint.CallContext;
 import io.fireweed.cli.fireweed.hint.Hints;
@@ -11,6 +13,7 @@ import io.fireweed.cli.fireweed.node.NodeVerbs;
 import io.fireweed.cli.fireweed.output.WriteOut;
 import io.fireweed.format.fault.Advice;
 import io.fireweed.format.text.Json;
+import io.fireweed.format.text.RawWords;
 import io.fireweed.format.text.ShellWord;
 import io.fireweed.recovery.doctor.Readiness;
 import io.fireweed.recovery.evidence.V2Keys;
@@ -20,7 +23,6 @@ import io.fireweed.setup.init.InitCheck;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -30,6 +32,8 @@ import java.util.stream.Stream;
 /// The end of `fireweed init --discover`: prints the result of [InitCheck], and the command for the
 /// other machines.
 record InitVerdict(Invocation call, Settings settings, String cluster) {
+  private static final String WRITING_KEYS = "writing-keys.txt";
+
   /// @param made the secret key, if this call has made it
   /// @param hasChanged whether this call has written the configuration or started the agent
   ExitCode run(Optional<String> made, long revision, boolean hasChanged) throws IOException {
@@ -44,7 +48,8 @@ record InitVerdict(Invocation call, Settings settings, String cluster) {
         .value(revision);
     boolean isFirstMachine = !call.isGiven(RepositoryFlags.IDENTITY);
     InitCheck.Result result =
-        new InitCheck(settings, cluster, made, kitFiles(), isFirstMachine).run(this::examine);
+        new InitCheck(settings, cluster, made, Kits.read(call, kitNames()), isFirstMachine)
+            .run(this::examine);
     List<Readiness.Item> items = result.items();
     Invocation hinting =
         result.hasIdentity() ? call : Hints.with(Map.of(RepositoryFlags.IDENTITY, ""), call);
@@ -66,9 +71,7 @@ record InitVerdict(Invocation call, Settings settings, String cluster) {
       ReadinessVerb.print(shown, err);
     }
     if (result.mayNeedOtherMachines()) {
-      err.println(
-          "next: copy the recovery kit to each other member's machine, and run there: "
-              + commandForOthers());
+      err.println(howToCopyKeys() + commandForOthers());
     }
     if (WriteOut.isJson(call)) {
       call.terminal().out().println(json.name("others").value(commandForOthers()).end());
@@ -85,11 +88,24 @@ record InitVerdict(Invocation call, Settings settings, String cluster) {
         Optional.empty());
   }
 
-  /// {@return the recovery kits of this call} A pipe is left out, because it cannot be read again.
-  private List<Path> kitFiles() {
-    String flag =
-        call.isGiven(RepositoryFlags.IDENTITY) ? RepositoryFlags.IDENTITY : InitFlags.OUTPUT;
-    return call.allPaths(flag).stream().filter(Files::isRegularFile).toList();
+  /// {@return the recovery kits that this call has read or written, as far as they can be read}
+  private List<String> kitNames() {
+    boolean isGiven = call.isGiven(RepositoryFlags.IDENTITY);
+    return call.all(isGiven ? RepositoryFlags.IDENTITY : InitFlags.OUTPUT).stream()
+        .filter(
+            name -> PipedInputs.isPipe(name) ? isGiven : Files.isRegularFile(RawWords.path(name)))
+        .toList();
+  }
+
+  /// The other machines only write backups, so the private key need not reach them.
+  private String howToCopyKeys() {
+    if (call.isGiven(RepositoryFlags.IDENTITY)) {
+      return "next: copy the same keys to each other member's machine, and run there: ";
+    }
+    String kit = ShellWord.of(kitNames().stream().findFirst().orElse(KitOutput.USUAL_KIT));
+    return "next: take the keys for writing, which cannot decrypt, from the recovery kit: grep '^#>' %s >%s\n"
+            .formatted(kit, WRITING_KEYS)
+        + "next: copy that file to each other member's machine, and run there: ";
   }
 
   private static Readiness.Item withWholeHint(Readiness.Item item, Invocation call) {
@@ -120,10 +136,14 @@ record InitVerdict(Invocation call, Settings settings, String cluster) {
     Stream.concat(Stream.of(Configuration.FLAG), DiscoveryFlags.FOR_ALL_MACHINES.stream())
         .filter(call::isGiven)
         .forEach(flag -> words.add("--" + flag + " " + ShellWord.of(call.text(flag))));
-    List<Path> kits = kitFiles().isEmpty() ? List.of(Path.of(KitOutput.USUAL_KIT)) : kitFiles();
+    List<String> kits =
+        call.isGiven(RepositoryFlags.IDENTITY) && !kitNames().isEmpty()
+            ? kitNames()
+            : List.of(WRITING_KEYS);
     kits.stream()
-        .map(Path::getFileName)
-        .forEach(kit -> words.add("--identity " + ShellWord.of(kit)));
+        .map(
+            kit -> PipedInputs.isPipe(kit) ? kit : String.valueOf(RawWords.path(kit).getFileName()))
+        .forEach(kit -> words.add("--identity " + CallContext.kitWord(kit)));
     return String.join(" ", words);
   }
 }

@@ -3,12 +3,14 @@ package io.fireweed.cli.fireweed.setup;
 import io.fireweed.cli.command.ExitCode;
 import io.fireweed.cli.command.Invocation;
 import io.fireweed.cli.fireweed.flags.DryRunFlag;
+import io.fireweed.cli.fireweed.flags.Kits;
 import io.fireweed.cli.fireweed.flags.MachineFlag;
 import io.fireweed.cli.fireweed.flags.RepositoryFlags;
 import io.fireweed.cli.fireweed.output.StoredText;
 import io.fireweed.cli.fireweed.output.WriteOut;
 import io.fireweed.format.text.RawWords;
 import io.fireweed.kubernetes.kubeadm.KubeadmFolder;
+import io.fireweed.restore.repository.KitText;
 import io.fireweed.settings.Settings;
 import io.fireweed.setup.discover.ConfigurationDraft;
 import io.fireweed.setup.discover.Discovery;
@@ -18,7 +20,6 @@ import io.fireweed.setup.init.MachineSetup;
 import io.fireweed.setup.init.RepeatedSetup;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
@@ -34,7 +35,7 @@ record MachineInit(Invocation call, WriteOut format) {
     }
     Optional<String> identity = Optional.empty();
     if (setup.isPresent()) {
-      List<Path> kits = call.allPaths(RepositoryFlags.IDENTITY);
+      List<KitText> kits = Kits.read(call, call.all(RepositoryFlags.IDENTITY));
       identity =
           setup.get().run(kits, InitFlags.keys(call), new KitOutput(call, format)).identity();
     } else {

@@ -4,6 +4,7 @@ import io.fireweed.cli.command.ExitCode;
 import io.fireweed.cli.command.Invocation;
 import io.fireweed.cli.fireweed.flags.Configuration;
 import io.fireweed.cli.fireweed.flags.RepositoryFlags;
+import io.fireweed.cli.fireweed.hint.CallContext;
 import io.fireweed.cli.fireweed.output.StoredText;
 import io.fireweed.cli.fireweed.output.WriteOut;
 import io.fireweed.cli.fireweed.repository.FilesVerbs;
@@ -91,8 +92,8 @@ record RestoredInit(Invocation call, WriteOut format, String location)
 
   private String recoverCommand() {
     StringBuilder command = new StringBuilder("fireweed node recover");
-    call.allPaths(RepositoryFlags.IDENTITY)
-        .forEach(kit -> command.append(" --identity ").append(ShellWord.of(kit)));
+    call.all(RepositoryFlags.IDENTITY)
+        .forEach(kit -> command.append(" --identity ").append(CallContext.kitWord(kit)));
     Stream.of(HISTORY, RepositoryFlags.CLUSTER, Configuration.FLAG)
         .filter(call::isGiven)
         .forEach(flag -> command.append(" --" + flag + " " + ShellWord.of(call.text(flag))));

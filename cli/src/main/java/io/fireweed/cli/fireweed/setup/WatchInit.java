@@ -4,6 +4,7 @@ import io.fireweed.cli.command.ExitCode;
 import io.fireweed.cli.command.Invocation;
 import io.fireweed.cli.fireweed.flags.Configuration;
 import io.fireweed.cli.fireweed.flags.DryRunFlag;
+import io.fireweed.cli.fireweed.flags.Kits;
 import io.fireweed.cli.fireweed.flags.MachineFlag;
 import io.fireweed.cli.fireweed.flags.PointFlags;
 import io.fireweed.cli.fireweed.flags.RepositoryFlags;
@@ -40,6 +41,7 @@ record WatchInit(Invocation call, WriteOut format, String location) implements W
     if (!call.arguments().isEmpty() || call.text(Configuration.WATCH).isEmpty()) {
       throw InitFlags.usage("--watch requires the location of the snapshots, and takes no REPO");
     }
+    Kits.requireFiles(Kits.names(call, call.terminal().environment()), Configuration.WATCH);
     if (call.all(RepositoryFlags.IDENTITY).size() > 1) {
       throw InitFlags.usage(
           "--watch accepts one --identity\nhint: put all identities into one file");
@@ -95,14 +97,7 @@ record WatchInit(Invocation call, WriteOut format, String location) implements W
 
   @Override
   public Optional<Path> findIdentityFile() {
-    return call.allPaths(RepositoryFlags.IDENTITY).stream()
-        .findFirst()
-        .or(
-            () ->
-                Optional.ofNullable(
-                        call.terminal().environment().get(RepositoryFlags.IDENTITY_VARIABLE))
-                    .filter(name -> !name.isEmpty())
-                    .map(RawWords::path));
+    return Kits.names(call, call.terminal().environment()).stream().findFirst().map(RawWords::path);
   }
 
   @Override

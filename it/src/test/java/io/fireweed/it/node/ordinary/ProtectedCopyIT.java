@@ -19,6 +19,7 @@ import io.fireweed.it.node.site.Box;
 import io.fireweed.it.node.site.Call;
 import io.fireweed.it.node.site.Scenarios;
 import io.fireweed.it.node.site.Site;
+import io.fireweed.restore.repository.KitText;
 import io.fireweed.setup.kit.RecoveryKit;
 import io.fireweed.store.ObjectStore;
 import io.fireweed.store.open.Stores;
@@ -181,7 +182,7 @@ class ProtectedCopyIT extends Scenarios {
             + credentials
             + "'}\n";
     m1.fireweed("init --encrypt --output " + kit).ends(0);
-    site.settings += RecoveryKit.keysIn(List.of(kit)).yaml();
+    site.settings += RecoveryKit.keysIn(List.of(KitText.read(kit))).yaml();
   }
 
   /// The machine m3 backs up once, and then no more.
