@@ -89,6 +89,7 @@ final class BackupRunner implements SlowStoreWork {
 
   private static final Duration PAUSE = Duration.ofMillis(500);
   private static final Duration MACHINE_CHECK_LIMIT = Duration.ofSeconds(15);
+  private static final Duration DISK_CHECK_LIMIT = Duration.ofSeconds(2);
   private static final int MAX_FAILURE_LENGTH = 300;
 
   /// During a long upload or deletion, new revisions are saved no more often than at this interval.
@@ -436,6 +437,18 @@ final class BackupRunner implements SlowStoreWork {
     return Optional.empty();
   }
 
+  /// The member's disk may hang, and the failure must be recorded all the same.
+  private Head inspectAfterFailure(Head head) {
+    MachineCheck machineCheck = run.job().machineCheck();
+    try {
+      return new Errand<>(
+              "disk check", DISK_CHECK_LIMIT, () -> machineCheck.inspectAfterFailure(head))
+          .await();
+    } catch (Fault | IOException unchecked) {
+      return head;
+    }
+  }
+
   private void reportUncheckedSettings(String cause) {
     String text = "the settings of this machine could not be checked: " + cause;
     run.noteSkipped(text);
@@ -460,6 +473,7 @@ final class BackupRunner implements SlowStoreWork {
     if (failure.getCause() instanceof LoginRequired) {
       run.writer().change(this::lockedOut);
     }
+    run.writer().change(this::inspectAfterFailure);
     try {
       run.job().requireMounted();
       run.writer().publish(stored.substring(0, Math.min(stored.length(), MAX_FAILURE_LENGTH)));

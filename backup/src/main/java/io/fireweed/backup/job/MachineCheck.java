@@ -16,6 +16,11 @@ public interface MachineCheck {
   /// resulting alarms and notes.
   Head inspect(Head head, MemberListing cluster) throws IOException;
 
+  /// {@return the head of a run that has failed, with what this machine knows without the cluster}
+  default Head inspectAfterFailure(Head head) {
+    return head;
+  }
+
   /// {@return this machine's member, if the member belongs to the given cluster and has not
   /// answered}
   default Optional<StoppedMember> findStopped(MemberListing cluster) throws IOException {

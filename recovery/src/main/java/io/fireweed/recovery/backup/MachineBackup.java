@@ -11,6 +11,7 @@ import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.recovery.directory.DiskDirectories;
+import io.fireweed.recovery.machine.DiskNote;
 import io.fireweed.recovery.machine.LocalQuota;
 import io.fireweed.recovery.machine.Machine;
 import io.fireweed.recovery.probe.V2KeysNote;
@@ -98,10 +99,15 @@ public record MachineBackup(
                 .withNotes(
                     SavedKeys.NOTE,
                     cluster.keysElsewhere() ? List.of(SavedKeys.ELSEWHERE) : List.of());
-        head = V2KeysNote.recordIn(head, seen, cluster.client().tls());
+        head = withDiskNote(V2KeysNote.recordIn(head, seen, cluster.client().tls()));
         SettingAlarms.withPending(head).forEach(mistakes);
         // Only the place of the plans must be the same on every machine.
         return isSecond ? head.withAlarms(Alarm.Kind.UNSHARED, List.of()) : head;
+      }
+
+      @Override
+      public Head inspectAfterFailure(Head head) {
+        return withDiskNote(head);
       }
 
       @Override
@@ -116,6 +122,10 @@ public record MachineBackup(
             .flatMap(place -> new LocalQuota(place).findBytes(clusterId, member));
       }
     };
+  }
+
+  private Head withDiskNote(Head head) {
+    return settings.member().map(member -> DiskNote.recordIn(head, member.place())).orElse(head);
   }
 
   /// {@return the id in the log, if the settings give only the directories of a member}

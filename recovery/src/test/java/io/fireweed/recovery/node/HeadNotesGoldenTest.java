@@ -11,6 +11,7 @@ import io.fireweed.backup.connect.MemberListing;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Finding;
 import io.fireweed.format.wire.Bytes;
+import io.fireweed.recovery.machine.DiskNote;
 import io.fireweed.recovery.probe.KnownEndpoint;
 import io.fireweed.recovery.probe.SocketNetwork;
 import io.fireweed.recovery.probe.V2KeysNote;
@@ -21,6 +22,7 @@ import io.fireweed.recovery.settings.SettingAlarms;
 import io.fireweed.restore.secrets.SavedKeys;
 import java.io.IOException;
 import java.io.InputStream;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -135,5 +137,13 @@ class HeadNotesGoldenTest {
   void anAlarmAboutAnEmptyDirectoryKeepsItsCode() throws IOException {
     assertThat(head("/head-with-empty-directory.txt").alarms())
         .contains(new Alarm(Alarm.Kind.SETTING, Code.DATA_DIR_EMPTY, "it is empty"));
+  }
+
+  @Test
+  void theNoteOnAnEmptyDiskCountsWhileItsMachineRenewsIt() throws IOException {
+    Head head = head("/head-with-empty-disk.txt");
+
+    assertThat(DiskNote.find(head, head.written())).contains(DiskNote.EMPTY);
+    assertThat(DiskNote.find(head, head.written().plus(Duration.ofDays(1)))).isEmpty();
   }
 }
