@@ -1,0 +1,255 @@
+package io.fireweed.recovery.doctor;
+
+import io.fireweed.archive.catalog.Catalog;
+import io.fireweed.archive.object.EtcdAlarm;
+import io.fireweed.archive.object.EtcdWarning;
+import io.fireweed.archive.object.Repository;
+import io.fireweed.backup.connect.MemberListing;
+import io.fireweed.format.fault.Advice;
+import io.fireweed.format.fault.Code;
+import io.fireweed.format.fault.Finding;
+import io.fireweed.format.fault.UnavailableException;
+import io.fireweed.format.schema.ClusterId;
+import io.fireweed.recovery.check.ClusterCheck;
+import io.fireweed.recovery.context.NodeOptions;
+import io.fireweed.recovery.doctor.Readiness.Part;
+import io.fireweed.recovery.doctor.Readiness.State;
+import io.fireweed.recovery.evidence.BackupLineage;
+import io.fireweed.recovery.machine.Machine;
+import io.fireweed.recovery.machine.Waiter;
+import io.fireweed.recovery.machine.WorkFiles;
+import io.fireweed.recovery.node.LocalNode;
+import io.fireweed.recovery.probe.ClientProbe;
+import io.fireweed.recovery.probe.HashAgreement;
+import io.fireweed.recovery.probe.Network;
+import io.fireweed.recovery.probe.QuorumSearch;
+import io.fireweed.recovery.saved.Backups;
+import io.fireweed.recovery.saved.OtherClusterNames;
+import io.fireweed.recovery.saved.OtherRepository;
+import io.fireweed.recovery.saved.SavedPlans;
+import io.fireweed.recovery.settings.MemberCheck;
+import io.fireweed.recovery.settings.SettingsCheck;
+import io.fireweed.restore.plan.Peer;
+import io.fireweed.restore.plan.Plans;
+import java.io.IOException;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/// Checks that the cluster has a quorum, equal members, and the writes of its backups.
+record ClusterReadiness(
+    Machine machine,
+    Repository repository,
+    OtherRepository other,
+    Network network,
+    InstantSource clock,
+    Instant now,
+    Checklist checks) {
+  /// {@return the voters of the cluster}
+  List<Peer> examine(Optional<Catalog> catalog, Optional<String> history) throws IOException {
+    try (QuorumSearch search = QuorumSearch.run(network, machine.cluster().client())) {
+      ClientProbe probe = search.probe();
+      ClientProbe.Responder serving =
+          search
+              .serving()
+              .orElseThrow(
+                  () ->
+                      new UnavailableException(
+                          Code.NO_QUORUM,
+                          "no quorum answered in time, so the settings cannot be compared with the cluster",
+                          Advice.of(
+                                  "try again if the machine is overloaded, and check the configured endpoints and certificates; if the quorum is lost for good, on each machine: ")
+                              .runAnywhere("fireweed node recover")));
+      MemberListing seen =
+          new MemberListing(
+              serving.clusterId(),
+              serving.members(),
+              probe.answers().stream()
+                  .filter(responder -> responder.clusterId() == serving.clusterId())
+                  .map(
+                      responder ->
+                          new MemberListing.Answer(
+                              responder.endpoint(),
+                              responder.id(),
+                              responder.status().getVersion()))
+                  .toList());
+      List<Peer> voters = SettingsCheck.voters(seen);
+      if (voters.isEmpty()) {
+        throw new UnavailableException(
+            Code.MEMBER_NOT_READY,
+            serving.endpoint() + " did not list the members of its cluster",
+            "run the command again");
+      }
+      for (ClientProbe.Responder responder : probe.answers()) {
+        if (responder.clusterId() != serving.clusterId()) {
+          checks.add(
+              Part.CLUSTER,
+              State.FAILED,
+              new Finding(
+                  Code.TWO_CLUSTERS,
+                  "two clusters answer at cluster.endpoints: "
+                      + new ClusterId(serving.clusterId())
+                      + " at "
+                      + serving.endpoint()
+                      + " and "
+                      + new ClusterId(responder.clusterId())
+                      + " at "
+                      + responder.endpoint(),
+                  "correct cluster.endpoints, or stop the member that does not belong"));
+        }
+      }
+      if (catalog.isPresent()) {
+        compareWithBackups(probe, serving, catalog.get(), history);
+      } else {
+        probe
+            .findSplit(serving.clusterId())
+            .ifPresent(
+                split ->
+                    checks.add(
+                        Part.CLUSTER,
+                        State.FAILED,
+                        new Finding(Code.CLUSTER_SPLIT, split, ClientProbe.AFTER_SPLIT)));
+      }
+      checks.attempt(
+          Part.CLUSTER,
+          () -> {
+            // It fails if the members that answer have different keys.
+            if (HashAgreement.check(probe, id -> id == serving.clusterId(), _ -> List.of())
+                instanceof HashAgreement.Result.Pending(_, Advice what)) {
+              checks.add(
+                  Part.CLUSTER,
+                  State.WARNING,
+                  new Finding(
+                      Code.CHECK_SKIPPED,
+                      "the keys of the members were not compared: still waiting " + what.text(),
+                      "run the command again"));
+            }
+          });
+      warnOfLeaderless(probe, serving.clusterId(), voters);
+      List<String> silent =
+          Peer.names(
+              voters.stream()
+                  .filter(voter -> probe.find(serving.clusterId(), voter.id()).isEmpty())
+                  .toList());
+      if (!silent.isEmpty()) {
+        checks.add(
+            Part.CLUSTER,
+            State.WARNING,
+            new Finding(
+                Code.MEMBER_NOT_READY,
+                "no answer from " + String.join(", ", silent),
+                Advice.of("on their machines: ")
+                    .runAnywhere("fireweed node start")
+                    .and("; one whose disk is lost is replaced there: ")
+                    .runAnywhere("fireweed node join")));
+      } else if (!checks.has(Part.CLUSTER)) {
+        checks.ok(
+            Part.CLUSTER,
+            Peer.names(voters) + " answer as cluster " + new ClusterId(serving.clusterId()));
+      }
+      warnOfEtcdAlarms(probe, serving.clusterId());
+      checks.attempt(
+          Part.SETTINGS,
+          () ->
+              new SettingsReadiness(machine, repository, other, network, checks)
+                  .examine(seen, catalog));
+      return voters;
+    }
+  }
+
+  private void warnOfEtcdAlarms(ClientProbe probe, long cluster) {
+    List<EtcdAlarm> alarms =
+        EtcdAlarm.reportedIn(
+            probe.answers().stream()
+                .filter(responder -> responder.clusterId() == cluster)
+                .map(ClientProbe.Responder::status)
+                .toList());
+    EtcdWarning.ofAlarms(alarms)
+        .forEach(warning -> checks.add(Part.CLUSTER, State.WARNING, warning.finding()));
+  }
+
+  private void warnOfLeaderless(ClientProbe probe, long cluster, List<Peer> voters) {
+    List<Peer> leaderless =
+        voters.stream()
+            .filter(
+                voter ->
+                    probe
+                        .find(cluster, voter.id())
+                        .filter(responder -> responder.status().getLeader() == 0)
+                        .isPresent())
+            .toList();
+    if (!leaderless.isEmpty()) {
+      checks.add(
+          Part.CLUSTER,
+          State.WARNING,
+          new Finding(
+              Code.MEMBER_NOT_READY,
+              "no leader is known to " + String.join(", ", Peer.names(leaderless)),
+              "check that they reach the peer URLs of the others, and see their logs"));
+    }
+  }
+
+  private void compareWithBackups(
+      ClientProbe probe, ClientProbe.Responder serving, Catalog catalog, Optional<String> history)
+      throws IOException {
+    Plans plans = new Plans(catalog.repository(), machine.cluster().name());
+    Set<String> unchecked = new LinkedHashSet<>();
+    BackupLineage lineage =
+        new BackupLineage(
+            catalog,
+            SavedPlans.readFully(plans),
+            history,
+            WorkFiles.OnDisk.forAnyUser(machine, unchecked::add).findLastHead(),
+            other);
+    OtherClusterNames names = new OtherClusterNames(() -> Catalog.readRecent(repository, ""));
+    ClusterCheck.Result finding =
+        new ClusterCheck(machine, network, plans, lineage, names, now, unchecked::add)
+            .check(probe, serving);
+    unchecked.forEach(
+        text ->
+            checks.add(
+                Part.CLUSTER,
+                State.WARNING,
+                new Finding(
+                    Code.CHECK_SKIPPED, text, "remove the cause, and run the command again")));
+    switch (finding) {
+      case ClusterCheck.Objection objection ->
+          checks.add(Part.CLUSTER, State.FAILED, objection.finding());
+      case ClusterCheck.Counts(Optional<Finding> doubt) ->
+          doubt.ifPresent(
+              found ->
+                  checks.add(
+                      Part.CLUSTER,
+                      State.WARNING,
+                      found.withHint(
+                          Advice.of("if they are right, back up: ")
+                              .run("fireweed backup -c FILE"))));
+      case ClusterCheck.Unknown _ ->
+          checks.add(
+              Part.CLUSTER,
+              State.WARNING,
+              new Finding(
+                  Code.CHECK_SKIPPED,
+                  "the cluster stopped answering before it was compared with the backups",
+                  "run the command again"));
+    }
+  }
+
+  /// The directory of a stopped member may have writes that the running cluster lacks.
+  void examineDirectory(Backups backups, Optional<String> history) throws IOException {
+    if (MemberCheck.isOpen(machine.place().dataDir())) {
+      LocalNode.startCheck(
+              machine,
+              history,
+              NodeOptions.ClusterChoice.OF_THE_BACKUPS,
+              backups,
+              new Plans(backups.repository(), machine.cluster().name()),
+              Waiter.collecting(warning -> checks.warnUnlessListed(Part.CLUSTER, warning)),
+              clock)
+          .requireContained();
+    }
+  }
+}
