@@ -196,7 +196,8 @@ public final class ClientProbe implements AutoCloseable {
     }
   }
 
-  static Stream<Endpoint> endpoints(Stream<String> urls) {
+  /// {@return those of some URLs that can be called} Members may advertise anything.
+  public static Stream<Endpoint> endpoints(Stream<String> urls) {
     return urls.flatMap(
         url -> {
           try {

@@ -1,0 +1,422 @@
+package io.fireweed.recovery.diagnosis;
+
+import io.fireweed.archive.pin.Pin;
+import io.fireweed.client.ClientOptions;
+import io.fireweed.client.EtcdctlFlags;
+import io.fireweed.format.fault.Advice;
+import io.fireweed.format.fault.Code;
+import io.fireweed.format.fault.Finding;
+import io.fireweed.format.text.ListText;
+import io.fireweed.format.text.ShellWord;
+import io.fireweed.recovery.machine.Machine;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Collectors;
+
+/// Puts a situation into words, and into the steps that end it. Each method adds the steps of one
+/// situation, and returns its summary.
+final class Cures {
+  private static final Advice START = Advice.toRun("fireweed node start");
+  private static final Advice STOP = Advice.toRun("fireweed node stop");
+  private static final Advice JOIN = Advice.toRun("fireweed node join");
+  private static final Advice RECOVER = Advice.toRun("fireweed node recover");
+  private static final Advice DOCTOR = Advice.toRun("fireweed doctor");
+
+  private final Machine machine;
+  private final Observation seen;
+  private final Facts facts;
+  private final List<String> here;
+  private final Steps steps;
+  private final List<String> unknown = new ArrayList<>();
+  private final List<String> cautions = new ArrayList<>();
+
+  Cures(Machine machine, Observation seen) {
+    this.machine = machine;
+    this.seen = seen;
+    this.facts = seen.facts();
+    this.here = List.of(machine.name());
+    this.steps = new Steps(machine);
+  }
+
+  Diagnosis of(Situation situation) {
+    String summary =
+        switch (situation) {
+          case MEMBER_STOPPED -> memberStopped();
+          case MEMBER_SILENT -> memberSilent();
+          case DISK_LOST -> diskLost();
+          case QUORUM_DOWN -> quorumDown();
+          case NO_LEADER -> noLeader();
+          case QUORUM_LOST -> quorumLost();
+          case MACHINE_SILENT -> machineSilent();
+          case RECOVERY_WAITING -> recoveryWaiting(seen.plan().orElseThrow());
+          case RECOVERY_MISSED -> recoveryMissed();
+          case WRONG_DATA -> wrongData();
+          case KEYS_DELETED -> keysDeleted(seen.massDeletion().orElseThrow());
+          case DB_FULL -> dbFull();
+          case DISK_FULL -> diskFull();
+          case ACCESS_REFUSED -> accessRefused(seen.cause().orElseThrow());
+          case REINSTALLED ->
+              throw new IllegalArgumentException("this machine has a configuration");
+        };
+    if (seen.saved() instanceof Diagnosis.Saved.Unknown) {
+      unknown.add("whether a recovery is under way, or has replaced this cluster");
+    }
+    List<CureStep> all = steps.toList();
+    boolean readsBackups =
+        all.stream()
+            .flatMap(step -> step.findCommand().stream())
+            .anyMatch(
+                command -> command.call().matches("\\S+ (node recover|node join|changes)\\b.*"));
+    return new Diagnosis(
+        situation,
+        summary,
+        seen.saved(),
+        unknown,
+        cautions,
+        all,
+        readsBackups && seen.isEncrypted(),
+        seen.isPlanInSecondRepository());
+  }
+
+  private String memberStopped() {
+    List<String> stopped = facts.names(Facts.Voter::mayStart);
+    doubtUnseenDisks();
+    steps.next("start the member", stopped, START);
+    return said(stopped, " is stopped", " are stopped") + "; the cluster has a quorum, and serves";
+  }
+
+  private String memberSilent() {
+    List<String> silent = facts.names(Facts.Voter::isSilent);
+    List<String> hanging = facts.names(voter -> voter.reach() == Facts.Reach.LISTENS);
+    unknown.add("whether that will pass, as when a member is starting, overloaded or cut off");
+    checkMachines(silent);
+    if (!machine.isPod()) {
+      steps.otherwise(
+          "if the machine is gone for good, reinstall it, and begin with the recovery kit",
+          silent,
+          Advice.toRun("fireweed doctor --identity KIT"));
+    }
+    steps.next("if it stays so, stop the member", hanging, STOP);
+    steps.next("then start it again", hanging, START);
+    return said(
+            facts.names(voter -> voter.reach() != Facts.Reach.ANSWERS),
+            " does not answer",
+            " do not answer")
+        + "; the cluster has a quorum, and serves";
+  }
+
+  private String diskLost() {
+    doubtMounts();
+    replaceLostMembers("replace the member");
+    steps.next("start the member", facts.names(Facts.Voter::mayStart), START);
+    return lostDisks() + "; the other members have a quorum, and serve";
+  }
+
+  private String quorumDown() {
+    List<String> stopped = facts.names(Facts.Voter::mayStart);
+    List<String> unseen = doubtUnseenDisks();
+    steps.next(
+        stopped.size() > 1 && !machine.isPod()
+            ? "start the members side by side"
+            : "start the member",
+        stopped,
+        START);
+    replaceLostMembers("when the cluster serves, replace the member");
+    boolean isCertain =
+        facts.most(voter -> voter.runs() || (voter.mayStart() && !unseen.contains(voter.name())));
+    if (!isCertain && facts.any(Facts.Voter::isSilent)) {
+      steps.otherwise("if a start is refused, diagnose again", unseen, DOCTOR);
+    } else if (!isCertain && machine.isPod()) {
+      steps.otherwise(
+          "if the volumes are lost, and no deleted pod still runs, recover once",
+          here,
+          recoverInPods());
+    } else if (!isCertain) {
+      steps.otherwise(
+          "if so many starts are refused that no quorum is left, interrupt the others, and recover side by side",
+          everyVoter(),
+          RECOVER);
+    }
+    return "the cluster has no quorum, because "
+        + said(facts.names(voter -> !voter.runs()), " is down", " are down")
+        + "; starting "
+        + ListText.of(stopped)
+        + (isCertain ? " brings it back" : " brings it back, unless disks are lost");
+  }
+
+  private String noLeader() {
+    List<String> running = facts.names(Facts.Voter::runs);
+    unknown.add("whether the members are starting, overloaded, or cut off from each other");
+    cautions.add("do not recover: the members may still have a quorum");
+    String action = "look for the cause in etcd's log";
+    if (machine.isPod()) {
+      steps.forPods(action, running, "logs -c etcd");
+    } else if (machine.findKubeadm().isPresent()) {
+      steps.next(action, running, Advice.toRun("tail /var/log/pods/kube-system_etcd-*/etcd/*.log"));
+    } else {
+      steps.next(action, running, Advice.NONE);
+    }
+    steps.next("start the member", facts.names(Facts.Voter::mayStart), START);
+    steps.next("see whether the cluster comes back", here, Advice.toRun("fireweed node wait"));
+    return said(running, " runs", " run") + ", but no quorum has answered in time";
+  }
+
+  private String quorumLost() {
+    doubtMounts();
+    if (machine.isPod()) {
+      cautions.add("make sure that no deleted pod still runs on a node that is cut off");
+    }
+    recover(machine.isPod() ? recoverInPods() : RECOVER);
+    return "the quorum is lost for good: " + lostDisks();
+  }
+
+  private String machineSilent() {
+    List<String> silent = facts.names(Facts.Voter::isSilent);
+    List<String> answering = facts.names(voter -> !voter.isSilent());
+    unknown.add(
+        "whether "
+            + said(
+                silent, " is switched off or only cut off", " are switched off or only cut off"));
+    checkMachines(silent);
+    steps.next("when every machine is back, diagnose again", here, DOCTOR);
+    String lost = commas(machine.isPod() ? lostPods() : silent);
+    if (!silent.contains(machine.name())) {
+      steps.otherwise(
+          "only if what is silent is switched off for good, recover without it"
+              + (machine.isPod() || answering.size() == 1 ? "" : ", side by side"),
+          machine.isPod() ? here : answering,
+          Advice.toRun("fireweed node recover --lost " + lost + " --without " + commas(silent))
+              .and(
+                  ". This loses the writes that only a silent machine has. If old members still run, you can end up with two clusters"));
+    }
+    return "the cluster has no quorum here: "
+        + (facts.any(Facts.Voter::hasLostDisk) ? lostDisks() + ", and " : "")
+        + said(silent, " is silent", " are silent");
+  }
+
+  private String recoveryWaiting(PlanFacts.Open plan) {
+    List<String> silent =
+        facts.names(voter -> voter.isSilent() && plan.awaited().contains(voter.name()));
+    List<String> others =
+        plan.unfinished().stream().filter(name -> !plan.awaited().contains(name)).toList();
+    checkMachines(silent);
+    if (machine.isPod()) {
+      steps.forPods(
+          "see why the pod waits, and what ends the wait", plan.awaited(), "logs -c fireweed");
+    } else {
+      steps.next(
+          "unless the command is already running, take part in the recovery",
+          plan.awaited(),
+          RECOVER);
+      steps.otherwise("if the command was interrupted, run it again", others, RECOVER);
+    }
+    if (!silent.isEmpty()) {
+      steps.otherwise(
+          "only if what is silent is switched off for good, go on without it",
+          here,
+          Advice.toRun(
+                  "fireweed recover REPO --lost " + commas(silent) + " --without " + commas(silent))
+              .and(". This loses the writes that only a silent machine has"));
+    }
+    if (plan.rewind().isPresent()) {
+      cautions.add(
+          "this plan goes back to revision "
+              + plan.rewind().get()
+              + ", and loses all later writes");
+      steps.otherwise(
+          "if that is not wanted, end the plan",
+          here,
+          Advice.toRun("fireweed recover cancel REPO"));
+    }
+    return "the recovery "
+        + plan.id()
+        + " is under way, and waits for "
+        + ListText.of(plan.awaited());
+  }
+
+  private String recoveryMissed() {
+    steps.next("join the recovered cluster", facts.leftOut(), JOIN);
+    if (!facts.leftOut().contains(machine.name()) && !machine.isPod()) {
+      steps.otherwise(
+          "if that machine is gone for good, remove it from cluster.endpoints",
+          everyVoter(),
+          Advice.NONE);
+    }
+    return said(facts.leftOut(), " has", " have")
+        + " missed a recovery; the recovered cluster serves";
+  }
+
+  private String wrongData() {
+    unknown.add("whether somebody has emptied or restored the cluster on purpose");
+    cautions.add(
+        "a recovery leaves out what clients have written to this cluster; that stays in the old data directories");
+    steps.next("stop the member", everyVoter(), STOP);
+    recover(
+        seen.earlierHistory()
+            .map(id -> Advice.toRun("fireweed node recover --history " + ShellWord.of(id)))
+            .orElse(RECOVER));
+    steps.otherwise(
+        "if the running cluster is the right one, see what keeping it gives up",
+        here,
+        Advice.toRun("fireweed accept"));
+    return "the cluster serves, but lacks writes that the backups have, as after a start on empty disks or on old data";
+  }
+
+  private String keysDeleted(Pin before) {
+    steps.next(
+        "if that was a mistake, list the deletions, and run the command under the one to undo",
+        here,
+        Advice.toRun("fireweed changes --since rev:" + before.revision() + " --deleted"));
+    return "the cluster is healthy, but many keys were deleted from %s on; the state before is pinned as %s"
+        .formatted(before.time().truncatedTo(ChronoUnit.SECONDS), before.name());
+  }
+
+  private String dbFull() {
+    ClientOptions client = machine.cluster().client();
+    cautions.add(
+        "if the agents defragment, set maintenance: off first. Afterwards, maintenance.compact-after keeps old revisions from filling the db again");
+    steps.next(
+        "with Fireweed's etcdctl, discard etcd's old revisions, defragment and disarm the alarm",
+        here,
+        Advice.toRun(
+            "etcdctl defrag --cluster --compaction --auto-disalarm --command-timeout 10m"
+                + (machine.isPod() ? "" : " " + EtcdctlFlags.of(client, client.endpoints()))));
+    steps.otherwise(
+        "if the alarm stays, raise --quota-backend-bytes, or see which keys to delete",
+        here,
+        Advice.toRun("fireweed usage"));
+    return "etcd refuses writes, because its db has reached the quota and the alarm NOSPACE is raised";
+  }
+
+  private String diskFull() {
+    List<String> full = facts.names(Facts.Voter::hasFullDisk);
+    cautions.add(
+        "never delete files in the folder member of a data directory: the .wal files are data");
+    steps.next("free some space or enlarge the volume", full, Advice.NONE);
+    steps.next("then start the member", facts.names(Facts.Voter::mayStart), START);
+    return (full.size() == 1
+        ? "the disk of " + full.getFirst() + " is full"
+        : "the disks of " + ListText.of(full) + " are full");
+  }
+
+  private String accessRefused(Finding refusal) {
+    boolean isLogin = refusal.code() == Code.LOGIN_REFUSED;
+    unknown.add(
+        isLogin
+            ? "whether the cluster serves its other clients, which only a login would show"
+            : "whether etcd's own certificates are at fault, and whether it serves its other clients");
+    cautions.add("do not recover or restart etcd for this: its data is not affected");
+    steps.next(
+        isLogin
+            ? "set cluster.user and cluster.password-file to a user with the role root"
+            : "correct the files that cluster.tls names",
+        here,
+        Advice.NONE);
+    steps.next("then back up", here, Advice.toRun("fireweed backup"));
+    return "etcd runs, but Fireweed's "
+        + (isLogin ? "login is refused: " : "certificates do not fit: ")
+        + refusal.message();
+  }
+
+  /// Under kubeadm and with `clients:`, a recovery stops and starts the clients by itself.
+  private void recover(Advice command) {
+    boolean controlsClients =
+        machine.findKubeadm().isPresent() || machine.member().clients().isPresent();
+    if (!controlsClients) {
+      cautions.add(
+          machine.isPod()
+              ? "stop any clients that connect to the pods directly"
+              : "stop the clients or shut them out until the last step has ended");
+    }
+    if (machine.isPod()) {
+      steps.next("recover once, and the other pods follow", here, command);
+      return;
+    }
+    steps.next(
+        facts.voters().size() > 1 ? "recover side by side" : "recover", everyVoter(), command);
+    if (!controlsClients) {
+      steps.next("wait until clients may come in", here, Advice.toRun("fireweed node wait --all"));
+    }
+  }
+
+  private Advice recoverInPods() {
+    return lostPods().isEmpty()
+        ? RECOVER
+        : Advice.toRun("fireweed node recover --lost " + commas(lostPods()));
+  }
+
+  /// A pod on a blank volume cannot report for its former self, which may run on another node.
+  private List<String> lostPods() {
+    return facts.names(
+        voter -> !voter.runs() && !(here.contains(voter.name()) && voter.mayStart()));
+  }
+
+  private void replaceLostMembers(String action) {
+    steps.next(
+        action,
+        facts.names(voter -> voter.hasLostDisk() && voter.disk() != Facts.DiskState.DAMAGED),
+        JOIN);
+    steps.next(
+        action,
+        facts.names(voter -> voter.hasLostDisk() && voter.disk() == Facts.DiskState.DAMAGED),
+        Advice.toRun("fireweed node join --directory ignore")
+            .and(
+                ". The cluster loses any write that only the damaged directory has, which is kept under another name"));
+  }
+
+  private void checkMachines(List<String> silent) {
+    if (machine.isPod()) {
+      steps.forPods("check the pod and its node", silent, "describe pod");
+    } else {
+      steps.next("check the power and the network", silent, Advice.NONE);
+    }
+  }
+
+  /// {@return the stopped members whose disks this machine has not seen}
+  private List<String> doubtUnseenDisks() {
+    List<String> unseen =
+        facts.names(voter -> voter.mayStart() && voter.disk() == Facts.DiskState.UNKNOWN);
+    if (!unseen.isEmpty()) {
+      unknown.add(
+          "whether the data of "
+              + ListText.of(unseen)
+              + " is sound; a start on an empty or outdated disk is refused, and does no harm");
+    }
+    return unseen;
+  }
+
+  private void doubtMounts() {
+    List<String> empty =
+        facts.names(voter -> voter.hasLostDisk() && voter.disk() == Facts.DiskState.EMPTY);
+    if (!empty.isEmpty() && !machine.isPod()) {
+      unknown.add(
+          "whether a disk of "
+              + ListText.of(empty)
+              + " is only not mounted; if so, mount it, and diagnose again");
+    }
+  }
+
+  private String lostDisks() {
+    return facts.voters().stream()
+        .filter(Facts.Voter::hasLostDisk)
+        .map(
+            voter ->
+                "the data directory of %s is %s"
+                    .formatted(voter.name(), voter.disk().name().toLowerCase(Locale.ROOT)))
+        .collect(Collectors.joining(", and "));
+  }
+
+  private List<String> everyVoter() {
+    return facts.names(_ -> true);
+  }
+
+  private static String said(List<String> names, String ofOne, String ofSeveral) {
+    return ListText.of(names) + (names.size() == 1 ? ofOne : ofSeveral);
+  }
+
+  private static String commas(List<String> names) {
+    return ShellWord.of(String.join(",", names));
+  }
+}

@@ -1,0 +1,77 @@
+package io.fireweed.recovery.diagnosis;
+
+import io.fireweed.archive.object.Head;
+import io.fireweed.recovery.machine.LastSeenMember;
+import io.fireweed.recovery.probe.KnownEndpoint;
+import io.fireweed.restore.plan.Address;
+import io.fireweed.restore.plan.Peer;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// Finds out who the voters are, also when no member answers.
+final class KnownVoters {
+  private KnownVoters() {}
+
+  /// {@return the voters by the best source: a member, the backups, or this disk}
+  ///
+  /// @param answers those of clusters that no recovery has replaced, and likewise the heads
+  /// @param onDisk none if a recovery has replaced the cluster of this disk
+  static List<Peer> of(List<MemberRound.Answer> answers, List<Head> heads, List<Peer> onDisk) {
+    return Stream.of(
+            answers.stream()
+                .sorted(Comparator.comparing(answer -> !answer.serves()))
+                .map(MemberRound.Answer::voters),
+            Stream.of(inBackups(heads), onDisk))
+        .flatMap(lists -> lists)
+        .filter(voters -> !voters.isEmpty())
+        .findFirst()
+        .orElse(List.of())
+        .stream()
+        .sorted(Comparator.comparing(Peer::name))
+        .toList();
+  }
+
+  /// {@return the voters of the newest backup; none unless each has a known address}
+  private static List<Peer> inBackups(List<Head> heads) {
+    List<Head> newestFirst =
+        heads.stream().sorted(Comparator.comparing(Head::reached).reversed()).toList();
+    List<Peer> voters =
+        newestFirst.stream()
+            .limit(1)
+            .flatMap(
+                newest ->
+                    newest.notes(Head.VOTER).stream()
+                        .map(
+                            name ->
+                                new Peer(
+                                    name,
+                                    0,
+                                    peerUrls(name, newestFirst),
+                                    clientUrls(name, newest))))
+            .toList();
+    return voters.stream().allMatch(voter -> !addresses(voter).isEmpty()) ? voters : List.of();
+  }
+
+  private static List<String> peerUrls(String name, List<Head> newestFirst) {
+    return newestFirst.stream()
+        .flatMap(head -> LastSeenMember.find(head).stream())
+        .filter(seen -> seen.name().equals(name))
+        .map(LastSeenMember::peerUrls)
+        .findFirst()
+        .orElse(List.of());
+  }
+
+  private static List<String> clientUrls(String name, Head head) {
+    return KnownEndpoint.all(head).stream()
+        .filter(endpoint -> endpoint.member().equals(Optional.of(name)))
+        .map(KnownEndpoint::url)
+        .toList();
+  }
+
+  /// {@return where to look whether a voter runs} Only its peer port must be open to this machine.
+  static List<Address> addresses(Peer voter) {
+    return Address.all(voter.peerUrls().isEmpty() ? voter.clientUrls() : voter.peerUrls());
+  }
+}

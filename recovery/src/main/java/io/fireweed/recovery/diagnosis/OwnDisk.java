@@ -1,0 +1,53 @@
+package io.fireweed.recovery.diagnosis;
+
+import io.fireweed.format.datadir.MemberDir;
+import io.fireweed.format.disk.LocalDisk;
+import io.fireweed.format.wal.WalMetadata;
+import io.fireweed.recovery.directory.Directories;
+import io.fireweed.recovery.directory.DiskDirectories;
+import io.fireweed.recovery.machine.DiskNote;
+import io.fireweed.recovery.settings.MemberCheck;
+import io.fireweed.restore.doctor.Doctor;
+import io.fireweed.restore.plan.Peer;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+
+/// The disk of this machine's member.
+///
+/// @param cluster the id in its log
+/// @param voters those in its db; none if that cannot be read
+record OwnDisk(Facts.DiskState state, Optional<Long> cluster, List<Peer> voters) {
+  static final OwnDisk UNKNOWN = new OwnDisk(Facts.DiskState.UNKNOWN, Optional.empty(), List.of());
+
+  /// Reads the directory without its locks, so that a member may start at any moment. Damage does
+  /// not show in this way.
+  static OwnDisk glance(MemberDir place) throws IOException {
+    if (!MemberCheck.isOpen(place.dataDir())) {
+      return UNKNOWN;
+    }
+    Directories directories = new DiskDirectories(new LocalDisk(), place);
+    Optional<Long> cluster = directories.findWholeIdentity().map(WalMetadata::clusterId);
+    Facts.DiskState state =
+        DiskNote.examine(place)
+            .map(OwnDisk::stateOf)
+            .orElse(cluster.isEmpty() ? Facts.DiskState.DAMAGED : Facts.DiskState.UNKNOWN);
+    return new OwnDisk(state, cluster, directories.findVoters(place));
+  }
+
+  static Facts.DiskState stateOf(DiskNote note) {
+    return switch (note) {
+      case EMPTY -> Facts.DiskState.EMPTY;
+      case FULL -> Facts.DiskState.FULL;
+    };
+  }
+
+  /// Reads the whole directory of a stopped member, as `fireweed doctor DIR` does.
+  static Facts.DiskState examine(MemberDir place) throws IOException {
+    return switch (Doctor.examine(new LocalDisk(), place).verdict()) {
+      case HEALTHY, IMPAIRED -> Facts.DiskState.SOUND;
+      case DAMAGED -> Facts.DiskState.DAMAGED;
+      case IN_USE -> Facts.DiskState.UNKNOWN;
+    };
+  }
+}

@@ -1,0 +1,82 @@
+package io.fireweed.recovery.diagnosis;
+
+import io.fireweed.recovery.settings.LeftOutMembers;
+import io.fireweed.restore.plan.Opening;
+import io.fireweed.restore.plan.Peer;
+import io.fireweed.restore.plan.Plan;
+import io.fireweed.restore.plan.Plans;
+import io.fireweed.restore.plan.Step;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// What the recovery plans of a cluster say, as values that need no further request to the store.
+///
+/// @param replaced the ids of the clusters that must not run again
+/// @param unjoined the members that a recovery has left out
+/// @param newest when the last plan that still counts was opened
+record PlanFacts(
+    Set<Long> replaced, List<Peer> unjoined, Optional<Open> open, Optional<Instant> newest) {
+  static final PlanFacts NONE =
+      new PlanFacts(Set.of(), List.of(), Optional.empty(), Optional.empty());
+
+  /// A plan that machines may still follow.
+  ///
+  /// @param awaited the machines that have not been heard from, and without which it does not go on
+  /// @param unfinished the machines whose members are not in the new cluster yet
+  /// @param rewind the revision to which it goes back in time
+  record Open(
+      String id,
+      List<Long> oldClusters,
+      List<String> awaited,
+      List<String> unfinished,
+      Optional<Long> rewind) {}
+
+  /// @param plans those of one repository, the oldest first
+  static PlanFacts of(List<Plan> plans, Instant now) throws IOException {
+    if (plans.isEmpty()) {
+      return NONE;
+    }
+    Plan last = plans.getLast();
+    boolean isOpen = last.state(now) == Plan.State.OPEN;
+    return new PlanFacts(
+        Set.copyOf(Plans.replaced(plans).keySet()),
+        LeftOutMembers.unjoined(plans),
+        isOpen ? Optional.of(describe(last)) : Optional.empty(),
+        isOpen || last.hasReplaced() ? Optional.of(last.opening().time()) : Optional.empty());
+  }
+
+  private static Open describe(Plan plan) throws IOException {
+    List<String> unfinished =
+        plan.expected().stream().filter(name -> !plan.has(Step.IN, name)).toList();
+    List<String> awaited =
+        plan.awaited().stream()
+            .filter(name -> !plan.has(Step.DOWN, name))
+            .map(Opening::memberOf)
+            .distinct()
+            .toList();
+    return new Open(
+        plan.id(),
+        List.copyOf(plan.opening().oldClusters()),
+        awaited.isEmpty() ? unfinished : awaited,
+        unfinished,
+        plan.opening().at());
+  }
+
+  /// {@return these facts together with those of the other repository}
+  PlanFacts and(PlanFacts other) {
+    return new PlanFacts(
+        Stream.concat(replaced.stream(), other.replaced.stream()).collect(Collectors.toSet()),
+        Stream.concat(unjoined.stream(), other.unjoined.stream()).toList(),
+        open.or(other::open),
+        other.isNewerThan(this) ? other.newest : newest);
+  }
+
+  boolean isNewerThan(PlanFacts other) {
+    return newest.isPresent() && other.newest.filter(newest.get()::isBefore).isEmpty();
+  }
+}

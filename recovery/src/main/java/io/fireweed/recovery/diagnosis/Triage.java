@@ -1,0 +1,59 @@
+package io.fireweed.recovery.diagnosis;
+
+import java.util.Optional;
+
+/// Names the one situation that an operator must deal with first.
+///
+/// A recovery replaces the cluster, so it is advised only when the facts rule out every gentler
+/// cure. A disk that nobody has seen counts as sound, and a silent machine as one that may return.
+final class Triage {
+  private Triage() {}
+
+  /// {@return nothing if the cluster is well, or if only the full checks can say what is wrong}
+  static Optional<Situation> decide(Facts facts) {
+    if (!facts.awaited().isEmpty()) {
+      return Optional.of(Situation.RECOVERY_WAITING);
+    }
+    return switch (facts.service()) {
+      case DISPUTED -> Optional.empty();
+      case CONTRADICTS_BACKUPS -> Optional.of(Situation.WRONG_DATA);
+      case SERVES, NO_SPACE -> withQuorum(facts);
+      case REFUSES_ACCESS, NO_QUORUM -> withoutQuorum(facts);
+    };
+  }
+
+  /// The members come before the db, because a defragmentation needs all of them.
+  private static Optional<Situation> withQuorum(Facts facts) {
+    if (!facts.leftOut().isEmpty()) {
+      return Optional.of(Situation.RECOVERY_MISSED);
+    } else if (facts.any(Facts.Voter::hasFullDisk)) {
+      return Optional.of(Situation.DISK_FULL);
+    } else if (facts.any(Facts.Voter::hasLostDisk)) {
+      return Optional.of(Situation.DISK_LOST);
+    } else if (facts.any(Facts.Voter::mayStart)) {
+      return Optional.of(Situation.MEMBER_STOPPED);
+    } else if (facts.any(voter -> voter.reach() != Facts.Reach.ANSWERS)) {
+      return Optional.of(Situation.MEMBER_SILENT);
+    } else if (facts.service() == Facts.Service.NO_SPACE) {
+      return Optional.of(Situation.DB_FULL);
+    }
+    return Optional.of(Situation.KEYS_DELETED).filter(_ -> facts.hasMassDeletion());
+  }
+
+  private static Optional<Situation> withoutQuorum(Facts facts) {
+    if (facts.service() == Facts.Service.REFUSES_ACCESS
+        && (facts.voters().isEmpty() || facts.most(Facts.Voter::runs))) {
+      return Optional.of(Situation.ACCESS_REFUSED);
+    } else if (facts.voters().isEmpty()) {
+      return Optional.empty();
+    } else if (facts.any(Facts.Voter::hasFullDisk)) {
+      return Optional.of(Situation.DISK_FULL);
+    } else if (facts.most(Facts.Voter::runs)) {
+      return Optional.of(Situation.NO_LEADER);
+    } else if (facts.most(voter -> voter.runs() || voter.mayStart())) {
+      return Optional.of(Situation.QUORUM_DOWN);
+    }
+    return Optional.of(
+        facts.any(Facts.Voter::isSilent) ? Situation.MACHINE_SILENT : Situation.QUORUM_LOST);
+  }
+}

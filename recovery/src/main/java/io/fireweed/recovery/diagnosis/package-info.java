@@ -1,0 +1,17 @@
+/// What has happened to the cluster, and what to run on each machine. Nothing here changes
+/// anything.
+///
+/// | step | type | job |
+/// |---|---|---|
+/// | 1. Look | [Survey] | makes an [Observation] within a time limit |
+/// | | [MemberRound], [SavedFacts], [PlanFacts], [OwnDisk] | the sources of a survey |
+/// | | [Background], [KnownVoters], [BackupComparison] | turn those sources into facts |
+/// | 2. Decide | [Triage] | names the [Situation] from plain [Facts] |
+/// | 3. Advise | [Cures] | puts the situation into words and steps: a [Diagnosis] |
+/// | | [Steps] | spells a [CureStep] for machines or for pods |
+///
+/// [Reinstalled] does all three on a machine that has only the recovery kit.
+@NullMarked
+package io.fireweed.recovery.diagnosis;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,103 @@
+package io.fireweed.recovery.diagnosis;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fireweed.client.ClientOptions;
+import io.fireweed.recovery.machine.Machine;
+import io.fireweed.settings.Settings;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/// The commands of a cure differ between machines, kubeadm and pods. Voters are written as in
+/// [TriageTest].
+class CuresTest {
+  private static final String IN_POD = "kubectl exec -n shop %s -c fireweed -- fireweed node ";
+
+  private static Machine machine(Optional<Path> kubeadm, List<Settings.Pod> pods) {
+    return new Machine(
+        "id",
+        new Settings.Cluster("prod", ClientOptions.of("http://127.0.0.1:1")),
+        new Settings.Member(
+            "m1",
+            Path.of("data"),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
+            kubeadm,
+            pods),
+        Path.of("work"),
+        Map.of("POD_NAMESPACE", "shop"));
+  }
+
+  private static List<String> commands(Machine machine, Facts.Service service, String voters) {
+    Facts facts = new Facts(service, TriageTest.voters(voters), List.of(), List.of(), false);
+    Observation seen =
+        new Observation(
+            facts,
+            new Diagnosis.Saved.UpTo(9, Instant.EPOCH),
+            true,
+            Optional.empty(),
+            false,
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
+            true);
+    return new Cures(machine, seen)
+        .of(Triage.decide(facts).orElseThrow()).steps().stream()
+            .flatMap(
+                step ->
+                    step.findCommand().stream()
+                        .map(
+                            command ->
+                                step.kind().word() + " " + step.machines() + " " + command.text()))
+            .toList();
+  }
+
+  @Test
+  void aRecoveryIsTheFirstAdviceOnlyIfTheDisksAreKnownToBeLost() {
+    Machine plain = machine(Optional.empty(), List.of());
+
+    assertThat(commands(plain, Facts.Service.NO_QUORUM, "A? Xe Xe"))
+        .containsExactly(
+            "next [m1, m2, m3] fireweed node recover", "next [m1] fireweed node wait --all");
+    assertThat(commands(plain, Facts.Service.NO_QUORUM, "A? X? X?"))
+        .containsExactly(
+            "next [m2, m3] fireweed node start", "else [m1, m2, m3] fireweed node recover");
+    assertThat(commands(plain, Facts.Service.NO_QUORUM, "Xs A? Xe"))
+        .containsExactly("next [m1] fireweed node start", "next [m3] fireweed node join");
+    assertThat(commands(plain, Facts.Service.NO_QUORUM, "A? Xe -?"))
+        .containsExactly(
+            "next [m1] fireweed doctor",
+            "else [m1, m2] fireweed node recover --lost m3 --without m3");
+  }
+
+  @Test
+  void underKubeadmTheRecoveryLetsTheClientsInByItself() {
+    assertThat(
+            commands(
+                machine(Optional.of(Path.of("kubernetes")), List.of()),
+                Facts.Service.NO_QUORUM,
+                "A? Xe Xe"))
+        .containsExactly("next [m1, m2, m3] fireweed node recover");
+  }
+
+  @Test
+  void podsRecoverWithOneCommandThatNamesThoseWithoutEtcd() {
+    Machine pod = machine(Optional.empty(), List.of(new Settings.Pod("m1", "http://m1:2380")));
+
+    assertThat(commands(pod, Facts.Service.NO_QUORUM, "A? Xe Xe"))
+        .containsExactly("next [] " + IN_POD.formatted("m1") + "recover --lost m2,m3");
+    assertThat(commands(pod, Facts.Service.SERVES, "A? A? X?"))
+        .containsExactly("next [] " + IN_POD.formatted("m3") + "start");
+    assertThat(commands(pod, Facts.Service.NO_QUORUM, "A? Xe -?"))
+        .startsWith("next [] kubectl describe pod -n shop m3")
+        .endsWith("else [] " + IN_POD.formatted("m1") + "recover --lost m2,m3 --without m3");
+  }
+}
