@@ -9,22 +9,28 @@ import io.fireweed.cli.command.Flag;
 import io.fireweed.cli.command.Invocation;
 import io.fireweed.cli.fireweed.flags.Configuration;
 import io.fireweed.cli.fireweed.flags.KeysFlag;
+import io.fireweed.cli.fireweed.flags.Kits;
 import io.fireweed.cli.fireweed.flags.MachineFlag;
 import io.fireweed.cli.fireweed.flags.PointFlags;
+import io.fireweed.cli.fireweed.flags.RepositoryFlags;
 import io.fireweed.cli.fireweed.output.WriteOut;
 import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.fault.Advice;
 import io.fireweed.format.schema.EtcdRelease;
 import io.fireweed.format.text.Json;
+import io.fireweed.format.text.ListText;
 import io.fireweed.restore.doctor.Complaint;
 import io.fireweed.restore.doctor.Diagnosis;
 import io.fireweed.restore.doctor.Doctor;
 import io.fireweed.restore.doctor.VersionReach;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 
 /// `fireweed doctor DIR`, and the way to [ReadinessVerb].
 public final class DoctorVerb implements Action {
@@ -52,11 +58,12 @@ public final class DoctorVerb implements Action {
   public static Command command() {
     return new Command(
         "doctor",
-        "DIR | -c FILE",
-        "Checks that a recovery would work, or diagnoses a data directory",
-        DETAILS + "\n" + ReadinessVerb.DETAILS,
+        "[DIR]",
+        "Says what is wrong and what to run, and checks that a recovery would work",
+        ReadinessVerb.DETAILS + "\n" + DETAILS,
         PointFlags.flags(
             Flag.string("wal-dir", "", "the WAL directory, if it is elsewhere"),
+            BugReport.flag(),
             KeysFlag.flag(),
             MachineFlag.flag()),
         new Command.Body.Leaf(new ArgumentCount.Between(0, 1), new DoctorVerb()));
@@ -64,13 +71,43 @@ public final class DoctorVerb implements Action {
 
   @Override
   public ExitCode run(Invocation call) throws IOException {
+    return call.isGiven(BugReport.FLAG) ? BugReport.around(this::examine, call) : examine(call);
+  }
+
+  private static ExitCode examineMachine(Invocation call) throws IOException {
+    Path file = call.pathFlag(Configuration.FLAG);
+    // A pipe can be read only once, and a file that this user may not read is still there.
+    boolean isBlank =
+        Files.notExists(file)
+            || (Files.isRegularFile(file)
+                && Files.isReadable(file)
+                && !Configuration.isFilledIn(call));
+    Optional<String> location = isBlank ? Kits.findRepository(call) : Optional.empty();
+    if (location.isPresent()) {
+      return new KitDoctor(call, location.get()).run();
+    }
+    if (isBlank && !call.isGiven(Configuration.FLAG) && call.isGiven(RepositoryFlags.IDENTITY)) {
+      throw new CommandFailure(
+          ExitCode.USAGE,
+          "this machine has no configuration, and %s names no repository\nhint: give the whole recovery kit, with its line Repository:, or a configuration with -c"
+              .formatted(ListText.of(Kits.read(call, call.all(RepositoryFlags.IDENTITY)))));
+    }
+    if (isBlank && !call.isGiven(Configuration.FLAG)) {
+      throw new CommandFailure(
+          ExitCode.USAGE,
+          Advice.of(
+                  "doctor needs a data directory, or a configuration with -c\nhint: on a reinstalled machine, give it the recovery kit: ")
+              .run("fireweed doctor --identity KIT"));
+    }
+    return ReadinessVerb.run(call);
+  }
+
+  private ExitCode examine(Invocation call) throws IOException {
     if (call.arguments().isEmpty()) {
-      if (call.isGiven("wal-dir")
-          || !(call.isGiven(Configuration.FLAG) || Configuration.isFilledIn(call))) {
-        throw new CommandFailure(
-            ExitCode.USAGE, "doctor needs a data directory, or a configuration with -c");
+      if (call.isGiven("wal-dir")) {
+        throw new CommandFailure(ExitCode.USAGE, "--wal-dir requires a data directory");
       }
-      return ReadinessVerb.run(call);
+      return examineMachine(call);
     }
     if (call.isGiven(Configuration.FLAG)) {
       throw new CommandFailure(

@@ -9,7 +9,6 @@ import io.fireweed.cli.command.ProgressLine;
 import io.fireweed.cli.fireweed.flags.Configuration;
 import io.fireweed.cli.fireweed.flags.PointFlags;
 import io.fireweed.cli.fireweed.flags.RepositoryFlags;
-import io.fireweed.cli.fireweed.node.NodeVerbs;
 import io.fireweed.cli.fireweed.output.StoredText;
 import io.fireweed.cli.fireweed.output.WriteOut;
 import io.fireweed.cli.fireweed.restore.AlternateRepository;
@@ -32,7 +31,6 @@ import java.io.PrintStream;
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -42,7 +40,12 @@ import java.util.stream.Stream;
 public final class ReadinessVerb {
   static final String DETAILS =
       """
-      Without DIR, it checks whether a recovery would work now. It compares the configuration with
+      If something is wrong with the cluster, it begins with what has happened, what the backups hold,
+      and the command for each machine. Run the lines that begin with next in their order, and a line
+      that begins with else only if its condition holds. "Side by side" means that the commands wait
+      for each other, so use a terminal for each machine. On a reinstalled machine, give --identity.
+
+      It then checks whether a recovery would work now. It compares the configuration with
       the running member, tests the storage, and builds the newest restore point. It also checks the
       certificates, the free disk space, the guard, and the alarms of the other machines. It never
       starts or stops etcd.
@@ -66,23 +69,7 @@ public final class ReadinessVerb {
     if (settings.configured().areSeveral() && !isAboutMember(call, settings)) {
       return runForFleet(call, settings, format);
     }
-    Machine machine = NodeVerbs.machine(call, settings);
-    List<Readiness.Item> items = new ArrayList<>();
-    try (OpenRepository access = RepositoryFlags.open(call)) {
-      items.addAll(examine(call, settings, machine, access, call.findText("history")));
-    }
-    items.addAll(FleetReadiness.examineBesideMember(settings));
-    items.sort(Comparator.comparing(Readiness.Item::part));
-    PrintStream out = call.terminal().out();
-    switch (format) {
-      case TABLE -> print(items, out);
-      case JSON -> {
-        Json json = new Json().beginObject();
-        addTo(json, items);
-        out.println(json.end());
-      }
-    }
-    return isReady(items) ? ExitCode.DONE : ExitCode.DAMAGED;
+    return new MemberDoctor(call, settings, format).run();
   }
 
   private static boolean isAboutMember(Invocation call, Settings settings) {

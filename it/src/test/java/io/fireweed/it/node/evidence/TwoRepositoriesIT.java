@@ -377,7 +377,7 @@ class TwoRepositoriesIT extends Scenarios {
     m1.wipe();
     site.awaitStaleBackup();
     assertThat(m1.fireweed("doctor").ends(3, Code.DATA_DIR_EMPTY).text())
-        .containsPattern("from the backups: fireweed node recover .*--second-repository")
+        .containsPattern("on m1: fireweed node recover .*--second-repository")
         .doesNotContain("recover cancel");
     m1.fireweed("recover cancel --second-repository --lost m1").ends(0);
     m1.fireweed(

@@ -1,0 +1,56 @@
+package io.fireweed.cli.fireweed.doctor;
+
+import io.fireweed.cli.command.ExitCode;
+import io.fireweed.cli.command.Invocation;
+import io.fireweed.cli.fireweed.flags.MachineFlag;
+import io.fireweed.cli.fireweed.flags.RepositoryFlags;
+import io.fireweed.cli.fireweed.output.WriteOut;
+import io.fireweed.format.text.Json;
+import io.fireweed.recovery.diagnosis.Diagnosis;
+import io.fireweed.recovery.diagnosis.Reinstalled;
+import io.fireweed.recovery.doctor.Prognosis;
+import io.fireweed.store.Persistence;
+import java.io.PrintStream;
+import java.util.List;
+import java.util.Optional;
+
+/// `fireweed doctor --identity KIT` on a machine without a configuration.
+///
+/// @param location of the repository, as the kit names it
+record KitDoctor(Invocation call, String location) {
+  ExitCode run() {
+    WriteOut format = WriteOut.of(call);
+    Diagnosis diagnosis = diagnose();
+    DiagnosisPrinter printer = new DiagnosisPrinter(call, diagnosis);
+    boolean isReadable = diagnosis.saved() instanceof Diagnosis.Saved.UpTo;
+    PrintStream out = call.terminal().out();
+    switch (format) {
+      case TABLE -> {
+        printer.print(out);
+        out.println(
+            "cure     "
+                + (isReadable
+                    ? "nothing speaks against it, but the checks need a configuration"
+                    : "needs the repository"));
+        out.println("verdict  follow the steps at the top");
+      }
+      case JSON -> {
+        Json json = new Json().beginObject().name("verdict").value("not-ready");
+        ReadinessVerb.addChecks(json, List.of());
+        printer.addTo(
+            json.name("diagnosis"),
+            isReadable ? Prognosis.Outlook.UNPROVEN : Prognosis.Outlook.BLOCKED);
+        out.println(json.end());
+      }
+    }
+    return ExitCode.DAMAGED;
+  }
+
+  private Diagnosis diagnose() {
+    return new Reinstalled(location, call.findText(MachineFlag.ID), call.now())
+        .diagnose(
+            () ->
+                RepositoryFlags.open(
+                    call, Optional.of(location), Optional.empty(), Persistence.NONE));
+  }
+}

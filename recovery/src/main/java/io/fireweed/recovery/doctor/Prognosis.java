@@ -1,0 +1,126 @@
+package io.fireweed.recovery.doctor;
+
+import io.fireweed.format.fault.Code;
+import io.fireweed.recovery.diagnosis.Diagnosis;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+
+/// Whether the steps of a diagnosis would work, going by the checks of [Readiness].
+///
+/// A check that fails because of the diagnosed situation is no obstacle, and its own advice would
+/// only compete with the steps.
+public record Prognosis(Diagnosis diagnosis, List<Readiness.Item> checks) {
+  /// What follows from any member that is down.
+  private static final Set<Code> OF_AN_OUTAGE =
+      Set.of(
+          Code.NO_QUORUM,
+          Code.MEMBER_NOT_READY,
+          Code.DATA_DIR_EMPTY,
+          Code.BACKUP_BEHIND,
+          Code.BACKUP_FAILING);
+
+  public enum Outlook {
+    /// No check speaks against the steps. For a recovery, its restore point was built.
+    WORKS,
+    /// No check speaks against a recovery, but its restore point was not built.
+    UNPROVEN,
+    BLOCKED;
+
+    public String word() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
+
+  public Prognosis {
+    checks = List.copyOf(checks);
+  }
+
+  public Outlook outlook() {
+    if (!obstacles().isEmpty()) {
+      return Outlook.BLOCKED;
+    }
+    boolean wasBuilt =
+        checks.stream()
+            .anyMatch(
+                item ->
+                    item.part() == Readiness.Part.BACKUPS && item.state() == Readiness.State.OK);
+    return diagnosis.recovers() && !wasBuilt ? Outlook.UNPROVEN : Outlook.WORKS;
+  }
+
+  /// {@return the failed checks that the steps neither explain nor can do without}
+  public List<Readiness.Item> obstacles() {
+    return checks.stream()
+        .filter(
+            item ->
+                item.state() == Readiness.State.FAILED
+                    && !isExplained(item)
+                    && isNeeded(item.part()))
+        .toList();
+  }
+
+  /// {@return whether any check has seen the situation too}
+  public boolean isConfirmed() {
+    return checks.stream()
+        .anyMatch(item -> item.part() == Readiness.Part.CLUSTER && isExplained(item));
+  }
+
+  /// {@return the checks, with advice only where the steps do not cover them}
+  public List<Readiness.Item> checksWithoutRepeatedAdvice() {
+    return checks.stream()
+        .map(
+            item ->
+                isExplained(item)
+                    ? new Readiness.Item(
+                        item.part(), item.state(), item.code(), item.message(), Optional.empty())
+                    : item)
+        .toList();
+  }
+
+  private boolean isExplained(Readiness.Item item) {
+    return item.code().filter(this::explains).isPresent();
+  }
+
+  private boolean explains(Code code) {
+    boolean isOfOutage = OF_AN_OUTAGE.contains(code);
+    return switch (diagnosis.situation()) {
+      case KEYS_DELETED, REINSTALLED -> false;
+      case DB_FULL -> code == Code.NOSPACE_ALARM || code == Code.DB_FILLING_UP;
+      case MEMBER_STOPPED, MEMBER_SILENT, NO_LEADER -> isOfOutage;
+      case DISK_FULL -> isOfOutage || code == Code.NOT_ENOUGH_SPACE;
+      case DISK_LOST, QUORUM_DOWN, QUORUM_LOST, MACHINE_SILENT ->
+          isOfOutage || code == Code.DATA_DIR_DAMAGED || code == Code.DATA_DIR_OUTDATED;
+      case RECOVERY_WAITING ->
+          isOfOutage
+              || code == Code.RECOVERY_IN_PROGRESS
+              || code == Code.DATA_DIR_OUTDATED
+              || code == Code.MEMBER_LEFT_OUT;
+      case RECOVERY_MISSED ->
+          isOfOutage || code == Code.DATA_DIR_OUTDATED || code == Code.MEMBER_LEFT_OUT;
+      case WRONG_DATA ->
+          isOfOutage || code == Code.CLUSTER_CONTRADICTS_BACKUPS || code == Code.SEVERAL_HISTORIES;
+      case ACCESS_REFUSED ->
+          isOfOutage || code == Code.LOGIN_REFUSED || code == Code.CERTIFICATE_UNUSABLE;
+    };
+  }
+
+  private boolean isNeeded(Readiness.Part part) {
+    return switch (diagnosis.situation()) {
+      case QUORUM_LOST, MACHINE_SILENT, RECOVERY_WAITING, WRONG_DATA, REINSTALLED ->
+          part != Readiness.Part.FILES;
+      case MEMBER_STOPPED,
+          MEMBER_SILENT,
+          DISK_LOST,
+          QUORUM_DOWN,
+          NO_LEADER,
+          RECOVERY_MISSED,
+          DISK_FULL ->
+          part == Readiness.Part.CLUSTER
+              || part == Readiness.Part.SETTINGS
+              || part == Readiness.Part.GUARD;
+      case DB_FULL -> part == Readiness.Part.ROOM;
+      case KEYS_DELETED, ACCESS_REFUSED -> part == Readiness.Part.STORE;
+    };
+  }
+}
