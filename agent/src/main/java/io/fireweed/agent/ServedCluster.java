@@ -40,6 +40,7 @@ final class ServedCluster {
   private volatile Optional<ClusterSetup> setup = Optional.empty();
   private volatile List<ClusterLoops> loops = List.of();
   private volatile Optional<MaintenanceLoop> maintenance = Optional.empty();
+  private volatile Optional<DiagnosisLoop> diagnosis = Optional.empty();
   private volatile List<AgentAlarm> fileAlarms = List.of();
   private volatile List<AgentAlarm> openingAlarms = List.of();
   private long openingNanos = System.nanoTime();
@@ -101,6 +102,7 @@ final class ServedCluster {
     maintenance.ifPresent(MaintenanceLoop::wake);
     loops.forEach(ClusterLoops::startDrills);
     maintenance.ifPresent(MaintenanceLoop::start);
+    diagnosis.ifPresent(DiagnosisLoop::start);
   }
 
   /// Raises an alarm, and goes on with the old settings if there are any.
@@ -141,6 +143,9 @@ final class ServedCluster {
       throw failure;
     }
     maintenance = Optional.of(new MaintenanceLoop(opened.getFirst().place(), this::stepNow));
+    diagnosis =
+        Optional.of(
+            new DiagnosisLoop(opened.getFirst().place(), () -> undiagnosed(opened.getFirst())));
     loops = List.copyOf(opened);
   }
 
@@ -194,6 +199,7 @@ final class ServedCluster {
   void start() {
     loops.forEach(ClusterLoops::start);
     maintenance.ifPresent(MaintenanceLoop::start);
+    diagnosis.ifPresent(DiagnosisLoop::start);
   }
 
   void stepNow() {
@@ -241,7 +247,8 @@ final class ServedCluster {
 
   boolean isAlive() {
     return loops.stream().allMatch(ClusterLoops::isAlive)
-        && maintenance.stream().allMatch(MaintenanceLoop::isAlive);
+        && maintenance.stream().allMatch(MaintenanceLoop::isAlive)
+        && diagnosis.stream().allMatch(DiagnosisLoop::isAlive);
   }
 
   /// {@return whether the repositories have all its writes, whatever alarms the agent has}
@@ -264,6 +271,10 @@ final class ServedCluster {
   }
 
   private Coverage coverage(ClusterLoops one) {
+    return diagnosis.orElseThrow().into(undiagnosed(one));
+  }
+
+  private Coverage undiagnosed(ClusterLoops one) {
     long listedNanos = one.listedNanos();
     return maintenance
         .orElseThrow()
@@ -354,6 +365,7 @@ final class ServedCluster {
   }
 
   void stop() {
+    diagnosis.ifPresent(DiagnosisLoop::stop);
     maintenance.ifPresent(MaintenanceLoop::stop);
     loops.forEach(ClusterLoops::stop);
   }

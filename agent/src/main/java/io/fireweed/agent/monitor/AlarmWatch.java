@@ -81,6 +81,13 @@ public final class AlarmWatch {
               .filter(warning -> warning.kind() == kind)
               .findFirst()
               .map(warning -> beginning(warning, coverages.getFirst(), now));
+      Event announced = raised.get(kind);
+      if (kind == EtcdWarning.Kind.DIAGNOSIS
+          && announced != null
+          && beginning.filter(next -> !next.text().equals(announced.text())).isPresent()) {
+        // Another diagnosis has another cure, so it is announced too.
+        raised.remove(kind);
+      }
       findChange(kind, beginning, coverages.getFirst(), now).ifPresent(events::add);
     }
     return events;

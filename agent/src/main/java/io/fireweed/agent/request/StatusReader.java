@@ -4,13 +4,16 @@ import io.fireweed.agent.status.AgentAlarm;
 import io.fireweed.agent.status.ClusterStatus;
 import io.fireweed.agent.status.CopyFacts;
 import io.fireweed.agent.status.Coverage;
+import io.fireweed.agent.status.DiagnosisWarning;
 import io.fireweed.agent.status.RepositoryFacts;
 import io.fireweed.agent.status.WatchFacts;
 import io.fireweed.archive.object.Repository;
 import io.fireweed.backup.job.BackupJob;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.host.Waiting;
+import io.fireweed.recovery.backup.MachineBackup;
 import io.fireweed.recovery.backup.ThisMachine;
+import io.fireweed.recovery.diagnosis.Survey;
 import io.fireweed.restore.repository.OpenRepository;
 import io.fireweed.settings.Settings;
 import io.fireweed.settings.WatchSettings;
@@ -37,7 +40,7 @@ public final class StatusReader implements Closeable {
   private final List<String> clusters;
   private final Opener opener;
   private final InstantSource clock;
-  private final Map<String, Survey> surveys = new HashMap<>();
+  private final Map<String, Inquiry> inquiries = new HashMap<>();
 
   /// Opens a configured repository.
   public interface Opener {
@@ -45,7 +48,7 @@ public final class StatusReader implements Closeable {
   }
 
   /// @param answers of the agent, by the name of the cluster
-  private record Survey(
+  private record Inquiry(
       OpenRepository open, Map<String, Future<Optional<ClusterStatus>>> answers) {}
 
   /// @param clusters the names of those that will be read
@@ -63,13 +66,13 @@ public final class StatusReader implements Closeable {
   }
 
   public ClusterStatus read(String cluster, String location) throws IOException {
-    Survey survey = survey(location);
+    Inquiry inquiry = inquiry(location);
     Optional<ClusterStatus> told =
-        Waiting.on(Objects.requireNonNull(survey.answers().get(cluster)));
+        Waiting.on(Objects.requireNonNull(inquiry.answers().get(cluster)));
     if (told.isPresent()) {
       return told.get();
     }
-    Repository repository = survey.open().repository();
+    Repository repository = inquiry.open().repository();
     Optional<WatchSettings> watch = settings.agent().watch();
     Coverage listed =
         watch.isPresent()
@@ -84,11 +87,32 @@ public final class StatusReader implements Closeable {
     // A broken file is the cause of the other alarms.
     Stream<AgentAlarm> mistake =
         settings.configured().findMistake(cluster).map(AgentAlarm::ofUnusedFile).stream();
-    return new ClusterStatus(
+    Coverage coverage =
         listed.withFindings(
-            listed.warnings(), Stream.concat(mistake, listed.alarms().stream()).toList()),
+            listed.warnings(), Stream.concat(mistake, listed.alarms().stream()).toList());
+    return new ClusterStatus(
+        location.equals(settings.repository())
+            ? diagnosed(cluster, coverage, repository)
+            : coverage,
         ClusterStatus.Source.REPOSITORY,
         clock.instant());
+  }
+
+  /// An agent that answers has added its own diagnosis.
+  private Coverage diagnosed(String name, Coverage coverage, Repository repository)
+      throws IOException {
+    Optional<Survey> survey =
+        settings.clusters().stream()
+            .filter(
+                cluster -> cluster.name().equals(name) && DiagnosisWarning.isCalledFor(coverage))
+            .findFirst()
+            .map(
+                cluster ->
+                    new MachineBackup(settings, cluster, machine, settings.environment(), _ -> {}))
+            .flatMap(backup -> DiagnosisWarning.findSurvey(backup, repository, clock.instant()));
+    return survey.isEmpty()
+        ? coverage
+        : DiagnosisWarning.into(coverage, DiagnosisWarning.find(survey.get()));
   }
 
   /// {@return the status of every cluster in every repository} A failure to read one is its alarm.
@@ -109,8 +133,8 @@ public final class StatusReader implements Closeable {
   private ClusterStatus unknown(String cluster, String location, Exception failure) {
     // A location as it is configured may hold credentials.
     String shown =
-        Optional.ofNullable(surveys.get(location))
-            .map(survey -> survey.open().repository().store().location())
+        Optional.ofNullable(inquiries.get(location))
+            .map(inquiry -> inquiry.open().repository().store().location())
             .orElse("");
     AgentAlarm alarm =
         AgentAlarm.of(AgentAlarm.Kind.REPOSITORY, failure, "check the store and the way to it");
@@ -122,16 +146,16 @@ public final class StatusReader implements Closeable {
 
   /// {@return the repository at a location, which closes with this}
   public Repository repository(String location) throws IOException {
-    return survey(location).open().repository();
+    return inquiry(location).open().repository();
   }
 
-  private Survey survey(String location) throws IOException {
-    if (!surveys.containsKey(location)) {
-      Survey survey = new Survey(opener.open(location), new HashMap<>());
-      clusters.forEach(name -> survey.answers().put(name, ask(name, survey.open().repository())));
-      surveys.put(location, survey);
+  private Inquiry inquiry(String location) throws IOException {
+    if (!inquiries.containsKey(location)) {
+      Inquiry inquiry = new Inquiry(opener.open(location), new HashMap<>());
+      clusters.forEach(name -> inquiry.answers().put(name, ask(name, inquiry.open().repository())));
+      inquiries.put(location, inquiry);
     }
-    return Objects.requireNonNull(surveys.get(location));
+    return Objects.requireNonNull(inquiries.get(location));
   }
 
   private Future<Optional<ClusterStatus>> ask(String cluster, Repository repository) {
@@ -149,8 +173,8 @@ public final class StatusReader implements Closeable {
 
   @Override
   public void close() throws IOException {
-    for (Survey survey : surveys.values()) {
-      survey.open().close();
+    for (Inquiry inquiry : inquiries.values()) {
+      inquiry.open().close();
     }
   }
 }

@@ -39,6 +39,8 @@ public record EtcdWarning(Kind kind, String text, Advice hint) {
 
   /// `docs/reference/metrics-and-alarms.md` has a line for each.
   public enum Kind {
+    /// What `fireweed doctor` would begin with, in one line.
+    DIAGNOSIS(Code.CLUSTER_NEEDS_ATTENTION),
     NOSPACE(Code.NOSPACE_ALARM),
     CORRUPT(Code.CORRUPT_ALARM),
     QUOTA(Code.DB_FILLING_UP),

@@ -50,6 +50,7 @@ public enum Code {
   LARGE_EXPIRY,
 
   // The running cluster
+  CLUSTER_NEEDS_ATTENTION,
   NO_QUORUM(Remedy.TIME),
   MEMBER_NOT_READY(Remedy.TIME),
   MEMBER_STOPPED,

@@ -1,0 +1,114 @@
+package io.fireweed.agent;
+
+import io.fireweed.agent.status.Coverage;
+import io.fireweed.agent.status.DiagnosisWarning;
+import io.fireweed.archive.object.EtcdWarning;
+import io.fireweed.host.Retry;
+import io.fireweed.recovery.diagnosis.Survey;
+import io.fireweed.restore.repository.OpenRepository;
+import io.fireweed.store.Persistence;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/// Keeps the [DiagnosisWarning] of the cluster that has a member on this machine.
+///
+/// It looks at once when an alarm begins, and less and less often while the alarm lasts. Without an
+/// alarm it only asks the members now and then, and warns of what it finds twice in a row, so that
+/// an ordinary restart stays quiet.
+final class DiagnosisLoop {
+  private static final Duration ROUND = Duration.ofSeconds(1);
+  private static final Duration FIRST_PAUSE = Duration.ofSeconds(5);
+  private static final Duration WHILE_WARNING = Duration.ofSeconds(30);
+  private static final Duration LONGEST_PAUSE = Duration.ofMinutes(5);
+
+  private final Place place;
+  private final Supplier<Coverage> status;
+  private final Worker worker = new Worker("diagnosis", this::round, () -> {});
+  private final FailureTracker failing;
+  private Retry pace = Retry.doubling(FIRST_PAUSE, LONGEST_PAUSE);
+  private long dueNanos = System.nanoTime() + LONGEST_PAUSE.toNanos();
+  private boolean hadAlarm;
+  private Optional<EtcdWarning> lastFound = Optional.empty();
+  private volatile Optional<EtcdWarning> besideAlarm = Optional.empty();
+  private volatile Optional<EtcdWarning> lasting = Optional.empty();
+
+  /// @param place the cluster in its first repository
+  /// @param status supplies the cluster's status there, to any thread
+  DiagnosisLoop(Place place, Supplier<Coverage> status) {
+    this.place = place;
+    this.status = status;
+    this.failing = new FailureTracker(place.log(), "the diagnosis");
+  }
+
+  /// Does nothing unless the settings name a member. For the agent's main thread.
+  void start() {
+    if (place.setup().captures()
+        && place.settings().forCluster(place.cluster()).member().isPresent()) {
+      worker.startOnce();
+    }
+  }
+
+  void stop() {
+    worker.interrupt();
+  }
+
+  boolean isAlive() {
+    return worker.isAlive();
+  }
+
+  Coverage into(Coverage coverage) {
+    Optional<EtcdWarning> ofAlarm = besideAlarm.filter(_ -> DiagnosisWarning.isCalledFor(coverage));
+    return DiagnosisWarning.into(coverage, ofAlarm.or(() -> lasting));
+  }
+
+  private Duration round() {
+    try {
+      boolean hasAlarm = DiagnosisWarning.isCalledFor(status.get());
+      if (hasAlarm != hadAlarm) {
+        hadAlarm = hasAlarm;
+        pace = Retry.doubling(FIRST_PAUSE, LONGEST_PAUSE);
+        besideAlarm = Optional.empty();
+        lastFound = Optional.empty();
+        dueNanos = System.nanoTime();
+      }
+      if (System.nanoTime() - dueNanos >= 0) {
+        // A look that fails is not repeated at once.
+        dueNanos = System.nanoTime() + WHILE_WARNING.toNanos();
+        Duration pause = hasAlarm ? explainAlarm() : lookWithoutAlarm();
+        dueNanos = System.nanoTime() + pause.toNanos();
+        boolean _ = failing.succeeded();
+      }
+    } catch (IOException | RuntimeException failure) {
+      if (!worker.isStopping()) {
+        failing.failed(failure);
+      }
+    }
+    return ROUND;
+  }
+
+  private Duration explainAlarm() throws IOException {
+    besideAlarm = look(true);
+    lasting = Optional.empty();
+    return pace.nextPause();
+  }
+
+  private Duration lookWithoutAlarm() throws IOException {
+    Optional<EtcdWarning> found = look(false);
+    lasting = lastFound.isPresent() ? found : Optional.empty();
+    lastFound = found;
+    return lasting.isPresent() ? WHILE_WARNING : LONGEST_PAUSE;
+  }
+
+  private Optional<EtcdWarning> look(boolean hasAlarm) throws IOException {
+    try (OpenRepository open = place.open(Persistence.NONE)) {
+      Optional<Survey> survey =
+          DiagnosisWarning.findSurvey(
+              place.clusterSetup().backup(), open.repository(), place.now());
+      return survey.isEmpty() || (!hasAlarm && survey.get().doesEveryVoterAnswer())
+          ? Optional.empty()
+          : DiagnosisWarning.find(survey.get());
+    }
+  }
+}
