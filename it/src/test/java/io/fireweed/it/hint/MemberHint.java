@@ -7,6 +7,8 @@ public enum MemberHint {
   SAVE("save"),
   RECOVER("node recover"),
   RECOVER_LOST("node recover --lost"),
+  RECOVER_WITHOUT("node recover --lost --without"),
+  RECOVER_HISTORY("node recover --history"),
   RESTORE_ALONE("node restore --lost"),
   JOIN("node join"),
   JOIN_ANEW("node join --directory"),

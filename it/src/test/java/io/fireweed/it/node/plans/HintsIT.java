@@ -6,11 +6,13 @@ import io.fireweed.api.rpc.DefragmentRequest;
 import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.object.ObjectKind;
 import io.fireweed.client.Rpc;
+import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.Slow;
 import io.fireweed.it.hint.MemberHint;
 import io.fireweed.it.node.site.Box;
 import io.fireweed.it.node.site.Call;
 import io.fireweed.it.node.site.Scenarios;
+import io.fireweed.it.node.site.SilentPorts;
 import io.fireweed.it.node.site.Site;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -45,7 +47,7 @@ class HintsIT extends Scenarios {
   @ParameterizedTest
   @EnumSource
   void eachLeadsOutOfWhatProvokesIt(MemberHint hint) throws IOException {
-    site.size = hint.words().matches("node (join|restore).*") ? 3 : 1;
+    site.size = hint.words().matches("node (join|restore).*|.* --without") ? 3 : 1;
     site.begin();
     Call printed = provoke(hint);
 
@@ -78,6 +80,26 @@ class HintsIT extends Scenarios {
         site.backup(m2);
         m2.kill();
         yield m1.node("recover").ends(4);
+      }
+      case RECOVER_WITHOUT -> {
+        site.lose(m2, m3);
+        site.awaitStaleBackup();
+        try (SilentPorts _ = new SilentPorts(m2, m3)) {
+          yield m1.fireweed("doctor").ends(3);
+        }
+      }
+      case RECOVER_HISTORY -> {
+        m1.wipe();
+        site.awaitStaleBackup();
+        m1.start();
+        m1.put("stranger");
+        site.expectLost("stranger");
+        Eventually.within(
+            Site.PATIENCE, site::lastWords, () -> m1.fireweed("backup").exitCode() != 6);
+        Call doctor = m1.fireweed("doctor").ends(3);
+        m1.wipe();
+        site.awaitStaleBackup();
+        yield doctor;
       }
       case RESTORE_ALONE -> recoverWithoutTheStore();
       case JOIN_ANEW -> {

@@ -279,6 +279,11 @@ public final class Box {
             .filter(one -> one.words().containsAll(List.of(words.split(" "))))
             .findFirst()
             .orElseThrow(() -> new AssertionError("no hint with " + words + " from " + call));
+    return type(hint, typed);
+  }
+
+  /// Begins a printed command here, whichever machine has printed it.
+  public Call type(PrintedHint hint, Map<String, String> typed) {
     return call(
         hint.text(),
         Call.inside(
