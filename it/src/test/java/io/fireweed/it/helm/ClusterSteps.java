@@ -3,6 +3,7 @@ package io.fireweed.it.helm;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.it.machines.SystemdMachine;
+import io.fireweed.it.manual.Page;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -215,7 +216,11 @@ final class ClusterSteps {
   void goBackInTime() {
     RecordedWrites.Write wanted = writes.awaitNext();
     RecordedWrites.Write unwanted = writes.awaitStored("etcd-0");
-    recover("WHEN=rev:" + wanted.revision() + "\n" + Namespace.commands("Go back in time", ""));
+    recover(
+        Page.of("docs/restore/go-back.md").steps().stream()
+            .filter(step -> step.machine() == 1 || !step.command().equals("fireweed node recover"))
+            .map(step -> "kubectl exec etcd-%d -- %s".formatted(step.machine() - 1, step.command()))
+            .collect(Collectors.joining("\n", "WHEN=rev:" + wanted.revision() + "\n", "")));
     assertThat(writes.forgiveAfter(wanted)).contains(unwanted);
   }
 

@@ -148,6 +148,8 @@ class KubeadmIT {
         backUp();
         // On a busy machine a member may miss a call.
         machine.await(step.command() + " >said; grep -qx 'verdict  ready' said");
+      } else if (step.command().startsWith("grep ")) {
+        machine.run(step.command());
       } else if (step.command().contains("--guard")) {
         machine.run(step.command() + "; curl -f http://127.0.0.1:2381/livez");
         assertThat(machine.count("started", "etcd")).isEqualTo(2);
@@ -389,7 +391,14 @@ class KubeadmIT {
     }
     backUp();
     assertThat(follow("Undo a deletion")).contains("fireweed put-back");
-    follow("Go back to an earlier moment");
+    for (Page.Step step : Page.of("docs/restore/go-back.md").steps()) {
+      if (!step.command().equals("fireweed node recover")) {
+        machineOf(step)
+            .run(
+                "export FIREWEED_IDENTITY=recovery-kit.txt WHEN=pin:before-change; "
+                    + step.command());
+      }
+    }
     assertThat(recoverWithSavedKeyFile())
         .contains(
             "undone: deleted 1 deployment: shop/web",

@@ -130,8 +130,11 @@ final class RealNodesStory implements AutoCloseable {
       if (step.command().startsWith("fireweed init")) {
         String script =
             step.machine() == 1
-                ? step.command() + "; cp recovery-kit.txt /mnt"
-                : FETCH_KIT + "; " + step.command();
+                ? step.command()
+                    + "; "
+                    + quoted("grep '^#>' recovery-kit.txt >writing-keys.txt")
+                    + "; cp recovery-kit.txt writing-keys.txt /mnt"
+                : FETCH_KIT + "; cp /mnt/writing-keys.txt .; " + step.command();
         assertThat(log(room.machine(step.machine()).run(script))).doesNotContain("warning");
       }
     }

@@ -55,6 +55,8 @@ class RecoverPageIT {
         .contains("the identity opens", "verdict  ready");
     crash();
     operator.type("rm -r m?.data");
+    assertThat(operator.follow(runbook, "Emergency runbook"))
+        .contains("problem  ", "fireweed node recover");
     operator.follow(runbook, "Shut clients out");
     finish(begin("Recover on the same machines", 1, 2, 3));
     String client = "curl -fs -m 2 --interface 10.0.0.9 http://$HOST:2379/health";
@@ -190,7 +192,9 @@ class RecoverPageIT {
             .replace("/mnt/", folder + "/")
             .replace("/etc/fireweed/", "")
             .replace("dport 2379", "dport " + operator.addresses().port("2379"))
-            .replaceAll("(?m)^fireweed (node \\w+|recover|backup|accept)", "$0 -c fireweed.yaml"));
+            .replaceAll(
+                "(?m)^fireweed (node \\w+|recover|backup|accept|diff|doctor(?=  #))",
+                "$0 -c fireweed.yaml"));
   }
 
   /// The backup has the greeting "hello", the disks have "later".
