@@ -49,7 +49,7 @@ final class CommandGuide {
       fireweed backup
       # Then write the plan
       fireweed recover --at 'today 14:05' --drop-stale-locks
-      # Then stop every machine
+      # Then stop etcd on every machine
       fireweed node stop
       # Then run this on every machine
       fireweed node recover

@@ -59,7 +59,7 @@ class PipedKitTest {
   void adviceSaysKitInPlaceOfThePipe() {
     FireweedRun doctor =
         FireweedRun.piping(kit, "doctor", "-c", folder.resolve("none.yaml"), "-i", "-")
-            .requireExit(3);
+            .requireExit(5);
 
     assertThat(doctor.out())
         .startsWith("problem  reinstalled: ")

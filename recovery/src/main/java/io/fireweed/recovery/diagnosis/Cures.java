@@ -266,7 +266,7 @@ final class Cures {
 
   private String keysDeleted(Pin before) {
     steps.next(
-        "if that was a mistake, list the deletions, and run the command under the one to undo",
+        "if that was a mistake, list the deletions with the commands that undo them",
         here,
         Advice.toRun("fireweed changes --since rev:" + before.revision() + " --deleted"));
     return "the cluster is healthy, but many keys were deleted from %s on; the state before is pinned as %s"
@@ -284,7 +284,7 @@ final class Cures {
             "etcdctl defrag --cluster --compaction --auto-disalarm --command-timeout 10m"
                 + (machine.isPod() ? "" : " " + EtcdctlFlags.of(client, client.endpoints()))));
     steps.otherwise(
-        "if the alarm stays, raise --quota-backend-bytes, or see which keys to delete",
+        "if the alarm stays, raise --quota-backend-bytes, or look for large keys",
         here,
         Advice.toRun("fireweed usage"));
     return "etcd refuses writes, because its db has reached the quota and the alarm NOSPACE is raised";
@@ -308,10 +308,13 @@ final class Cures {
             ? "whether the cluster serves its other clients, which only a login would show"
             : "whether etcd's own certificates are at fault, and whether it serves its other clients");
     cautions.add("do not recover or restart etcd for this: its data is not affected");
+    if (isLogin) {
+      cautions.add("Fireweed's user needs etcd's role root");
+    }
     steps.next(
         isLogin
-            ? "set cluster.user and cluster.password-file to a user with the role root"
-            : "correct the files that cluster.tls names",
+            ? "correct cluster.user, or the file that cluster.password-file names, in the configuration"
+            : "correct the files that cluster.tls names in the configuration",
         here,
         Advice.NONE);
     steps.next("then back up", here, Advice.toRun("fireweed backup"));

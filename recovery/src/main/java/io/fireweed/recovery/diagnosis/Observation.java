@@ -8,7 +8,7 @@ import java.util.Optional;
 ///
 /// @param cause why the cluster contradicts the backups, or refuses access
 /// @param earlierHistory the backups to recover, if the running cluster has its own beside them
-/// @param isCompared whether the repository and a comparison with it have answered in time
+/// @param isComplete whether the repository, the comparison with it and the disk were in time
 record Observation(
     Facts facts,
     Diagnosis.Saved saved,
@@ -18,4 +18,4 @@ record Observation(
     Optional<Finding> cause,
     Optional<String> earlierHistory,
     Optional<Pin> massDeletion,
-    boolean isCompared) {}
+    boolean isComplete) {}

@@ -16,6 +16,7 @@ import io.fireweed.restore.files.MachineFiles;
 import io.fireweed.restore.plan.Peer;
 import io.fireweed.restore.repository.OpenRepository;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -27,9 +28,11 @@ import java.util.Optional;
 
 /// The diagnosis of a machine that has no configuration, but a recovery kit.
 ///
+/// @param configuration the file that is missing or says nothing
 /// @param location of the repository, as the kit names it
 /// @param machineId the id under which this machine has backed up, if the operator has given it
-public record Reinstalled(String location, Optional<String> machineId, Instant now) {
+public record Reinstalled(
+    Path configuration, String location, Optional<String> machineId, Instant now) {
   private static final Duration LIMIT = Duration.ofSeconds(8);
   private static final List<String> HERE = List.of("this machine");
 
@@ -124,11 +127,10 @@ public record Reinstalled(String location, Optional<String> machineId, Instant n
     return new CureStep(CureStep.Kind.NEXT, action, HERE, advice);
   }
 
-  private static Diagnosis diagnosis(
-      Diagnosis.Saved saved, List<String> unknown, List<CureStep> steps) {
+  private Diagnosis diagnosis(Diagnosis.Saved saved, List<String> unknown, List<CureStep> steps) {
     return new Diagnosis(
         Situation.REINSTALLED,
-        "this machine has no configuration, as after a reinstallation",
+        "this machine has no configuration in " + configuration + ", as after a reinstallation",
         saved,
         unknown,
         List.of(

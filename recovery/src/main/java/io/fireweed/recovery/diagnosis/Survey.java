@@ -35,11 +35,11 @@ import java.util.stream.Stream;
 public final class Survey {
   /// How long a survey may take, and how far it goes.
   public enum Depth {
-    /// For a program that runs beside the member. It never takes the locks of the data directory.
+    /// For a program that runs beside the member. It never reads the whole data directory.
     GLANCE(4500, 3000),
     /// For somebody who waits for the first line.
     QUICK(4500, 3000),
-    /// For a repository or a comparison that was too slow for a quick survey.
+    /// For a repository, a comparison or a disk that was too slow for a quick survey.
     PATIENT(20_000, 40_000);
 
     private final long firstMillis;
@@ -60,7 +60,7 @@ public final class Survey {
   }
 
   /// @param diagnosis nothing if the cluster is well, or if only the full checks can tell
-  /// @param isComplete whether the repository and the comparison with it have answered in time
+  /// @param isComplete whether the repository, the comparison with it and the disk were in time
   public record Result(Optional<Diagnosis> diagnosis, boolean isComplete) {}
 
   private final Network network = new SocketNetwork();
@@ -106,7 +106,7 @@ public final class Survey {
         OtherRepository other = openOther()) {
       Observation seen = observe(firstRound(round, other, depth), round, depth, history);
       return new Result(
-          Triage.decide(seen.facts()).map(new Cures(machine, seen)::of), seen.isCompared());
+          Triage.decide(seen.facts()).map(new Cures(machine, seen)::of), seen.isComplete());
     }
   }
 
@@ -188,7 +188,7 @@ public final class Survey {
     }
 
     Map<Address, Network.Port> ports = findResult(probing).orElse(Map.of());
-    Facts.DiskState ownDisk = findResult(examining).orElse(Facts.DiskState.UNKNOWN);
+    Optional<Facts.DiskState> ownDisk = findResult(examining);
     Optional<BackupComparison> comparison = findResult(comparing).flatMap(found -> found);
     Optional<MemberRound.Answer> serving = known.findServing(round);
     Optional<PlanFacts.Open> plan = known.findPlanUnderWay(round);
@@ -206,7 +206,7 @@ public final class Survey {
                                 ? Facts.Reach.ANSWERS
                                 : reach(voter, ports, round),
                             voter.name().equals(machine.name())
-                                ? ownDisk
+                                ? ownDisk.orElse(Facts.DiskState.UNKNOWN)
                                 : known.notedDisk(voter, now)))
                 .toList(),
             plan.map(PlanFacts.Open::awaited).orElse(List.of()),
@@ -224,7 +224,9 @@ public final class Survey {
         serving.isPresent() ? comparison.flatMap(BackupComparison::cause) : round.findRefusal(),
         earlier.map(ClusterGeneration::id),
         massDeletion,
-        known.stored().isPresent() && (serving.isEmpty() || comparison.isPresent()));
+        known.stored().isPresent()
+            && ownDisk.isPresent()
+            && (serving.isEmpty() || comparison.isPresent()));
   }
 
   private static boolean hasAnswered(Peer voter, List<MemberRound.Answer> answers) {

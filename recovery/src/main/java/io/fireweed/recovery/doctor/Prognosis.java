@@ -66,12 +66,13 @@ public record Prognosis(Diagnosis diagnosis, List<Readiness.Item> checks) {
         .anyMatch(item -> item.part() == Readiness.Part.CLUSTER && isExplained(item));
   }
 
-  /// {@return the checks, with advice only where the steps do not cover them}
+  /// {@return the checks, with advice only for failures that the steps do not cover} A warning can
+  /// wait until the cluster is well.
   public List<Readiness.Item> checksWithoutRepeatedAdvice() {
     return checks.stream()
         .map(
             item ->
-                isExplained(item)
+                isExplained(item) || item.state() != Readiness.State.FAILED
                     ? new Readiness.Item(
                         item.part(), item.state(), item.code(), item.message(), Optional.empty())
                     : item)

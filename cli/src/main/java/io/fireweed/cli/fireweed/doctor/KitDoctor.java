@@ -2,6 +2,7 @@ package io.fireweed.cli.fireweed.doctor;
 
 import io.fireweed.cli.command.ExitCode;
 import io.fireweed.cli.command.Invocation;
+import io.fireweed.cli.fireweed.flags.Configuration;
 import io.fireweed.cli.fireweed.flags.MachineFlag;
 import io.fireweed.cli.fireweed.flags.RepositoryFlags;
 import io.fireweed.cli.fireweed.output.WriteOut;
@@ -11,6 +12,7 @@ import io.fireweed.recovery.diagnosis.Reinstalled;
 import io.fireweed.recovery.doctor.Prognosis;
 import io.fireweed.store.Persistence;
 import java.io.PrintStream;
+import java.nio.file.Files;
 import java.util.List;
 import java.util.Optional;
 
@@ -43,11 +45,15 @@ record KitDoctor(Invocation call, String location) {
         out.println(json.end());
       }
     }
-    return ExitCode.DAMAGED;
+    // As without a kit: 3 would claim that the checks have run.
+    return call.isGiven(Configuration.FLAG) && Files.notExists(call.pathFlag(Configuration.FLAG))
+        ? ExitCode.NOT_FOUND
+        : ExitCode.USAGE;
   }
 
   private Diagnosis diagnose() {
-    return new Reinstalled(location, call.findText(MachineFlag.ID), call.now())
+    return new Reinstalled(
+            call.pathFlag(Configuration.FLAG), location, call.findText(MachineFlag.ID), call.now())
         .diagnose(
             () ->
                 RepositoryFlags.open(

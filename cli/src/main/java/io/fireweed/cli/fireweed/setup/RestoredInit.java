@@ -51,7 +51,10 @@ record RestoredInit(Invocation call, WriteOut format, String location)
       call.terminal()
           .err()
           .println(
-              "next: if the cluster is lost, run on each of its machines: " + recoverCommand());
+              "next: if the cluster is lost, run on each of its machines: "
+                  + command("node recover")
+                  + "\nnext: otherwise, or if you do not know, ask: "
+                  + command("doctor"));
     }
     return ExitCode.DONE;
   }
@@ -90,8 +93,8 @@ record RestoredInit(Invocation call, WriteOut format, String location)
     }
   }
 
-  private String recoverCommand() {
-    StringBuilder command = new StringBuilder("fireweed node recover");
+  private String command(String verb) {
+    StringBuilder command = new StringBuilder("fireweed " + verb);
     call.all(RepositoryFlags.IDENTITY)
         .forEach(kit -> command.append(" --identity ").append(CallContext.kitWord(kit)));
     Stream.of(HISTORY, RepositoryFlags.CLUSTER, Configuration.FLAG)

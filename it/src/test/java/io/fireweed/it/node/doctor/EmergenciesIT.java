@@ -58,12 +58,16 @@ class EmergenciesIT extends Scenarios {
   }
 
   private Prescription require(Box box, Call doctor, String situation) {
-    assertThat(doctor.exitCode()).as(doctor::text).isIn(0, 3);
+    assertThat(doctor.exitCode())
+        .as(doctor::text)
+        .isIn(situation.equals("reinstalled") ? List.of(5) : List.of(0, 3));
     assertThat(doctor.text())
         .containsPattern(
             "\\A(problem|note) +" + situation + ": .*\nbackups  safe up to revision \\d+, ")
-        .doesNotContain("not ready", "may fail or be refused")
-        .doesNotContainPattern("  next: .*fireweed node ");
+        .doesNotContain("not ready", "may fail or be refused");
+    if (doctor.text().startsWith("problem")) {
+      assertThat(doctor.text()).as("advice beside the steps").doesNotContain("  next: ");
+    }
     return new Prescription(site, box, doctor, kit);
   }
 
@@ -384,7 +388,7 @@ class EmergenciesIT extends Scenarios {
 
     assertThat(lines)
         .singleElement()
-        .satisfies(line -> assertThat(line.command()).startsWith("etcdctl "));
+        .satisfies(line -> assertThat(line.command()).containsPattern("^(\\S+/)?etcdctl "));
     List<String> words = new PrintedHint(lines.getFirst().command()).words();
     site.call(
             "etcdctl",
@@ -425,7 +429,7 @@ class EmergenciesIT extends Scenarios {
     Prescription cure = ask(m1, "access-refused");
 
     assertThat(cure.doctor().text())
-        .contains("set cluster.user")
+        .contains("correct cluster.user")
         .doesNotContain("node recover", Site.PASSWORD);
     site.clusterSettings = ", user: root, password: x";
     m1.configure();
