@@ -30,6 +30,9 @@ public final class KeepSettings {
   }
 
   private static Duration window(Setting setting) {
+    if (setting.isAbsent()) {
+      throw setting.mistake("a duration such as 7d", "nothing");
+    }
     Duration within = setting.duration();
     if (within.compareTo(Keep.SHORTEST_WINDOW) < 0) {
       throw setting.mistake(Keep.WINDOW_RULE);

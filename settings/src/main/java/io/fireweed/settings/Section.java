@@ -8,6 +8,7 @@ import java.util.LinkedHashSet;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.IntStream;
@@ -20,6 +21,10 @@ import org.snakeyaml.engine.v2.nodes.NodeTuple;
 ///
 /// @param values without those that were left empty
 record Section(Setting whole, Map<String, Setting> values) {
+  /// These stay to be refused if they are empty. Passing over them would store backups in the
+  /// clear, or delete what was meant to stay.
+  private static final Set<String> NEVER_EMPTY = Set.of("encryption", "keep.within");
+
   /// @param known each a name, then its other spellings after `|`
   static Section of(Setting whole, String... known) {
     Map<String, String> spellings = new LinkedHashMap<>();
@@ -87,8 +92,7 @@ record Section(Setting whole, Map<String, Setting> values) {
         throw whole.at(full, pair.getKeyNode()).invalid("it is set twice");
       }
     }
-    // An empty `encryption:` stays to be refused: whoever wrote it wants nothing in the clear.
-    values.values().removeIf(value -> value.isAbsent() && !value.name().equals("encryption"));
+    values.values().removeIf(value -> value.isAbsent() && !NEVER_EMPTY.contains(value.name()));
     return new Section(whole, values);
   }
 

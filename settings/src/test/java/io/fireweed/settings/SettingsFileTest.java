@@ -174,6 +174,8 @@ class SettingsFileTest {
       backup: {full: 0s} | from 1ms
       backup: {full: 3651d} | to 3650d
       keep: {within: 7} | keep.within: expected a duration
+      keep: {within: , weekly: 4} | keep.within: expected a duration such as 7d, found nothing
+      keep: {within: null, last: 1} | keep.within: expected a duration such as 7d, found nothing
       keep: {within: 6m} | m means minutes
       keep: {within: 59m59s} | at least 1h
       keep: {last: -1} | a whole number
