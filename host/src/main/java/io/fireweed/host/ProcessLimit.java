@@ -3,9 +3,10 @@ package io.fireweed.host;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.FailureText;
 import io.fireweed.format.fault.Finding;
+import java.io.FileInputStream;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
@@ -22,6 +23,11 @@ public enum ProcessLimit {
 
   private static final int MAX_CAUSES = 20;
 
+  /// A failed command has closed some files by the time its failure is told.
+  private static final int FEW_FILES = 32;
+
+  private static volatile Optional<String> limitsAtStart = Optional.empty();
+
   private final String words;
   private final String row;
   private final String flag;
@@ -34,7 +40,13 @@ public enum ProcessLimit {
     this.unitSetting = unitSetting;
   }
 
-  /// {@return the failure as one of a limit, if any of its causes names a limit}
+  /// Reads the limits while the process can still open a file, and the archive with this class.
+  public static void readEarly() {
+    limitsAtStart = readLimits();
+  }
+
+  /// {@return the failure as one of a limit, if any of its causes names a limit} Java reports an
+  /// archive that it could not open as a missing class, so that counts if few files can be opened.
   public static Optional<Finding> find(Throwable failure) {
     List<Throwable> causes =
         Stream.iterate(failure, Objects::nonNull, Throwable::getCause).limit(MAX_CAUSES).toList();
@@ -42,18 +54,29 @@ public enum ProcessLimit {
       String text = String.valueOf(cause.getMessage()).toLowerCase(Locale.ROOT);
       for (ProcessLimit limit : values()) {
         if (text.contains(limit.words)) {
-          return Optional.of(limit.finding(cause));
+          return Optional.of(limit.finding(FailureText.of(cause)));
         }
       }
     }
-    return Optional.empty();
+    return causes.stream().anyMatch(LinkageError.class::isInstance) && !canOpen(FEW_FILES)
+        ? Optional.of(OPEN_FILES.finding("cannot load a part of this program: too many open files"))
+        : Optional.empty();
   }
 
-  private Finding finding(Throwable cause) {
+  private static boolean canOpen(int count) {
+    try (InputStream _ = new FileInputStream("/dev/null")) {
+      return count == 1 || canOpen(count - 1);
+    } catch (IOException failure) {
+      return !String.valueOf(failure.getMessage())
+          .toLowerCase(Locale.ROOT)
+          .contains(OPEN_FILES.words);
+    }
+  }
+
+  private Finding finding(String cause) {
     return new Finding(
         Code.WRONG_SETTING,
-        FailureText.of(cause)
-            + findValue().map(value -> "; this process is limited to " + value).orElse(""),
+        cause + findValue().map(value -> "; this process is limited to " + value).orElse(""),
         "raise the limit with ulimit %s, or with %s= in a systemd unit%s"
             .formatted(
                 flag,
@@ -63,12 +86,16 @@ public enum ProcessLimit {
 
   /// {@return the soft limit with its unit, such as `96 files`}
   private Optional<String> findValue() {
-    try {
-      return Pattern.compile(row + " +(\\d+) +\\S+ +(\\w+)")
-          .matcher(Files.readString(Path.of("/proc/self/limits")))
-          .results()
-          .map(found -> found.group(1) + " " + found.group(2))
-          .findFirst();
+    return Pattern.compile(row + " +(\\d+) +\\S+ +(\\w+)")
+        .matcher(readLimits().or(() -> limitsAtStart).orElse(""))
+        .results()
+        .map(found -> found.group(1) + " " + found.group(2))
+        .findFirst();
+  }
+
+  private static Optional<String> readLimits() {
+    try (InputStream in = new FileInputStream("/proc/self/limits")) {
+      return Optional.of(new String(in.readAllBytes(), StandardCharsets.US_ASCII));
     } catch (IOException noneLeft) {
       return Optional.empty();
     }

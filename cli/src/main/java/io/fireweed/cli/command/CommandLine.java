@@ -1,6 +1,7 @@
 package io.fireweed.cli.command;
 
 import io.fireweed.host.CallLog;
+import io.fireweed.host.ProcessLimit;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -56,6 +57,12 @@ public final class CommandLine {
     } catch (ReaderGoneException end) {
       throw end;
     } catch (RuntimeException | IOException | VirtualMachineError | LinkageError e) {
+      code = Failures.tell(e, dialect, terminal);
+    } catch (Error e) {
+      // Java's own library throws a plain Error if it cannot open one of its files.
+      if (ProcessLimit.find(e).isEmpty()) {
+        throw e;
+      }
       code = Failures.tell(e, dialect, terminal);
     } finally {
       verbosity.close();

@@ -41,6 +41,7 @@ import io.fireweed.cli.fireweed.setup.InitVerb;
 import io.fireweed.cli.fireweed.setup.KitVerb;
 import io.fireweed.cli.fireweed.setup.VersionVerb;
 import io.fireweed.cli.fireweed.v2.V2Verbs;
+import io.fireweed.host.ProcessLimit;
 import java.util.List;
 
 /// The entry point of `fireweed`.
@@ -60,6 +61,7 @@ public final class Fireweed {
 
   /// Runs one command and exits with its code.
   public static void main(String[] args) {
+    ProcessLimit.readEarly();
     int code =
         new CommandLine(program(), Dialect.FIREWEED, Terminal.system())
             .run(ProcessWords.typed(args));

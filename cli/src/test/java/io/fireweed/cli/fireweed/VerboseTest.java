@@ -12,15 +12,23 @@ import io.fireweed.client.Endpoint;
 import io.fireweed.client.EtcdClient;
 import io.fireweed.client.UserLogin;
 import io.fireweed.fixtures.FreePorts;
+import io.fireweed.fixtures.OwnJvm;
+import io.fireweed.fixtures.ProgramRun;
+import io.fireweed.fixtures.Slow;
 import io.fireweed.host.CallLog;
 import io.fireweed.host.NamedOutput;
 import java.io.ByteArrayOutputStream;
+import java.io.FileInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.PrintStream;
+import java.lang.ref.Reference;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -76,6 +84,40 @@ class VerboseTest {
         .containsPattern("Too many open files; this process is limited to \\d+ files")
         .contains("ulimit -n")
         .doesNotContain("defect");
+  }
+
+  @Slow
+  @Test
+  void aClassThatCannotBeLoadedNearTheLimitOfOpenFilesIsNoDefect() {
+    List<String> command = new ArrayList<>(List.of("sh", "-c", "ulimit -n 600; exec \"$@\"", "sh"));
+    command.addAll(OwnJvm.command());
+    command.addAll(List.of("-cp", OwnJvm.classPath(), NearTheLimit.class.getName()));
+
+    assertThat(ProgramRun.of(command, Map.of(), Duration.ofMinutes(3)).requireSuccess().err())
+        .containsSubsequence("defect", "too many open files; this process is limited to 600 files")
+        .containsOnlyOnce("defect");
+  }
+
+  /// Tells of a missing class twice: with many files to spare, and with few.
+  static final class NearTheLimit {
+    private NearTheLimit() {}
+
+    public static void main(String[] args) throws IOException {
+      Error missing = new NoClassDefFoundError("some/Library");
+      ExitCode _ = Failures.tell(missing, Dialect.FIREWEED, Terminal.system());
+      List<InputStream> open = new ArrayList<>();
+      try {
+        while (open.size() < 600) {
+          open.add(new FileInputStream("/dev/null"));
+        }
+      } catch (IOException exhausted) {
+        for (InputStream spare : open.subList(0, 4)) {
+          spare.close();
+        }
+      }
+      ExitCode _ = Failures.tell(missing, Dialect.FIREWEED, Terminal.system());
+      Reference.reachabilityFence(open);
+    }
   }
 
   @Test
