@@ -14,9 +14,9 @@ import java.util.function.Supplier;
 
 /// Keeps the [DiagnosisWarning] of the cluster that has a member on this machine.
 ///
-/// It looks at once when an alarm begins, and less and less often while the alarm lasts. Without an
-/// alarm it only asks the members now and then, and warns of what it finds twice in a row, so that
-/// an ordinary restart stays quiet.
+/// It looks at once when an alarm begins, and less and less often while it finds nothing. Without
+/// an alarm it only asks the members now and then, and warns of what it finds twice in a row, so
+/// that an ordinary restart stays quiet.
 final class DiagnosisLoop {
   private static final Duration ROUND = Duration.ofSeconds(1);
   private static final Duration FIRST_PAUSE = Duration.ofSeconds(5);
@@ -91,7 +91,8 @@ final class DiagnosisLoop {
   private Duration explainAlarm() throws IOException {
     besideAlarm = look(true);
     lasting = Optional.empty();
-    return pace.nextPause();
+    Duration pause = pace.nextPause();
+    return besideAlarm.isPresent() && pause.compareTo(WHILE_WARNING) > 0 ? WHILE_WARNING : pause;
   }
 
   private Duration lookWithoutAlarm() throws IOException {
