@@ -38,7 +38,7 @@ final class CommandGuide {
       # Find a deletion, and the command that undoes it
       fireweed changes --since 2h --deleted
       # Bring back the keys under a prefix; leave out --confirm for a preview
-      fireweed put-back '@10m ago' --prefix /shop/ --confirm
+      fireweed put-back '@10m ago' --prefix /shop/ --confirm -c /etc/fireweed/fireweed.yaml
       """;
 
   private static final String ROLLBACK =
@@ -58,9 +58,9 @@ final class CommandGuide {
   private static final String EXPORT =
       """
       # Export any moment of the backups as a snapshot file
-      fireweed extract '@10m ago' --bump auto --output snapshot.db
+      fireweed extract '@10m ago' --bump auto --output snapshot.db -c /etc/fireweed/fireweed.yaml
       # List keys with their values as JSON
-      fireweed ls @latest /shop/ --values -w json
+      fireweed ls @latest /shop/ --values -w json -c /etc/fireweed/fireweed.yaml
       """;
 
   private static final String SNAPSHOT =
@@ -68,7 +68,7 @@ final class CommandGuide {
       # Save a snapshot of the running cluster
       fireweed save backup.db
       # Make a snapshot of any moment of the backups
-      fireweed extract '@10m ago' --bump auto --output snapshot.db
+      fireweed extract '@10m ago' --bump auto --output snapshot.db -c /etc/fireweed/fireweed.yaml
       # Check a snapshot
       fireweed verify backup.db
       # Build data directories from a snapshot

@@ -65,7 +65,9 @@ class HelpTest {
                 .lines()
                 .filter(line -> line.startsWith("  fireweed ")))
         .anyMatch(line -> line.startsWith("  fireweed " + command + " "))
-        .allSatisfy(line -> assertThat(run(line)).isEqualTo("accepted"));
+        .allSatisfy(line -> assertThat(run(line)).isEqualTo("accepted"))
+        .as("a point without a repository needs -c")
+        .allMatch(line -> !line.matches(".* '?@.*") || line.contains(" -c "));
   }
 
   private static void requireExamples(Command command, String call) {

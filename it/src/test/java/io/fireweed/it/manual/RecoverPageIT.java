@@ -193,7 +193,7 @@ class RecoverPageIT {
             .replace("/etc/fireweed/", "")
             .replace("dport 2379", "dport " + operator.addresses().port("2379"))
             .replaceAll(
-                "(?m)^fireweed (node \\w+|recover|backup|accept|diff|doctor(?=  #))",
+                "(?m)^fireweed (node \\w+|recover|backup|accept|doctor(?=  #))",
                 "$0 -c fireweed.yaml"));
   }
 
