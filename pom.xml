@@ -70,6 +70,10 @@
     <snakeyaml.version>3.2</snakeyaml.version>
     <zstd.version>1.5.7-28</zstd.version>
     <jagged.version>1.0.0</jagged.version>
+    <commons.compress.version>1.28.0</commons.compress.version>
+    <commons.io.version>2.22.0</commons.io.version>
+    <commons.lang.version>3.20.0</commons.lang.version>
+    <xz.version>1.12</xz.version>
     <aws.version>2.54.13</aws.version>
     <azure.blob.version>12.37.2</azure.blob.version>
     <azure.http.version>1.1.6</azure.http.version>
@@ -316,6 +320,33 @@
         <groupId>com.github.luben</groupId>
         <artifactId>zstd-jni</artifactId>
         <version>${zstd.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.commons</groupId>
+        <artifactId>commons-compress</artifactId>
+        <version>${commons.compress.version}</version>
+        <exclusions>
+          <!-- Only lz4 and Snappy need it. -->
+          <exclusion>
+            <groupId>commons-codec</groupId>
+            <artifactId>commons-codec</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>commons-io</groupId>
+        <artifactId>commons-io</artifactId>
+        <version>${commons.io.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.commons</groupId>
+        <artifactId>commons-lang3</artifactId>
+        <version>${commons.lang.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.tukaani</groupId>
+        <artifactId>xz</artifactId>
+        <version>${xz.version}</version>
       </dependency>
       <dependency>
         <groupId>com.exceptionfactory.jagged</groupId>

@@ -28,7 +28,7 @@
     <dependency>
       <groupId>io.fireweed</groupId>
       <artifactId>fireweed-restore</artifactId>
-      <!-- Only a repository of backups needs these. -->
+      <!-- Only a repository of backups and packed snapshots need these. -->
       <exclusions>
         <exclusion>
           <groupId>com.azure</groupId>
@@ -40,6 +40,14 @@
         </exclusion>
         <exclusion>
           <groupId>com.github.luben</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>org.apache.commons</groupId>
+          <artifactId>commons-compress</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>org.tukaani</groupId>
           <artifactId>*</artifactId>
         </exclusion>
         <exclusion>

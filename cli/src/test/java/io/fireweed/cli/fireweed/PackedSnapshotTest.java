@@ -57,10 +57,10 @@ class PackedSnapshotTest {
     return path;
   }
 
-  /// The same snapshot, packed by zstd itself.
-  private Path zstd(String name) throws IOException {
-    try (InputStream in = Fixtures.class.getResourceAsStream("/packed/v34-snapshot.db.zst")) {
-      return Files.write(scratch.resolve(name), requireNonNull(in).readAllBytes());
+  /// The same snapshot, packed by zstd, xz, bzip2 or tar itself. The archives also hold `pki/`.
+  private Path recorded(String ending) throws IOException {
+    try (InputStream in = Fixtures.class.getResourceAsStream("/packed/v34-snapshot" + ending)) {
+      return Files.write(scratch.resolve("recorded" + ending), requireNonNull(in).readAllBytes());
     }
   }
 
@@ -69,7 +69,7 @@ class PackedSnapshotTest {
   }
 
   @Test
-  void gzipZipAndZstdReadLikeTheSnapshotInThem() throws IOException {
+  void packedFilesAndArchivesReadLikeTheSnapshotInThem() throws IOException {
     Path temporary = Files.createDirectory(scratch.resolve("temporary"));
     Map<String, String> variables = Map.of("TMPDIR", temporary.toString());
     Path plain = Fixtures.copyFile("v34-snapshot.db", scratch.resolve("plain.db"));
@@ -78,7 +78,11 @@ class PackedSnapshotTest {
         List.of(
             packed("a.db.gz", SNAPSHOT, GZIPOutputStream::new),
             packed("without-ending", SNAPSHOT, GZIPOutputStream::new),
-            zstd("a.db.zst"),
+            recorded(".db.zst"),
+            recorded(".db.xz"),
+            recorded(".db.bz2"),
+            recorded(".tar.gz"),
+            recorded(".tar.xz"),
             zip(
                 "a.zip",
                 Map.of("etcd/backup.db", SNAPSHOT, "etcd/backup.db.sha256", new byte[9])))) {
@@ -119,8 +123,6 @@ class PackedSnapshotTest {
   void othersAreNamedWithTheCommandThatUnpacksThem() throws IOException {
     Map<String, String> marks =
         Map.of(
-            "fd377a585a0000", "xz -dc ",
-            "425a6839314159", "bzip2 -dc ",
             "04224d18644040", "lz4 -dc ",
             "377abcaf271c00", "7z x ",
             "53616c7465645f5f", "openssl enc -d CIPHER-AND-OPTIONS -in ");
@@ -139,16 +141,31 @@ class PackedSnapshotTest {
       assertThat(utl(words.toArray(String[]::new)))
           .contains("packed with gzip", "hint: unpack it first: gzip -dc " + gzip);
     }
-    byte[] tar = new byte[10240];
-    System.arraycopy("ustar".getBytes(StandardCharsets.UTF_8), 0, tar, 257, 5);
-    Path both = packed("c.tar.gz", tar, GZIPOutputStream::new);
-    assertThat(FireweedRun.of("verify", both).requireExit(3).err())
-        .contains("holds a tar file packed with", "tar -xvf " + both);
+  }
+
+  @Test
+  void theDbOfAnArchivedDataDirectoryIsReadWithAWarning() throws IOException {
+    Path archive =
+        zip(
+            "data.zip",
+            Map.of(
+                "etcd/member/snap/db",
+                Fixtures.bytes("v34-single/member/snap/db"),
+                "etcd/member/wal/0000000000000000-0000000000000000.wal",
+                new byte[512]));
+    assertThat(FireweedRun.of("ls", archive).requireExit(0).err())
+        .contains("warning: only etcd/member/snap/db is read", "unzip " + archive);
   }
 
   @Test
   void cutFlippedAndEndlessOnesEndWithClearWords() throws IOException {
-    for (Path whole : List.of(packed("whole.gz", SNAPSHOT, GZIPOutputStream::new), zstd("whole"))) {
+    for (Path whole :
+        List.of(
+            packed("whole.gz", SNAPSHOT, GZIPOutputStream::new),
+            recorded(".db.zst"),
+            recorded(".db.xz"),
+            recorded(".db.bz2"),
+            recorded(".tar.gz"))) {
       byte[] bytes = Files.readAllBytes(whole);
       for (int length : new int[] {11, bytes.length / 2, bytes.length - 1}) {
         Path cut = Files.write(scratch.resolve("cut"), Arrays.copyOf(bytes, length));

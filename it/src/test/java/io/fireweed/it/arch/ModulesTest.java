@@ -146,6 +146,8 @@ class ModulesTest {
         new Fence("software.amazon..", Set.of("store.s3..")),
         new Fence("com.azure..", Set.of("store.azure..")),
         new Fence("com.github.luben..", Set.of("archive.object..", "restore.packed..")),
+        new Fence("org.apache.commons.compress..", Set.of("restore.packed..")),
+        new Fence("org.tukaani..", Set.of("restore.packed..")),
         new Fence("com.exceptionfactory..", Set.of("archive.object..")),
         new Fence("at.favre.lib..", Set.of("storage.auth..")),
         new Fence(

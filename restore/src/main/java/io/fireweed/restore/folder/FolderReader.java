@@ -226,6 +226,7 @@ public record FolderReader(
                     unpacked.resolveSibling(""), scratch.disk().create(unpacked));
               },
               listener.progress())
+          .file()
           .close();
       Files.deleteIfExists(fetched);
       return check.of(unpacked);

@@ -41,24 +41,29 @@ public record Unpacking(Path path, Packing packing) {
     Target place(long expectedBytes) throws IOException;
   }
 
-  /// {@return the file with the content, which the caller closes}
-  public DiskFile into(Placing placing, Progress progress) throws IOException {
-    InputStream opened;
+  /// @param file has the content; the caller closes it
+  /// @param caveat what an operator should know of the rest of an archive
+  public record Unpacked(DiskFile file, Optional<String> caveat) {}
+
+  public Unpacked into(Placing placing, Progress progress) throws IOException {
+    PackedContent content;
     try {
-      opened = PackedContent.open(path, packing);
+      content = PackedContent.open(path, packing);
+    } catch (UnsupportedException other) {
+      throw explained(other);
     } catch (Fault told) {
       throw told;
     } catch (IOException | RuntimeException damage) {
       throw damaged(damage);
     }
-    try (InputStream in = opened) {
+    try (InputStream in = content.stream()) {
       byte[] head = new byte[PackedContent.HEAD_BYTES];
       head = Arrays.copyOf(head, read(in, head));
       long expected = requireDb(head).sizeBytes() + Sha256Trailer.LENGTH;
       Target target = placing.place(expected);
       try {
         copy(in, head, expected, target, progress);
-        return target.file();
+        return new Unpacked(target.file(), content.caveat());
       } catch (IOException | RuntimeException failure) {
         target.file().close();
         throw failure;
@@ -72,8 +77,7 @@ public record Unpacking(Path path, Packing packing) {
       throw new UnsupportedException(
           "%s holds a %s file packed with %s, not a snapshot"
               .formatted(path, inner.get().word(), packing.word()),
-          "unpack it first: "
-              + (inner.get() == Packing.TAR ? Packing.TAR : packing).unpacking(path));
+          "unpack it first: " + packing.unpacking(path));
     }
     return PackedContent.findMeta(path, head)
         .orElseThrow(
@@ -120,11 +124,18 @@ public record Unpacking(Path path, Packing packing) {
     try {
       return in.readNBytes(piece, 0, piece.length);
     } catch (UnsupportedException other) {
-      throw new UnsupportedException(
-          path + ": " + other.getMessage(), "unpack it first: " + packing.unpacking(path));
+      throw explained(other);
     } catch (IOException | RuntimeException damage) {
       throw damaged(damage);
     }
+  }
+
+  /// A stream that refuses to go on knows neither its file nor a remedy.
+  private UnsupportedException explained(UnsupportedException refusal) {
+    return refusal.hint().isPresent()
+        ? refusal
+        : new UnsupportedException(
+            path + ": " + refusal.getMessage(), "unpack it first: " + packing.unpacking(path));
   }
 
   private CorruptException damaged(Exception damage) {

@@ -23,7 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// The file system, on which a snapshot packed with gzip, zip or zstd reads as if it were not.
+/// The file system, on which a snapshot that is packed or in an archive reads as if it were not.
 ///
 /// It is unpacked when it is first read, into a file that has no name any more: whatever ends the
 /// program, nothing stays behind.
@@ -76,8 +76,11 @@ public final class UnpackingDisk extends LayeredDisk implements AutoCloseable {
 
   private DiskFile unpack(Path path, Packing packing) throws IOException {
     try {
-      return new Unpacking(path, packing)
-          .into(bytes -> target(path, packing, bytes), listener.progress());
+      Unpacking.Unpacked content =
+          new Unpacking(path, packing)
+              .into(bytes -> target(path, packing, bytes), listener.progress());
+      content.caveat().ifPresent(text -> listener.hear(new PointRemark.BackupInDoubt(text)));
+      return content.file();
     } finally {
       listener.stepsEnded();
     }

@@ -1,0 +1,125 @@
+package io.fireweed.restore.packed;
+
+import io.fireweed.format.fault.UnsupportedException;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
+import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
+
+/// Finds the db in a tar archive, and reads that entry alone.
+///
+/// A tar has no index, so it is read twice: to its end to see what it holds, and then up to the db.
+/// No name in it ever becomes a path on this machine.
+final class TarArchive {
+  static final int ENTRIES_MAX = 100_000;
+  private static final int GIB_MAX = 64;
+  private static final long BYTES_MAX = (long) GIB_MAX << 30;
+
+  /// The library keeps long names and other headers in memory.
+  private static final int HEADER_BYTES_MAX = 1 << 20;
+
+  private static final int NAME_LENGTH_MAX = 256;
+  private static final int BLOCK_BYTES = 512;
+
+  private TarArchive() {}
+
+  /// {@return the files of an archive} It reads all of the stream, whose checksum is at its end.
+  ///
+  /// @throws UnsupportedException if the archive exceeds a limit
+  static List<ArchiveEntry> list(Path path, InputStream unpacked) throws IOException {
+    Metered in = new Metered(path, unpacked);
+    TarArchiveInputStream tar = reader(in);
+    List<ArchiveEntry> files = new ArrayList<>();
+    long statedBytes = 0;
+    for (int index = 0; ; index++) {
+      long start = Math.ceilDiv(in.allow(HEADER_BYTES_MAX), BLOCK_BYTES) * BLOCK_BYTES;
+      TarArchiveEntry entry = tar.getNextEntry();
+      in.allow(BYTES_MAX);
+      if (entry == null) {
+        in.transferTo(OutputStream.nullOutputStream());
+        // The library takes a cut between two entries for the end.
+        if (in.countBytes - start < BLOCK_BYTES) {
+          throw new EOFException("the archive lacks its end");
+        }
+        return files;
+      }
+      if (index == ENTRIES_MAX || entry.getRealSize() > BYTES_MAX - statedBytes) {
+        throw tooLarge(path);
+      }
+      statedBytes += entry.getRealSize();
+      if (entry.isFile()) {
+        String name = entry.getName();
+        files.add(
+            new ArchiveEntry(
+                index,
+                name.substring(Math.max(0, name.length() - NAME_LENGTH_MAX)),
+                entry.getRealSize(),
+                PackedContent.beginsAsDb(path, tar)));
+      }
+      tar.transferTo(OutputStream.nullOutputStream());
+    }
+  }
+
+  /// {@return the content of an entry that [#list] has found} Closing it closes the stream.
+  static InputStream open(InputStream unpacked, ArchiveEntry entry) throws IOException {
+    TarArchiveInputStream tar = reader(unpacked);
+    for (int index = 0; index <= entry.index(); index++) {
+      if (tar.getNextEntry() == null) {
+        throw new EOFException("the archive was shortened while it was read");
+      }
+    }
+    return tar;
+  }
+
+  private static TarArchiveInputStream reader(InputStream in) {
+    return new TarArchiveInputStream(in, StandardCharsets.UTF_8.name());
+  }
+
+  private static UnsupportedException tooLarge(Path path) {
+    return new UnsupportedException(
+        "%s: this tar archive exceeds the limit of %d GiB, of %d files, or of 1 MiB for one header"
+            .formatted(path, GIB_MAX, ENTRIES_MAX),
+        "if you trust it, unpack it and name its snapshot: " + Packing.TAR.unpacking(path));
+  }
+
+  /// Counts the unpacked bytes, and ends the reading when they exceed what is allowed.
+  private static final class Metered extends InputStream {
+    private final Path path;
+    private final InputStream in;
+    private long countBytes;
+    private long limitBytes;
+
+    Metered(Path path, InputStream in) {
+      this.path = path;
+      this.in = in;
+    }
+
+    /// {@return how many bytes have been read so far}
+    long allow(long moreBytes) {
+      limitBytes = Math.min(BYTES_MAX, countBytes + moreBytes);
+      return countBytes;
+    }
+
+    @Override
+    public int read() throws IOException {
+      byte[] one = new byte[1];
+      return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
+    }
+
+    @Override
+    public int read(byte[] target, int offset, int length) throws IOException {
+      int count = in.read(target, offset, length);
+      countBytes += Math.max(0, count);
+      if (countBytes > limitBytes) {
+        throw tooLarge(path);
+      }
+      return count;
+    }
+  }
+}

@@ -1,0 +1,96 @@
+package io.fireweed.restore.packed;
+
+import io.fireweed.format.text.RawWords;
+import java.io.FilterInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.zip.CRC32;
+import java.util.zip.CheckedInputStream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipException;
+import java.util.zip.ZipFile;
+
+/// Finds the db in a zip archive, and reads that entry alone.
+final class ZipArchive {
+  private ZipArchive() {}
+
+  static PackedContent open(Path path) throws IOException {
+    ZipFile zip = zipFile(path);
+    try {
+      List<? extends ZipEntry> files =
+          zip.stream()
+              .filter(entry -> !entry.isDirectory() && !entry.getName().startsWith("__MACOSX/"))
+              .toList();
+      List<ArchiveEntry> entries = new ArrayList<>();
+      for (ZipEntry file : files) {
+        try (InputStream in = zip.getInputStream(file)) {
+          // An only file is read in any case, so that its checksum tells of damage.
+          boolean isDb = files.size() == 1 || PackedContent.beginsAsDb(path, in);
+          entries.add(new ArchiveEntry(entries.size(), file.getName(), file.getSize(), isDb));
+        }
+      }
+      ArchiveEntry db = ArchiveEntry.choose(path, Packing.ZIP, entries);
+      return new PackedContent(
+          new ZipContent(zip, files.get(db.index())), db.findCaveat(path, Packing.ZIP));
+    } catch (IOException | RuntimeException refused) {
+      zip.close();
+      throw refused;
+    }
+  }
+
+  /// Names inside that are not marked as UTF-8 may be of any code page. The JDK opens a zip only by
+  /// a name that is text, so another one gets a link for the moment.
+  private static ZipFile zipFile(Path path) throws IOException {
+    if (!RawWords.isGarbled(path.toString())) {
+      return new ZipFile(path.toFile(), StandardCharsets.ISO_8859_1);
+    }
+    Path folder = Files.createTempDirectory("fireweed");
+    Path link = folder.resolve("zip");
+    try {
+      Files.createSymbolicLink(link, path.toAbsolutePath());
+      return new ZipFile(link.toFile(), StandardCharsets.ISO_8859_1);
+    } finally {
+      Files.deleteIfExists(link);
+      Files.delete(folder);
+    }
+  }
+
+  /// One entry, which must have the checksum that the zip names.
+  private static final class ZipContent extends FilterInputStream {
+    private final ZipFile zip;
+    private final ZipEntry entry;
+    private final CRC32 sum;
+
+    ZipContent(ZipFile zip, ZipEntry entry) throws IOException {
+      this(zip, entry, new CRC32());
+    }
+
+    private ZipContent(ZipFile zip, ZipEntry entry, CRC32 sum) throws IOException {
+      super(new CheckedInputStream(zip.getInputStream(entry), sum));
+      this.zip = zip;
+      this.entry = entry;
+      this.sum = sum;
+    }
+
+    @Override
+    public int read(byte[] target, int offset, int length) throws IOException {
+      int count = super.read(target, offset, length);
+      if (count < 0 && entry.getCrc() != sum.getValue()) {
+        throw new ZipException(
+            "checksum expected %08x, found %08x".formatted(entry.getCrc(), sum.getValue()));
+      }
+      return count;
+    }
+
+    @Override
+    public void close() throws IOException {
+      super.close();
+      zip.close();
+    }
+  }
+}

@@ -1,0 +1,95 @@
+package io.fireweed.restore.packed;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.fireweed.fixtures.Fixtures;
+import io.fireweed.format.fault.UnsupportedException;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
+import org.apache.commons.compress.archivers.tar.TarConstants;
+import org.apache.commons.compress.archivers.zip.ZipEncodingHelper;
+import org.junit.jupiter.api.Test;
+
+class TarArchiveTest {
+  private static final Path PATH = Path.of("etcd.tar");
+  private static final int BLOCK_BYTES = 512;
+  private static final byte[] SNAPSHOT = Fixtures.bytes("v34-snapshot.db");
+  private static final byte[] DB = Arrays.copyOf(SNAPSHOT, SNAPSHOT.length - 32);
+
+  private final ByteArrayOutputStream tar = new ByteArrayOutputStream();
+
+  private void header(TarArchiveEntry entry, long sizeBytes) {
+    byte[] block = new byte[BLOCK_BYTES];
+    entry.setSize(sizeBytes);
+    entry.writeEntryHeader(block);
+    tar.writeBytes(block);
+  }
+
+  private void add(String name, byte[] content) {
+    header(new TarArchiveEntry(name), content.length);
+    tar.writeBytes(Arrays.copyOf(content, Math.ceilDiv(content.length, BLOCK_BYTES) * BLOCK_BYTES));
+  }
+
+  private byte[] ended() {
+    return Arrays.copyOf(tar.toByteArray(), tar.size() + 2 * BLOCK_BYTES);
+  }
+
+  private static List<ArchiveEntry> list(byte[] bytes) throws IOException {
+    return TarArchive.list(PATH, new ByteArrayInputStream(bytes));
+  }
+
+  private ArchiveEntry choose() throws IOException {
+    return ArchiveEntry.choose(PATH, Packing.TAR, list(ended()));
+  }
+
+  @Test
+  void aSnapshotComesBeforeADataDirectoryAndTwoAreRefused() throws IOException {
+    add("pki/empty", new byte[0]);
+    assertThatThrownBy(this::choose).hasMessageContaining("holds no snapshot among its 1 file");
+    add("etcd/member/snap/db", DB);
+    add("etcd/member/snap/0000000000000009.snap.db", DB);
+    assertThat(choose().findCaveat(PATH, Packing.TAR).orElseThrow())
+        .contains("only etcd/member/snap/db is read", "tar -xvf etcd.tar");
+    add("../snapshot.db", SNAPSHOT);
+    assertThat(choose().findCaveat(PATH, Packing.TAR)).isEmpty();
+    assertThat(TarArchive.open(new ByteArrayInputStream(ended()), choose()))
+        .hasBinaryContent(SNAPSHOT);
+    add("other.db", SNAPSHOT);
+    assertThatThrownBy(this::choose).hasMessageContaining("../snapshot.db, other.db");
+  }
+
+  @Test
+  void aCutAtAnyBlockIsDamage() {
+    add("snapshot.db", SNAPSHOT);
+    add("ca.key", new byte[700]);
+    byte[] whole = ended();
+    for (int length = BLOCK_BYTES; length <= tar.size(); length += BLOCK_BYTES / 2) {
+      byte[] cut = Arrays.copyOf(whole, length);
+      assertThatThrownBy(() -> list(cut), "%d bytes", length).isInstanceOf(IOException.class);
+    }
+  }
+
+  @Test
+  void anEntryBeyondTheLimitIsRefusedBeforeItIsRead() throws IOException {
+    TarArchiveEntry huge = new TarArchiveEntry("zeros");
+    huge.setSize((64L << 30) + 1);
+    byte[] block = new byte[BLOCK_BYTES];
+    huge.writeEntryHeader(block, ZipEncodingHelper.getZipEncoding("UTF-8"), /* starMode= */ true);
+    assertThatThrownBy(() -> list(block))
+        .isInstanceOf(UnsupportedException.class)
+        .hasMessageContaining("the limit of 64 GiB");
+  }
+
+  @Test
+  void anEndlessNameIsRefused() {
+    header(new TarArchiveEntry("long", TarConstants.LF_GNUTYPE_LONGNAME), 1 << 30);
+    tar.writeBytes(new byte[2 << 20]);
+    assertThatThrownBy(() -> list(ended())).isInstanceOf(UnsupportedException.class);
+  }
+}
