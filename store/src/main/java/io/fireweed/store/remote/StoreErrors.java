@@ -186,6 +186,10 @@ public final class StoreErrors {
           new RefusedException(text, "renew the credentials");
       case "PermanentRedirect", "AuthorizationHeaderMalformed" ->
           new RefusedException(text, "name the bucket's own region with ?region=");
+      case "SecondLevelDomainForbidden" ->
+          new RefusedException(
+              text + ": it wants the bucket in the host name",
+              "add the parameter path-style=false to the location");
       case "RequestTimeout",
           "BadDigest",
           "IncompleteBody",

@@ -24,6 +24,13 @@ class StoreErrorsTest {
   }
 
   @Test
+  void aStoreThatWantsTheBucketInTheHostNameSaysHow() {
+    Setback refused = StoreErrors.answered(403, "SecondLevelDomainForbidden", Optional.empty());
+
+    assertThat(refused.fault().hint().orElseThrow().text()).contains("path-style=false");
+  }
+
+  @Test
   void aRefusalOfTheStoreDoesNotPointAtTheEndpoint() {
     Setback denied = StoreErrors.answered(403, "AccessDenied", Optional.empty());
 
