@@ -33,7 +33,7 @@ public final class Locations {
     return place + (ended ? "" : "/") + name + location.substring(place.length());
   }
 
-  /// A location, taken as the name of an object in the place above it.
+  /// A location, taken as the name of an object, or a pattern, in the place above it.
   public record ObjectPlace(String folder, String name) {}
 
   /// {@return the place above a location, unless it is a bucket or a root, or ends as a folder}
@@ -50,6 +50,47 @@ public final class Locations {
         ? Optional.of(
             new ObjectPlace(parts.group(1) + Objects.toString(parts.group(3), ""), parts.group(2)))
         : Optional.empty();
+  }
+
+  /// {@return the folder above the first `*` of a location, and the pattern that follows it} A
+  /// path that exists as it is written has no pattern.
+  public static Optional<ObjectPlace> findPattern(String location) {
+    String scheme = scheme(location);
+    int query = scheme.matches("s3|azblob") ? location.indexOf('?') : -1;
+    String place = query < 0 ? location : location.substring(0, query);
+    int star = place.indexOf('*');
+    if (star < 0 || (scheme.matches("|file") && exists(place.replaceFirst("(?i)^file:", "")))) {
+      return Optional.empty();
+    }
+    Matcher above =
+        Pattern.compile(
+                switch (scheme) {
+                  case "s3", "azblob" -> "(?s)\\w+://[^/]+/(.*/)?";
+                  case "rclone" -> "(?s)\\w+:[^:]+:(.*/)?";
+                  default -> "(?is)(file:)?(.*/)?";
+                })
+            .matcher(place.substring(0, star));
+    return above.lookingAt()
+        ? Optional.of(
+            new ObjectPlace(
+                above.group()
+                    + (above.group().matches("(?i)|file:") ? "." : "")
+                    + location.substring(place.length()),
+                place.substring(above.end())))
+        : Optional.empty();
+  }
+
+  /// {@return a location without its pattern, if it has one}
+  public static String withoutPattern(String location) {
+    return findPattern(location).map(ObjectPlace::folder).orElse(location);
+  }
+
+  private static boolean exists(String path) {
+    try {
+      return Files.exists(Path.of(path));
+    } catch (InvalidPathException odd) {
+      return false;
+    }
   }
 
   /// {@return whether two locations are spellings of one}

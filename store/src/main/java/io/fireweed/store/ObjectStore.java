@@ -29,7 +29,9 @@ public interface ObjectStore extends AutoCloseable {
   enum Tier {
     ONLINE,
     /// Not before the store has been asked to fetch it back, which takes hours.
-    ARCHIVED
+    ARCHIVED,
+    /// A symbolic link that leads to nothing. Only [#listDated] shows one.
+    DANGLING
   }
 
   /// {@return the place as it can be typed again, without secrets}

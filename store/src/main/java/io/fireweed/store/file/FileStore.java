@@ -40,6 +40,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /// Objects as files below a directory, which several processes may share.
@@ -88,7 +89,11 @@ public final class FileStore implements ObjectStore {
   @Override
   public List<Entry> list(String folder, Skipping skipping) throws IOException {
     List<Entry> entries = new ArrayList<>();
-    visit(folder, skipping, (name, file) -> entries.add(new Entry(name, file.size())));
+    visit(
+        folder,
+        skipping,
+        Optional.empty(),
+        (name, file) -> entries.add(new Entry(name, file.size())));
     entries.sort(Comparator.comparing(Entry::name));
     return entries;
   }
@@ -96,7 +101,10 @@ public final class FileStore implements ObjectStore {
   @Override
   public List<Dated> listDated() throws IOException {
     List<Dated> files = new ArrayList<>();
-    visit("", Skipping.NOTHING, (name, file) -> files.add(dated(name, file)));
+    Consumer<String> dangling =
+        name -> files.add(new Dated(new Entry(name, 0, Tier.DANGLING), Optional.empty()));
+    visit(
+        "", Skipping.NOTHING, Optional.of(dangling), (name, file) -> files.add(dated(name, file)));
     files.sort(Comparator.comparing(one -> one.entry().name()));
     return files;
   }
@@ -117,13 +125,17 @@ public final class FileStore implements ObjectStore {
         new Entry(name, file.size()), Optional.of(file.lastModifiedTime().toInstant()));
   }
 
+  /// @param dangling takes the links that lead to nothing; without it, such a link is a failure
   private void visit(
-      String folder, Skipping skipping, BiConsumer<String, BasicFileAttributes> files)
+      String folder,
+      Skipping skipping,
+      Optional<Consumer<String>> dangling,
+      BiConsumer<String, BasicFileAttributes> files)
       throws IOException {
     Path path = root.resolve(Names.requireFolder(folder));
     try {
       if (find(path).filter(BasicFileAttributes::isDirectory).isPresent()) {
-        walk(path, folder, skipping, new HashSet<>(), files);
+        walk(path, folder, skipping, new HashSet<>(), dangling, files);
       }
     } catch (IOException e) {
       throw failed(path, e);
@@ -136,6 +148,7 @@ public final class FileStore implements ObjectStore {
       String folder,
       Skipping skipping,
       Set<Path> above,
+      Optional<Consumer<String>> dangling,
       BiConsumer<String, BasicFileAttributes> files)
       throws IOException {
     try (DirectoryStream<Path> children = Files.newDirectoryStream(directory)) {
@@ -149,9 +162,13 @@ public final class FileStore implements ObjectStore {
             || (Names.isOfTheSystem(name) && !Files.isRegularFile(child))) {
           continue;
         }
+        if (dangling.isPresent() && Files.isSymbolicLink(child) && !Files.exists(child)) {
+          dangling.get().accept(folder + name);
+          continue;
+        }
         Optional<BasicFileAttributes> found = find(child);
         if (found.isPresent() && found.get().isDirectory()) {
-          walk(child, folder + name + "/", skipping, above, files);
+          walk(child, folder + name + "/", skipping, above, dangling, files);
         } else if (found.isPresent() && found.get().isRegularFile()) {
           files.accept(folder + name, found.get());
         }
