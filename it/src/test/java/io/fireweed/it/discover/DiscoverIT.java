@@ -229,6 +229,7 @@ class DiscoverIT {
       machine.install(authority.issue(name), tls + name + ".crt", tls + name + ".key");
     }
     String config = server + "db/etcd/config";
+    String unit = "/etc/systemd/system/k3s.service";
     machine.write(
         config,
         """
@@ -250,6 +251,9 @@ class DiscoverIT {
         "exec " + (program.equals("k3s") ? "k3s-server" : "etcd") + " --config-file=" + config);
     if (program.equals("k3s")) {
       machine.write("words", "k3s server\0");
+      machine.write(unit + ".env", "K3S_NODE_NAME=node1\n");
+      machine.write(
+          unit, "[Service]\nEnvironmentFile=-" + unit + ".env\nExecStart=/bin/k3s server\n");
       machine.run("mount --bind words /proc/$(cat /run/k3s.pid)/cmdline");
     }
     String etcdctl =
@@ -274,6 +278,10 @@ class DiscoverIT {
     machine.run("grep -q hello snapshot.db");
     machine.run(inKit("files restore").replace("ID", "first"));
     assertThat(machine.file("saved" + server + "token")).hasContent("the token");
+    if (program.equals("k3s")) {
+      assertThat(machine.file("saved" + unit)).content().contains("k3s server");
+      assertThat(machine.file("saved" + unit + ".env")).content().contains("K3S_NODE_NAME");
+    }
   }
 
   @Test

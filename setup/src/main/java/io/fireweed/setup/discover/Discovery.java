@@ -266,6 +266,14 @@ public final class Discovery {
     if (unit.isPresent()) {
       named.addAll(unit.get().files());
     }
+    // The installer of k3s writes its flags and variables only into its unit.
+    Optional<String> ofK3s =
+        etcd.process()
+            .findUnit()
+            .filter(name -> etcd.layout() == Layout.K3S && name.startsWith("k3s"));
+    if (ofK3s.isPresent()) {
+      named.addAll(new ServiceUnit(ofK3s.get(), environment).files());
+    }
     if (!etcd.layout().isRancher()) {
       named.addAll(filesOfApiServers(access));
       access.tls().authority().ifPresent(named::add);
