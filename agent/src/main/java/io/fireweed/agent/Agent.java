@@ -286,10 +286,10 @@ public final class Agent {
   }
 
   private void followFolder() {
-    boolean wasUnreadable = !fleet().alarms().isEmpty();
+    boolean wasUnreadable = fleet().isFolderUnread();
     fleet().follow(setup);
     // A configuration cannot be read without its folder.
-    if (wasUnreadable && fleet().alarms().isEmpty() && !settingsAlarms.isEmpty()) {
+    if (wasUnreadable && !fleet().isFolderUnread() && !settingsAlarms.isEmpty()) {
       reload();
     }
   }

@@ -361,6 +361,11 @@ final class CaptureLoop {
                     .orElse("nothing was stored"));
   }
 
+  /// Interrupts the step that is under way, if there still is one.
+  void giveUp() {
+    steps.interrupt();
+  }
+
   boolean isAlive() {
     return steps.isAlive() && ticks.isAlive() && copies.isAlive();
   }

@@ -168,6 +168,10 @@ final class ClusterLoops {
     }
   }
 
+  void giveUp() {
+    capture.ifPresent(CaptureLoop::giveUp);
+  }
+
   /// Releases the mailbox of loops that were never started.
   void abandon() throws IOException {
     presence.close();

@@ -98,6 +98,11 @@ final class Fleet {
     return folderAlarms;
   }
 
+  /// {@return whether the last look could not read their folder, which is no alarm at first}
+  boolean isFolderUnread() {
+    return folderWatch.hasFailed();
+  }
+
   /// Takes the clusters that the configuration lists itself. Only those that differ are touched.
   ///
   /// @param setup the shared settings, which stay as they were
@@ -184,6 +189,8 @@ final class Fleet {
       cluster.awaitEnd(countdown());
     } catch (IOException failure) {
       around.host().log().accept(cluster.name(), "warning: " + AgentAlarm.describe(failure));
+    } finally {
+      cluster.giveUp();
     }
   }
 

@@ -14,7 +14,11 @@ import java.util.stream.Stream;
 /// Notices the changes in a [ClusterFolder]. Each cluster has its own [FileWatch], so a file that
 /// is being written delays no other. For one thread.
 final class FolderWatch {
+  /// A folder is missing for a moment while a program replaces it.
+  private static final int FAILED_LOOKS_TOLERATED = 4;
+
   private final Map<String, Entry> entries = new TreeMap<>();
+  private int failedLookCount;
 
   /// @param read the files that were read again; they may say the same as before
   /// @param removed the names that have no file any more
@@ -39,8 +43,19 @@ final class FolderWatch {
   }
 
   /// Looks at the folder. The time between two calls is how long a change must stand.
+  ///
+  /// @throws IOException if the folder has been unreadable at several looks in a row
   Changes look(ClusterFolder folder) throws IOException {
-    SortedMap<String, List<Path>> listed = folder.list();
+    SortedMap<String, List<Path>> listed;
+    try {
+      listed = folder.list();
+    } catch (IOException unread) {
+      if (++failedLookCount > FAILED_LOOKS_TOLERATED) {
+        throw unread;
+      }
+      return new Changes(List.of(), List.of());
+    }
+    failedLookCount = 0;
     listed.keySet().forEach(name -> entries.computeIfAbsent(name, _ -> new Entry()));
     List<ClusterFile> read = new ArrayList<>();
     List<String> removed = new ArrayList<>();
@@ -56,6 +71,11 @@ final class FolderWatch {
         });
     removed.forEach(entries::remove);
     return new Changes(read, removed);
+  }
+
+  /// {@return whether the last look could not read the folder}
+  boolean hasFailed() {
+    return failedLookCount > 0;
   }
 
   private static ClusterFile read(

@@ -378,6 +378,11 @@ final class ServedCluster {
     maintenance.ifPresent(loop -> loop.awaitEnd(left.get()));
   }
 
+  /// Breaks off a backup that has outlasted [#awaitEnd], so that its snapshot frees its slot.
+  void giveUp() {
+    loops.forEach(ClusterLoops::giveUp);
+  }
+
   /// Releases loops that were never started.
   void abandon() throws IOException {
     for (ClusterLoops one : loops) {

@@ -1,6 +1,7 @@
 package io.fireweed.agent;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fireweed.settings.ClusterFile;
 import io.fireweed.settings.ClusterFolder;
@@ -76,6 +77,22 @@ class FolderWatchTest {
     write("a.crt", "another");
     assertThat(look()).isEmpty();
     assertThat(look()).containsExactly("read a");
+  }
+
+  @Test
+  void aFolderThatIsMissingForAMomentIsNoFailureAndRemovesNothing() throws IOException {
+    write("a.yaml", ENDPOINT);
+    settle();
+    Path away = Files.move(root.resolve("d"), root.resolve("away"));
+    assertThat(look()).isEmpty();
+    Files.move(away, root.resolve("d"));
+    assertThat(look()).isEmpty();
+
+    Files.move(root.resolve("d"), away);
+    for (int count = 0; count < 4; count++) {
+      assertThat(look()).isEmpty();
+    }
+    assertThatThrownBy(this::look).isInstanceOf(IOException.class);
   }
 
   private void settle() throws IOException {

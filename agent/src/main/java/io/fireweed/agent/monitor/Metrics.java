@@ -296,19 +296,20 @@ public final class Metrics {
             .filter(one -> wanted.isEmpty() || wanted.stream().anyMatch(name -> isOf(one, name)))
             .flatMap(
                 coverage ->
-                    coverage.alarms().stream()
-                        .map(
-                            alarm ->
-                                coverage.cluster()
-                                    + " "
-                                    + coverage.repository()
-                                    + " "
-                                    + alarm.kind().word()))
+                    troubles(coverage).stream()
+                        .map(word -> coverage.cluster() + " " + coverage.repository() + " " + word))
             .distinct()
             .toList();
     return lines.isEmpty()
         ? HttpAnswer.of(200, HttpAnswer.PLAIN, "ok\n")
         : HttpAnswer.error(503, String.join("\n", lines));
+  }
+
+  /// A cluster that waits for its first backup has no alarm yet, but nothing could be restored.
+  private static List<String> troubles(Coverage coverage) {
+    return coverage.alarms().isEmpty() && coverage.stored().isEmpty()
+        ? List.of("starting")
+        : coverage.alarms().stream().map(alarm -> alarm.kind().word()).toList();
   }
 
   private static boolean isOf(Coverage coverage, String cluster) {

@@ -14,9 +14,11 @@ import java.net.HttpURLConnection;
 import java.net.Proxy;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 
@@ -27,7 +29,7 @@ class MetricsTest {
   @Test
   void eachOfManyClustersHasItsAlarmsAndItsHealthUntilItIsRemoved() throws IOException {
     for (int i = 0; i < 200; i++) {
-      clusters.add(RepositoryFacts.nothing("c" + i, "repo"));
+      clusters.add(covered("c" + i));
     }
     clusters.add(
         RepositoryFacts.nothing("last", "repo")
@@ -46,9 +48,33 @@ class MetricsTest {
       assertThat(get("/healthz?cluster=last")).startsWith("404 ");
       assertThat(get("/healthz")).isEqualTo("200 ok\n");
 
+      clusters.add(RepositoryFacts.nothing("waiting", "repo"));
+      assertThat(get("/healthz?cluster=waiting")).startsWith("503 waiting repo starting");
+
       clusters.clear();
       assertThat(get("/healthz")).startsWith("503 ");
     }
+  }
+
+  private static Coverage covered(String cluster) {
+    Optional<Coverage.Mark> mark = Optional.of(new Coverage.Mark(2, Instant.EPOCH));
+    return new Coverage(
+        cluster,
+        "repo",
+        mark,
+        mark,
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
+        0,
+        0,
+        0,
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
+        List.of(),
+        List.of());
   }
 
   private String get(String path) throws IOException {

@@ -12,9 +12,11 @@ import io.fireweed.fixtures.LoggedProcess;
 import io.fireweed.fixtures.ProgramRun;
 import io.fireweed.fixtures.RealEtcd;
 import io.fireweed.fixtures.Slow;
+import io.fireweed.fixtures.TcpRelay;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.wire.Bytes;
+import io.fireweed.host.Waiting;
 import io.fireweed.it.backup.RunningAgent;
 import io.fireweed.net.tls.TlsFiles;
 import java.io.IOException;
@@ -24,6 +26,7 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -160,6 +163,60 @@ class FleetIT {
           FleetMachine.PATIENCE,
           "the next backup",
           () -> machine.fireweed("get @latest after --cluster other").out().contains("the alarm"));
+    }
+  }
+
+  @Test
+  void theOldNameOfARenamedClusterIsListedAndNotChecked() throws Exception {
+    FleetMachine machine = new FleetMachine(root, "");
+    startMembers(List.of("shop", "other"));
+    add(machine, "shop");
+    add(machine, "other");
+    machine.fireweed("backup").requireSuccess();
+    Files.move(machine.folder().resolve("shop.yaml"), machine.folder().resolve("webshop.yaml"));
+    machine.fireweed("backup").requireSuccess();
+
+    assertThat(machine.fireweed("points --max-age 1h").requireSuccess().err())
+        .contains("shop is not checked");
+    assertThat(machine.fireweed("points --max-age 1ms").requireExit(3).err())
+        .contains("Error: webshop: ")
+        .doesNotContain("Error: shop: ");
+  }
+
+  @Test
+  void theSnapshotOfARemovedClusterIsBrokenOff() throws Exception {
+    FleetMachine machine = new FleetMachine(root, "listen: 127.0.0.1:" + port);
+    int slowPort = FreePorts.one();
+    String url = "http://127.0.0.1:" + slowPort;
+    RealEtcd member =
+        RealEtcd.start(FleetMachine.etcd(), root.resolve("slow"), "--advertise-client-urls=" + url);
+    members.put("slow", member);
+    clients.put("slow", EtcdClient.open(ClientOptions.of(member.clientUrl())));
+    Bytes large = Bytes.of(new byte[1 << 20]);
+    IntStream.range(0, 10).forEach(n -> clients.get("slow").put(Bytes.ofUtf8("k" + n), large));
+    Path file = Files.writeString(machine.folder().resolve("slow.yaml"), "endpoints: " + url);
+    AtomicLong passedBytes = new AtomicLong();
+    TcpRelay.Tap trickle =
+        new TcpRelay.Tap() {
+          @Override
+          public byte[] toServer(byte[] piece) {
+            return piece;
+          }
+
+          @Override
+          public byte[] toCaller(byte[] piece) {
+            passedBytes.addAndGet(piece.length);
+            boolean _ = Waiting.hasPaused(Duration.ofMillis(piece.length / 100));
+            return piece;
+          }
+        };
+    try (TcpRelay _ =
+            new TcpRelay(slowPort, URI.create(member.clientUrl()).getPort(), () -> trickle);
+        RunningAgent agent = machine.startAgent()) {
+      Eventually.within(FleetMachine.PATIENCE, agent::log, () -> passedBytes.get() > 400_000);
+      assertThat(health("?cluster=slow")).isEqualTo(503);
+      Files.delete(file);
+      agent.awaitLog("interrupted while a snapshot came");
     }
   }
 

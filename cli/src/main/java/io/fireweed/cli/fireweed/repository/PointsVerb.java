@@ -119,6 +119,13 @@ public final class PointsVerb {
             cluster,
             overview,
             pins.pins().stream().filter(pin -> pin.cluster().equals(cluster)).toList());
+        if (isRemoved(call, access, cluster)) {
+          RemarkPrinter.note(
+              call,
+              "%s is not checked, because the configuration does not have it; to check it, name it with --cluster"
+                  .formatted(StoredText.shown(cluster)));
+          continue;
+        }
         overview
             .findOtherRecipients()
             .ifPresent(text -> call.terminal().err().println("warning: " + text));
@@ -177,6 +184,14 @@ public final class PointsVerb {
               .run("fireweed verify REPO"));
     }
     return ExitCode.DONE;
+  }
+
+  /// The backups of a cluster stay when its file is removed or renamed, and only grow older.
+  private static boolean isRemoved(Invocation call, OpenRepository access, String cluster) {
+    return call.arguments().isEmpty()
+        && access.cluster().isEmpty()
+        && !access.configured().isEmpty()
+        && access.configured().stream().noneMatch(cluster::equalsIgnoreCase);
   }
 
   private static ExitCode list(Invocation call, SnapshotFolder folder, Optional<Duration> maxAge)
