@@ -100,6 +100,7 @@ final class RepositoryLoop {
           watch.isPresent()
               ? WatchFacts.read(
                   open.repository().store(),
+                  place.location(),
                   watch.get(),
                   place.cluster(),
                   place.workspace(),

@@ -10,6 +10,7 @@ import io.fireweed.settings.AgentSettings;
 import io.fireweed.settings.ClusterFolder;
 import io.fireweed.settings.CopySettings;
 import io.fireweed.settings.Settings;
+import io.fireweed.store.Locations;
 import io.fireweed.store.Persistence;
 import io.fireweed.store.open.Stores;
 import java.io.IOException;
@@ -82,8 +83,10 @@ final class Setup {
 
   /// {@return a repository for one look, which fails rather than waits}
   OpenRepository open(String location, String cluster, Persistence persistence) throws IOException {
+    String place =
+        settings.agent().watch().isPresent() ? Locations.withoutPattern(location) : location;
     return new OpenRepository(
-        new Repository(Stores.open(location, settings.environment(), persistence), settings.keys()),
+        new Repository(Stores.open(place, settings.environment(), persistence), settings.keys()),
         Optional.of(cluster));
   }
 

@@ -8,6 +8,7 @@ import io.fireweed.archive.point.replay.Scratch;
 import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Fault;
+import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.fault.UnavailableException;
 import io.fireweed.host.WorkDiskErrors;
 import io.fireweed.restore.drill.DrillPlan;
@@ -16,6 +17,7 @@ import io.fireweed.restore.drill.DrillStep;
 import io.fireweed.restore.drill.StepResult;
 import io.fireweed.restore.folder.FetchedFile;
 import io.fireweed.restore.folder.FolderReader;
+import io.fireweed.restore.folder.FollowedCluster;
 import io.fireweed.restore.folder.ListedFile;
 import io.fireweed.restore.folder.LocationSearch;
 import io.fireweed.restore.folder.Series;
@@ -28,6 +30,7 @@ import io.fireweed.store.Persistence;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -37,7 +40,8 @@ import java.util.function.BooleanSupplier;
 /// Drills the newest snapshot in a watched folder, and keeps the result in the work directory.
 ///
 /// A drill is due every `drill.every`. It is due at once if the listing shows that the newest file
-/// is empty or cut. A failed one is repeated for each new file, and otherwise every hour.
+/// is empty, cut or much smaller, or has names that are not known yet. One that has failed, or has
+/// shown another cluster, is repeated for each new file, and otherwise every hour.
 final class WatchedDrills {
   private static final Duration AGAIN = Duration.ofHours(1);
 
@@ -71,15 +75,20 @@ final class WatchedDrills {
         place.open(new Persistence(Persistence.Scope.EVERYTHING, place.log()))) {
       ObjectStore store = open.repository().store();
       Instant now = place.now();
-      SnapshotFolder folder = LocationSearch.list(store, store.location(), now);
-      Series series = folder.newest().series();
-      if (!isDue(series, settings.every(), now)) {
+      SnapshotFolder folder = LocationSearch.list(store, place.location(), now);
+      Optional<FollowedCluster> known = last.flatMap(WatchState::followed);
+      if (!isDue(newestSeries(folder, known), settings.every(), now)) {
         return false;
       }
       turn.acquire();
       try {
+        List<String> damage = new ArrayList<>();
         Optional<WatchState> result =
-            drill(reader(folder, open, watch), series.newest(), new DrillTrial(place, settings));
+            drill(
+                reader(folder, open, watch, damage),
+                damage,
+                known.map(cluster -> doubting(cluster, folder, watch, now)),
+                new DrillTrial(place, settings));
         result.ifPresent(this::store);
         return result.isPresent();
       } finally {
@@ -94,44 +103,72 @@ final class WatchedDrills {
     }
   }
 
+  private static Series newestSeries(SnapshotFolder folder, Optional<FollowedCluster> known) {
+    return known.map(cluster -> cluster.withoutOthers(folder)).orElse(folder).newestSeries();
+  }
+
+  /// When the cluster's snapshots have stopped, they may go on under a name that was misjudged.
+  private static FollowedCluster doubting(
+      FollowedCluster cluster, SnapshotFolder folder, WatchSettings watch, Instant now) {
+    return cluster.newestIn(folder).findTooOld(watch.maxAge(), now).isPresent()
+        ? cluster.forgettingOthers()
+        : cluster;
+  }
+
   private boolean isDue(Series series, Duration every, Instant now) {
     if (last.isEmpty()) {
       return true;
     }
-    boolean hasFailed = last.get().drill().failure().isPresent();
-    boolean isNew = !last.get().file().equals(WatchState.identify(series.newest()));
+    WatchState state = last.get();
+    boolean hasFailed = state.drill().failure().isPresent() || state.conflict().isPresent();
+    boolean isNew = !state.file().equals(WatchState.identify(series.newest()));
+    boolean isSuspect =
+        series.findFlaw().isPresent()
+            || series.hasShrunk()
+            || state.followed().filter(cluster -> cluster.knows(series)).isEmpty();
     Duration pause = hasFailed ? Collections.min(List.of(AGAIN, every)) : every;
-    return (isNew && (hasFailed || series.findFlaw().isPresent()))
-        || Duration.between(last.get().drill().time(), now).abs().compareTo(pause) >= 0;
+    return (isNew && (hasFailed || isSuspect))
+        || Duration.between(state.drill().time(), now).abs().compareTo(pause) >= 0;
   }
 
   /// {@return nothing if the drill has shown nothing about the file}
-  private Optional<WatchState> drill(FolderReader reader, ListedFile file, DrillTrial trial) {
+  ///
+  /// @param damage filled by the reader
+  private Optional<WatchState> drill(
+      FolderReader reader, List<String> damage, Optional<FollowedCluster> known, DrillTrial trial) {
     Instant time = place.now();
     long start = System.nanoTime();
     long revision = 0;
     Duration restoring = Duration.ZERO;
-    Optional<String> failure;
-    place
-        .log()
-        .accept("drill: " + file.shownName() + ", the newest snapshot, of " + file.describeTime());
+    Optional<String> failure = Optional.empty();
+    ListedFile file = newestSeries(reader.folder(), known).newest();
+    Optional<FollowedCluster> followed = last.flatMap(WatchState::followed);
+    Optional<FollowedCluster.Conflict> conflict = last.flatMap(WatchState::conflict);
     try {
       trial.clearFolder();
-      try (FetchedFile fetched = reader.takeSound(file, "the newest")) {
-        revision = fetched.revision();
-        Duration fetching = Duration.ofNanos(System.nanoTime() - start);
-        DrillReport report =
-            trial.run(new DrillPlan.Source.Given(fetched.file()), fetched.file(), revision);
-        restoring = fetching.plus(DrillTrial.timeToServe(report));
-        failure =
-            trial
-                .findFailure(withoutReadingBack(report))
-                .map(text -> file.shownName() + ": " + text);
+      FollowedCluster.Newest newest = FollowedCluster.fetchNewest(reader, known);
+      try (FetchedFile fetched = newest.fetched()) {
+        followed = Optional.of(newest.followed());
+        conflict = newest.conflict();
+        if (damage.isEmpty()) {
+          file = fetched.taken().listed();
+          String name = file.shownName();
+          place.log().accept("drill: " + name + ", the newest snapshot, of " + file.describeTime());
+          revision = fetched.revision();
+          Duration fetching = Duration.ofNanos(System.nanoTime() - start);
+          DrillReport report =
+              trial.run(new DrillPlan.Source.Given(fetched.file()), fetched.file(), revision);
+          restoring = fetching.plus(DrillTrial.timeToServe(report));
+          failure = trial.findFailure(withoutReadingBack(report)).map(text -> name + ": " + text);
+        }
       }
     } catch (IOException | RuntimeException broken) {
-      failure = Optional.of(reader.describe(file, AgentAlarm.describe(broken)));
+      failure = Optional.of(describe(reader, file, broken));
     } catch (InternalError shortened) {
       failure = Optional.of(reader.describe(file, "it was shortened while it was read"));
+    }
+    if (!damage.isEmpty()) {
+      failure = Optional.of(damage.getFirst());
     }
     if (isStopping.getAsBoolean()) {
       return Optional.empty();
@@ -148,10 +185,20 @@ final class WatchedDrills {
     return Optional.of(
         new WatchState(
             record,
-            WatchState.identify(file),
-            failure.isEmpty()
+            WatchState.identify(newestSeries(reader.folder(), followed).newest()),
+            failure.isEmpty() && conflict.isEmpty()
                 ? Optional.of(new Coverage.Mark(revision, file.time()))
-                : last.flatMap(WatchState::passed)));
+                : last.flatMap(WatchState::passed),
+            followed,
+            conflict));
+  }
+
+  /// A refusal to choose concerns no single file, and its hint has the patterns that choose.
+  private static String describe(FolderReader reader, ListedFile file, Exception failure) {
+    return failure instanceof RefusedException refused
+            && refused.code().equals(Optional.of(Code.SEVERAL_SERIES))
+        ? AgentAlarm.describe(refused) + refused.hint().map(hint -> "; " + hint.text()).orElse("")
+        : reader.describe(file, AgentAlarm.describe(failure));
   }
 
   /// A file that may be listed but not read must fail its drill.
@@ -204,13 +251,27 @@ final class WatchedDrills {
     }
   }
 
-  private FolderReader reader(SnapshotFolder folder, OpenRepository open, WatchSettings watch) {
+  /// @param damage collects what is wrong with the files that were meant
+  private FolderReader reader(
+      SnapshotFolder folder, OpenRepository open, WatchSettings watch, List<String> damage) {
+    FolderReader.Listener listener =
+        new FolderReader.Listener() {
+          @Override
+          public void note(String text) {
+            place.log().accept("note: " + text);
+          }
+
+          @Override
+          public void damaged(String text) {
+            damage.add(text);
+          }
+        };
     return new FolderReader(
         folder,
         open.repository().store(),
         open.repository().keys(),
         () -> new Scratch(DrillTrial.folderOf(place), Advice.of(DrillTrial.ROOM_HINT)),
-        text -> place.log().accept("note: " + text),
+        listener,
         Collections.min(List.of(LONGEST_QUIET, watch.every())),
         place.host().clock());
   }

@@ -78,6 +78,7 @@ public final class StatusReader implements Closeable {
         watch.isPresent()
             ? WatchFacts.read(
                 repository.store(),
+                location,
                 watch.get(),
                 cluster,
                 BackupJob.workspace(ThisMachine.workDir(settings), cluster, machine, repository),

@@ -1,7 +1,8 @@
 package io.fireweed.agent.status;
 
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.NotFoundException;
-import io.fireweed.format.fault.RefusedException;
+import io.fireweed.restore.folder.FollowedCluster;
 import io.fireweed.restore.folder.LocationSearch;
 import io.fireweed.restore.folder.Series;
 import io.fireweed.restore.folder.SnapshotFolder;
@@ -21,25 +22,34 @@ import java.util.Optional;
 public final class WatchFacts {
   private WatchFacts() {}
 
+  /// @param location as it is configured, perhaps with a pattern
   /// @param workspace holds the [WatchState]
   public static Coverage read(
-      ObjectStore store, WatchSettings settings, String cluster, Path workspace, Instant now)
+      ObjectStore store,
+      String location,
+      WatchSettings settings,
+      String cluster,
+      Path workspace,
+      Instant now)
       throws IOException {
-    SnapshotFolder folder = LocationSearch.list(store, store.location(), now);
+    SnapshotFolder folder = LocationSearch.list(store, location, now);
     Optional<WatchState> state = WatchState.find(workspace);
     List<AgentAlarm> alarms = new ArrayList<>();
     Optional<Instant> newest = Optional.empty();
     try {
-      Series series = folder.newest().series();
+      Series series =
+          state
+              .flatMap(WatchState::followed)
+              .map(followed -> followed.newestIn(folder))
+              .orElseGet(folder::newestSeries);
       newest = Optional.of(series.newest().time());
       series
           .findTooOld(settings.maxAge(), now)
           .ifPresent(old -> alarms.add(AgentAlarm.of(AgentAlarm.Kind.BEHIND, old)));
     } catch (NotFoundException none) {
       alarms.add(AgentAlarm.of(AgentAlarm.Kind.BEHIND, none, ""));
-    } catch (RefusedException several) {
-      alarms.add(AgentAlarm.of(AgentAlarm.Kind.REPOSITORY, several, ""));
     }
+    state.flatMap(WatchState::conflict).map(WatchFacts::ofConflict).ifPresent(alarms::add);
     Optional<DrillRecord> drill = state.map(WatchState::drill);
     drill
         .flatMap(record -> record.findAlarm(now))
@@ -64,6 +74,15 @@ public final class WatchFacts {
         Optional.empty(),
         List.of(),
         alarms);
+  }
+
+  private static AgentAlarm ofConflict(FollowedCluster.Conflict conflict) {
+    return new AgentAlarm(
+        AgentAlarm.Kind.CLUSTER,
+        conflict.text(),
+        Advice.of(
+                "copy the older snapshots away before their job deletes them; if the change was meant, as after a restore: ")
+            .run("fireweed accept -c FILE --confirm"));
   }
 
   /// The usual hint for an overdue drill speaks of records in a repository.

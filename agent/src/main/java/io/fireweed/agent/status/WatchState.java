@@ -7,6 +7,7 @@ import io.fireweed.format.disk.FileOwner;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.wire.Bytes;
+import io.fireweed.restore.folder.FollowedCluster;
 import io.fireweed.restore.folder.ListedFile;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -20,10 +21,32 @@ import java.util.Optional;
 ///
 /// | field | meaning |
 /// |---|---|
-/// | `file` | the snapshot of that drill: its length, its time in the store, and its name |
+/// | `file` | the newest file at that drill: its length, its time in the store, and its name |
 /// | `passed-revision`, `passed-time` | the last snapshot that has passed a drill, if one has |
-public record WatchState(DrillRecord drill, String file, Optional<Coverage.Mark> passed) {
+/// | `followed-…` | the watched cluster, see [FollowedFields] |
+/// | `conflict`, `rival-…` | why the newest snapshot contradicts it, and what that one shows |
+public record WatchState(
+    DrillRecord drill,
+    String file,
+    Optional<Coverage.Mark> passed,
+    Optional<FollowedCluster> followed,
+    Optional<FollowedCluster.Conflict> conflict) {
   private static final String NAME = "last-drill";
+  private static final FollowedFields FOLLOWED = new FollowedFields("followed-");
+  private static final FollowedFields RIVAL = new FollowedFields("rival-");
+
+  /// {@return the state after an operator has accepted the cluster that is in conflict}
+  public WatchState accepted() {
+    FollowedCluster rival = conflict.orElseThrow().rival();
+    return new WatchState(
+        drill,
+        file,
+        drill.failure().isEmpty()
+            ? Optional.of(new Coverage.Mark(rival.traits().revision(), rival.time()))
+            : passed,
+        Optional.of(rival),
+        Optional.empty());
+  }
 
   /// {@return what tells a file from an earlier one of the same name}
   public static String identify(ListedFile file) {
@@ -50,7 +73,11 @@ public record WatchState(DrillRecord drill, String file, Optional<Coverage.Mark>
                   .map(
                       _ ->
                           new Coverage.Mark(
-                              label.number("passed-revision"), label.time("passed-time")))));
+                              label.number("passed-revision"), label.time("passed-time"))),
+              FOLLOWED.find(label),
+              RIVAL
+                  .find(label)
+                  .map(rival -> new FollowedCluster.Conflict(label.text("conflict"), rival))));
     } catch (IOException | Fault unread) {
       return Optional.empty();
     }
@@ -64,6 +91,12 @@ public record WatchState(DrillRecord drill, String file, Optional<Coverage.Mark>
                 mark ->
                     own.with("passed-revision", mark.revision()).with("passed-time", mark.time()))
             .orElse(own);
+    if (followed.isPresent()) {
+      label = FOLLOWED.into(label, followed.get());
+    }
+    if (conflict.isPresent()) {
+      label = RIVAL.into(label.with("conflict", conflict.get().text()), conflict.get().rival());
+    }
     try (AtomicFile target =
         AtomicFile.replacing(LocalDisk.allowingShares(), workspace.resolve(NAME))) {
       target.file().write(label.encode(Keys.NONE).buffer(), 0);

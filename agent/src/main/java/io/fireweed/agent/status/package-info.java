@@ -6,7 +6,7 @@
 /// | [RepositoryFacts] | reads it from the repository; raises `hole` and `contradiction` |
 /// | [CaptureFacts] | updates it with what a running agent knows of its own backups |
 /// | [BehindAlarm] | raises `behind`, for both of them |
-/// | [WatchFacts], [WatchState] | the same for a folder of another tool's snapshots |
+/// | [WatchFacts], [WatchState], [FollowedFields] | the same for another tool's snapshots |
 /// | [CopyFacts] | adds the age and the alarms of a protected copy |
 /// | [Drills] | stores each [DrillRecord], which raises `drill_failed` and `drill_overdue` |
 /// | [ClusterMembers], [MemberAgreement] | the members, and whether their hashes agree |

@@ -11,8 +11,6 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.LocalDateTime;
-import java.time.ZoneId;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
@@ -85,12 +83,7 @@ class ImportVerbTest {
     for (Object point : List.of(file, cron + "@latest")) {
       String told =
           store(point, "--cluster=c" + point.hashCode(), "-w", "json").requireExit(0).out();
-      assertThat(field(told, "time"))
-          .isEqualTo(
-              LocalDateTime.parse("2026-02-01T03:30")
-                  .atZone(ZoneId.systemDefault())
-                  .toInstant()
-                  .toString());
+      assertThat(field(told, "time")).isEqualTo("2026-02-01T03:30:00Z");
     }
   }
 

@@ -3,9 +3,15 @@ package io.fireweed.cli.fireweed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.archive.object.Head;
+import io.fireweed.archive.object.Repository;
 import io.fireweed.fixtures.Fixtures;
+import io.fireweed.format.bbolt.BulkOptions;
+import io.fireweed.format.bbolt.BulkWriter;
 import io.fireweed.format.checksum.Fnv1a64;
+import io.fireweed.format.disk.DiskFile;
+import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.fault.Code;
+import io.fireweed.format.schema.EtcdBucket;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -30,6 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Another tool keeps snapshots in a directory, and the commands read them.
 class SnapshotFolderVerbsTest {
   private static final byte[] SNAPSHOT = Fixtures.bytes("v34-snapshot.db");
+  private static final byte[] OF_ANOTHER_CLUSTER = Fixtures.bytes("v34-tombstone/db");
   private static final String OLDER = "etcd-snapshot-node1-1767225600";
   private static final String NEWER = "etcd-snapshot-node2-1767268800";
 
@@ -141,19 +148,65 @@ class SnapshotFolderVerbsTest {
   @Test
   void seriesSideBySideAreListedAndMustBeNamed() throws IOException {
     put("main/2026-01-01T00:00:00Z-000001/etcd.backup.gz", gzip(SNAPSHOT));
-    put("events/2026-01-01T00:01:00Z-000001/etcd.backup.gz", gzip(SNAPSHOT));
+    put("events/2026-01-01T00:01:00Z-000001/etcd.backup.gz", gzip(OF_ANOTHER_CLUSTER));
     assertThat(run("points", folder).requireExit(0).out())
-        .contains("series    events", "series    main");
+        .contains("series    events", "series    main", "by names alone");
     run("ls", folder + "@latest").requireExit(4, Code.SEVERAL_SERIES);
     run("ls", folder + "/main@latest").requireExit(0);
   }
 
   @Test
+  void aPatternChoosesAClusterForEveryCommand() throws IOException {
+    put("aaa-default-2026-01-01.db", SNAPSHOT);
+    put("bbb-default-2026-01-01.db", OF_ANOTHER_CLUSTER);
+    String pattern = folder + "/aaa-*";
+    assertThat(run("ls", folder + "@latest").requireExit(4, Code.SEVERAL_SERIES).err())
+        .contains("'" + pattern + "'");
+    for (String location : List.of(pattern, "file:" + pattern)) {
+      assertThat(run("get", location + "@latest", "a", "--value-only").requireExit(0).out())
+          .isEqualToIgnoringWhitespace("3");
+      assertThat(run("points", location).requireExit(0).out()).doesNotContain("bbb");
+      assertThat(run("verify", location).requireExit(0).out()).contains("read 1 of 1");
+    }
+    Path file = scratch.resolve("fireweed.yaml");
+    run("init", "--watch", pattern, "-c", file).requireExit(3, Code.BACKUP_BEHIND);
+    assertThat(run("get", "@latest", "a", "--value-only", "-c", file).requireExit(0).out())
+        .isEqualToIgnoringWhitespace("3");
+  }
+
+  @Test
+  void kubespraysFolderGivesItsSnapshotAndNotItsV2Backup() throws IOException {
+    put("dpkg.status.1.gz", gzip(new byte[99]));
+    put("dpkg.status.2.gz", gzip(new byte[99]));
+    Path night = put("etcd-2026-01-01_03:00:00/snapshot.db", SNAPSHOT).resolveSibling("");
+    Path db = Files.createDirectories(night.resolve("member/snap")).resolve("db");
+    try (DiskFile file = new LocalDisk().create(db)) {
+      BulkWriter withoutKeys = new BulkWriter(file, BulkOptions.ETCD);
+      withoutKeys.startBucket(EtcdBucket.META.bytes());
+      withoutKeys.finish();
+    }
+    String keys = run("ls", night.resolve("snapshot.db")).requireExit(0).out();
+    assertThat(run("ls", folder + "@latest").requireExit(0).out()).isEqualTo(keys);
+    assertThat(run("ls", night + "@latest").requireExit(0).out()).isEqualTo(keys);
+    assertThat(run("ls", night).requireExit(5).err()).contains("is a folder of snapshots");
+    assertThat(run("verify", night).requireExit(0).out()).contains("read 1 of 1");
+  }
+
+  @Test
+  void aRepositoryInASubfolderHidesNoSnapshotAboveIt() throws IOException {
+    put(OLDER, SNAPSHOT);
+    put("own/" + Repository.MARK, new byte[1]);
+    put("own/cluster/machine/" + Head.NAME, new byte[1]);
+    Files.createSymbolicLink(folder.resolve("latest"), Path.of("gone"));
+    assertThat(run("ls", folder + "@latest").requireExit(0).err())
+        .contains(OLDER + ", the only snapshot", "name their folder: own/", "lead to nothing");
+  }
+
+  @Test
   void aDataDirectoryAndARepositoryAreNoFoldersOfSnapshots() throws IOException {
     put(OLDER, SNAPSHOT);
-    Path data = Files.createDirectory(folder.resolve("member"));
-    run("points", folder).requireExit(5, Code.BACKUPS_NOT_FOUND);
-    Files.delete(data);
+    Path db = put("member/snap/db", Fixtures.bytes("v34-single/member/snap/db"));
+    assertThat(run("verify", folder).requireExit(0).out()).contains("file       " + db);
     put("cluster/machine/" + Head.NAME, new byte[1]);
     assertThat(run("points", "file:" + folder).out()).doesNotContain(OLDER);
   }
@@ -164,7 +217,7 @@ class SnapshotFolderVerbsTest {
     Object[] init = {"init", "--watch", folder, "-c", file};
     run(init).requireExit(5, Code.BACKUPS_NOT_FOUND);
     Path main = put("main/" + OLDER, SNAPSHOT);
-    Path events = put("events/" + NEWER, SNAPSHOT);
+    Path events = put("events/" + NEWER, OF_ANOTHER_CLUSTER);
     run(init).requireExit(4, Code.SEVERAL_SERIES);
     Files.delete(events);
     assertThat(run("init", "--watch", folder, "-c", file, "--dry-run").requireExit(0).out())

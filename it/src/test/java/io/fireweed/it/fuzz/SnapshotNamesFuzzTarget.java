@@ -54,6 +54,7 @@ public final class SnapshotNamesFuzzTarget implements FuzzTarget {
     }
     if (!folder.series().isEmpty()) {
       folder.newest();
+      folder.current(Duration.ofDays(1));
       folder.newestBy(NOW.minus(Duration.ofDays(8)));
     }
   }

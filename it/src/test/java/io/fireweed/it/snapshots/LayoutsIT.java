@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.archive.object.Keys;
+import io.fireweed.fixtures.Fixtures;
 import io.fireweed.fixtures.ProgramRun;
 import io.fireweed.fixtures.RealEtcd;
 import io.fireweed.fixtures.Slow;
@@ -84,6 +85,7 @@ class LayoutsIT {
             "%1$tFT%1$tTZ-00000%1$te/_etcd_backup.meta"),
         new Layout(
             "kubespray", "etcd-%1$tF_%1$tT/snapshot.db", "cat", "etcd-%1$tF_%1$tT/member/snap/db"),
+        new Layout("cron-xz", "etcd-%ts.db.xz", "xz", "pki-%ts.zip"),
         new Layout("bitnami", "db-%1$tF_%1$tH-%1$tM", "cat", "README"),
         new Layout(
             "gardener",
@@ -96,7 +98,7 @@ class LayoutsIT {
 
   @BeforeAll
   void takeSnapshots(@TempDir Path directory) throws Exception {
-    Stream.of("age", "zstd", "gzip").forEach(StoreServer::assumeProgram);
+    Stream.of("age", "zstd", "gzip", "xz").forEach(StoreServer::assumeProgram);
     folder = directory;
     bucket = new Bucket(folder.resolve("bucket"));
     Keys.Pair pair = Keys.newPair();
@@ -202,11 +204,15 @@ class LayoutsIT {
       for (int day = 1; day <= 2; day++) {
         bucket.put(
             "both/%s/2026-01-0%dT00:00:00Z-000001/etcd.backup.gz".formatted(cluster, day),
-            bucket.piped(nights.get(day - 1), "gzip"));
+            bucket.piped(
+                cluster.equals("main") ? nights.get(day - 1) : Fixtures.bytes("v34-snapshot.db"),
+                "gzip"));
       }
     }
     assertThat(night(bucket.location("both") + "@latest").requireExit(4).err())
-        .contains(Code.SEVERAL_SERIES.tag(), "events, main");
+        .contains(Code.SEVERAL_SERIES.tag(), "both/events", "both/main");
+    assertThat(night(bucket.location("both/m*") + "@latest").requireSuccess().out().strip())
+        .isEqualTo("2");
     Map<String, String> variables = Map.of("SNAPSHOTS", bucket.location("both/main"));
     assertThat(bucket.follow(GUIDE, "List and rehearse", variables))
         .contains("2 snapshots in all", "PROVEN: ", "sound; read 2 of 2");

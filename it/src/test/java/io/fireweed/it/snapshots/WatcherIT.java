@@ -4,8 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
+import io.fireweed.agent.status.AgentAlarm;
 import io.fireweed.agent.status.Coverage;
 import io.fireweed.fixtures.Eventually;
+import io.fireweed.fixtures.Fixtures;
 import io.fireweed.fixtures.FreePorts;
 import io.fireweed.fixtures.RealEtcd;
 import io.fireweed.fixtures.Slow;
@@ -96,6 +98,46 @@ class WatcherIT {
           .contains("night");
     } finally {
       webhook.stop(0);
+    }
+  }
+
+  @Test
+  void aSecondClusterIsIgnoredAndAWipedOneRaisesAnAlarmUntilItIsAccepted() throws Exception {
+    try (Bucket bucket = new Bucket(folder.resolve("bucket"))) {
+      bucket.put(name(Duration.ZERO), snapshotWithLogin(bucket));
+      Path file = folder.resolve("fireweed.yaml");
+      bucket
+          .fireweedAt(
+              clock, "init", "--watch", bucket.location("cron"), "-c", file, "--machine-id", "a")
+          .requireSuccess();
+      Files.writeString(
+          file,
+          Files.readString(file).replace("watch:\n", "watch:\n  every: 1s\n")
+              + "backup: {work-dir: work}\n");
+      Map<String, String> path =
+          Map.of("PATH", bucket.environment().get("PATH"), "AWS_EC2_METADATA_DISABLED", "true");
+      try (RunningAgent agent = new RunningAgent(file, path, clock);
+          RealEtcd wiped = RealEtcd.start(Bucket.newestEtcd(), folder.resolve("wiped"))) {
+        Instant own = agent.await(Coverage::isCovered).base().orElseThrow();
+        ahead = ahead.plusHours(1);
+        bucket.put(
+            name(Duration.ZERO).replace("etcd-", "staging-"), Fixtures.bytes("v34-snapshot.db"));
+        agent.awaitLog("staging-*.db is ignored");
+        assertThat(agent.await(Coverage::isCovered).base()).contains(own);
+
+        ahead = ahead.plusHours(1);
+        bucket.put(name(Duration.ZERO), bucket.save(wiped));
+        ahead = ahead.plusHours(24);
+        AgentAlarm alarm =
+            agent.await(RunningAgent.raising(AgentAlarm.Kind.CLUSTER)).alarms().getFirst();
+        assertThat(alarm.text()).contains("the revision has fallen from 2 to 1");
+        assertThat(alarm.hint().text()).contains("fireweed accept");
+        assertThat(bucket.fireweedAt(clock, "accept", "-c", file).requireSuccess().out())
+            .contains("nothing was changed");
+        bucket.fireweedAt(clock, "accept", "-c", file, "--confirm").requireSuccess();
+        agent.await(
+            coverage -> coverage.isCovered() && coverage.stored().orElseThrow().revision() == 1);
+      }
     }
   }
 

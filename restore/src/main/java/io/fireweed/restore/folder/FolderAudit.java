@@ -2,19 +2,13 @@ package io.fireweed.restore.folder;
 
 import io.fireweed.archive.point.replay.Scratch;
 import io.fireweed.format.disk.LocalDisk;
-import io.fireweed.format.fault.Code;
-import io.fireweed.format.fault.CorruptException;
-import io.fireweed.format.fault.FailureText;
-import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.fault.RefusedException;
-import io.fireweed.format.fault.UnsupportedException;
 import io.fireweed.format.schema.SnapshotImage;
 import io.fireweed.host.verify.Examination;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Collectors;
@@ -23,7 +17,7 @@ import java.util.stream.Stream;
 /// The verification of the snapshots in a folder.
 ///
 /// @param results one for each file that was read, the oldest first
-/// @param skipped why each of some older files was not read
+/// @param skipped why some files were not read, or do not count
 public record FolderAudit(List<Result> results, List<String> skipped) {
   public FolderAudit {
     results = List.copyOf(results);
@@ -47,26 +41,38 @@ public record FolderAudit(List<Result> results, List<String> skipped) {
   public static FolderAudit of(FolderReader reader, double share) throws IOException {
     Set<ListedFile> newest =
         reader.folder().series().stream().map(Series::newest).collect(Collectors.toSet());
+    FileTrials trials = new FileTrials(reader);
     List<Result> results = new ArrayList<>();
     List<String> skipped = new ArrayList<>();
     for (ListedFile file : reader.folder().files()) {
-      if (!newest.contains(file) && ThreadLocalRandom.current().nextDouble() >= share) {
+      if (trials.isSideFile(file)
+          || (!newest.contains(file) && ThreadLocalRandom.current().nextDouble() >= share)) {
         continue;
       }
       try (Scratch scratch = reader.scratches().next()) {
-        results.add(reader.read(file, scratch, plain -> examine(file, plain)));
-      } catch (CorruptException | UnsupportedException damage) {
-        results.add(new Result.Damaged(file, reader.describe(file, FailureText.of(damage))));
+        trials
+            .attempt(file, () -> reader.read(file, scratch, plain -> examine(file, plain.file())))
+            .ifPresent(results::add);
       } catch (RefusedException closed) {
-        if (newest.contains(file) || !closed.code().equals(Optional.of(Code.KEYS_NEEDED))) {
+        if (newest.contains(file) || !FileTrials.isKeyLack(closed)) {
           throw closed;
         }
         skipped.add(file.shownName() + " is encrypted, and no given key opens it");
-      } catch (NotFoundException unread) {
-        if (reader.store().exists(file.name())) {
-          results.add(new Result.Damaged(file, reader.describe(file, FailureText.of(unread))));
-        }
       }
+      String damage = trials.damage().get(file);
+      if (damage != null && reader.store().exists(file.name())) {
+        results.add(new Result.Damaged(file, damage));
+      }
+    }
+    if (results.isEmpty()) {
+      // Without any snapshot, the files that hold none are what is wrong.
+      trials.requireNoKeyLack();
+      trials.sideFiles().forEach((file, text) -> results.add(new Result.Damaged(file, text)));
+    } else {
+      trials
+          .sideFiles()
+          .values()
+          .forEach(text -> skipped.add(text + "; the files named like it are skipped too"));
     }
     return new FolderAudit(results, skipped);
   }

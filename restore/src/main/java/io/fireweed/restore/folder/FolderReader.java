@@ -5,17 +5,15 @@ import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.point.replay.Scratch;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.fault.Advice;
-import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.FailureText;
-import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.fault.UnsupportedException;
 import io.fireweed.format.schema.SnapshotImage;
-import io.fireweed.format.text.ShellWord;
 import io.fireweed.host.NamedOutput;
 import io.fireweed.host.Progress;
 import io.fireweed.host.Retry;
 import io.fireweed.host.verify.Examination;
+import io.fireweed.restore.packed.PackedContent;
 import io.fireweed.restore.packed.Packing;
 import io.fireweed.restore.packed.Unpacking;
 import io.fireweed.store.ObjectStore;
@@ -28,7 +26,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -54,9 +51,6 @@ public record FolderReader(
 
   private static final Duration LONGEST_GROWTH = Duration.ofMinutes(30);
 
-  /// Each try may be a download of gigabytes.
-  private static final int TRIES_MAX = 10;
-
   private static final int PIECE_BYTES = 1 << 20;
   private static final String FILE_SCHEME = "file:";
 
@@ -76,6 +70,11 @@ public record FolderReader(
       note(text);
     }
 
+    /// The file that was taken may lack writes.
+    default void warn(String text) {
+      note(text);
+    }
+
     default Progress progress() {
       return Progress.NONE;
     }
@@ -87,54 +86,38 @@ public record FolderReader(
   @FunctionalInterface
   interface Check<T> {
     /// @throws CorruptException if the file is damaged
-    T of(Path plain) throws IOException;
+    T of(Plain plain) throws IOException;
   }
 
-  /// {@return the first file of a choice that is not damaged}
+  /// A file as it is without encryption and packing.
+  ///
+  /// @param caveat what an operator should know of the rest of its archive
+  record Plain(Path file, Optional<String> caveat) {}
+
+  /// {@return the file that a choice means, whose SHA-256 is right} If the newest is damaged, the
+  /// one before it stands in.
   ///
   /// @throws CorruptException if all that were tried are damaged
-  /// @throws RefusedException if a key or room is lacking
-  public FetchedFile takeFirstSound(SnapshotFolder.Choice choice) throws IOException {
-    choice.notes().forEach(listener::note);
-    List<String> damage = new ArrayList<>();
-    for (ListedFile file : choice.files().stream().limit(TRIES_MAX).toList()) {
-      try {
-        String reason = damage.isEmpty() ? choice.reason() : "the newest before the damage";
-        FetchedFile fetched = take(file, reason, damage, FolderReader::requireSound);
-        folder.findLaterWrites(file).ifPresent(listener::note);
-        return fetched;
-      } catch (CorruptException | UnsupportedException | NotFoundException unusable) {
-        damage.add(describe(file, FailureText.of(unusable)));
-        listener.damaged(damage.getLast());
-      }
-    }
-    throw new CorruptException(
-        Code.BACKUP_DAMAGED,
-        "%s: no snapshot can be used among the %d tried"
-            .formatted(folder.location(), damage.size()),
-        Advice.of("check all snapshots with: ")
-            .run("fireweed verify " + ShellWord.of(folder.location())));
+  /// @throws io.fireweed.format.fault.RefusedException if the files may be of several clusters, or
+  ///     if a key or room is lacking
+  public FetchedFile take(SnapshotFolder.Choice choice) throws IOException {
+    return new FileChooser(this, choice, Optional.empty()).choose();
   }
 
   /// {@return one file, which has not been examined yet}
   public FetchedFile takeAsItIs(ListedFile file) throws IOException {
-    return take(file, "as named", List.of(), plain -> plain);
+    return open(file, plain -> plain).taken(this, "as named", List.of());
   }
 
-  /// {@return one file, whose SHA-256 is right}
-  ///
-  /// @throws CorruptException if it is damaged
-  public FetchedFile takeSound(ListedFile file, String reason) throws IOException {
-    return take(file, reason, List.of(), FolderReader::requireSound);
+  /// @throws CorruptException if the file is damaged
+  OpenedFile openSound(ListedFile file) throws IOException {
+    return open(file, FolderReader::requireSound);
   }
 
-  private FetchedFile take(ListedFile file, String reason, List<String> damage, Check<Path> check)
-      throws IOException {
+  private OpenedFile open(ListedFile file, Check<Plain> check) throws IOException {
     Scratch scratch = scratches.next();
     try {
-      Path plain = read(file, scratch, check);
-      return new FetchedFile(
-          new TakenFile(file, folder.where(file), reason, damage), plain, scratch);
+      return new OpenedFile(file, read(file, scratch, check), scratch);
     } catch (IOException | RuntimeException failure) {
       scratch.close();
       throw failure;
@@ -146,7 +129,7 @@ public record FolderReader(
   <T> T read(ListedFile file, Scratch scratch, Check<T> check) throws IOException {
     try {
       return readOnce(file, file.sizeBytes(), scratch, check);
-    } catch (CorruptException | UnsupportedException damage) {
+    } catch (CorruptException damage) {
       OptionalLong grown = awaitEnd(file);
       if (grown.isEmpty()) {
         throw damage;
@@ -216,20 +199,23 @@ public record FolderReader(
     try {
       Optional<Packing> packing = Packing.find(source);
       if (packing.isEmpty()) {
-        return check.of(source);
+        requireMeant(file, source);
+        return check.of(new Plain(source, Optional.empty()));
       }
-      new Unpacking(source, packing.get())
-          .into(
-              bytes -> {
-                scratch.requireRoom(bytes, "the unpacked " + file.shownName());
-                return new Unpacking.Target(
-                    unpacked.resolveSibling(""), scratch.disk().create(unpacked));
-              },
-              listener.progress())
-          .file()
-          .close();
+      Unpacking.Unpacked content =
+          new Unpacking(source, packing.get())
+              .into(
+                  bytes -> {
+                    scratch.requireRoom(bytes, "the unpacked " + file.shownName());
+                    return new Unpacking.Target(
+                        unpacked.resolveSibling(""), scratch.disk().create(unpacked));
+                  },
+                  listener.progress());
+      content.file().close();
       Files.deleteIfExists(fetched);
-      return check.of(unpacked);
+      return check.of(
+          new Plain(
+              unpacked, content.caveat().map(text -> text.replace(source.toString(), where))));
     } catch (CorruptException | UnsupportedException damage) {
       String text =
           FailureText.of(damage)
@@ -248,6 +234,18 @@ public record FolderReader(
       throw new CorruptException(where + ": the file was shortened while it was read", shortened);
     } finally {
       listener.stepsEnded();
+    }
+  }
+
+  /// Other content is no damage in a file that only may be a snapshot.
+  private void requireMeant(ListedFile file, Path plain) throws IOException {
+    if (folder.seriesOf(file).isSure()) {
+      return;
+    }
+    try (InputStream in = Files.newInputStream(plain)) {
+      if (!PackedContent.beginsAsDb(plain, in)) {
+        throw new UnsupportedException(plain + ": the file does not begin as a snapshot does");
+      }
     }
   }
 
@@ -286,8 +284,8 @@ public record FolderReader(
   }
 
   /// A SHA-256 is cheaper than an examination, which follows when the point is opened.
-  private static Path requireSound(Path plain) throws IOException {
-    try (SnapshotImage image = SnapshotImage.open(new LocalDisk(), plain)) {
+  private static Plain requireSound(Plain plain) throws IOException {
+    try (SnapshotImage image = SnapshotImage.open(new LocalDisk(), plain.file())) {
       switch (image.form()) {
         case DB_SNAPSHOT -> image.requireSound(image.digest());
         case PLAIN_DB -> {

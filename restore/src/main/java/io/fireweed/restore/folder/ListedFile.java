@@ -10,10 +10,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.time.zone.ZoneRules;
-import java.util.Collections;
 import java.util.Comparator;
-import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
@@ -21,25 +18,14 @@ import java.util.Optional;
 ///
 /// @param name its path within the folder
 /// @param modified when the store says that it was last written
-/// @param time when it was taken
-/// @param freshAt the latest time at which it may have been taken, whatever the zone of its writer
 public record ListedFile(
-    String name,
-    long sizeBytes,
-    Optional<Instant> modified,
-    Instant time,
-    TimeSource timeSource,
-    Instant freshAt) {
+    String name, NameShape shape, long sizeBytes, Optional<Instant> modified, Timing timing) {
   /// The oldest comes first.
   static final Comparator<ListedFile> ORDER =
       Comparator.comparing(ListedFile::time)
+          .thenComparing(file -> file.timing.earliest())
           .thenComparing(file -> file.modified.orElse(Instant.EPOCH))
           .thenComparing(ListedFile::name);
-
-  /// How far apart the clocks of two zones can be.
-  private static final Duration ZONES = Duration.ofHours(26);
-
-  private static final Duration DAY = Duration.ofDays(1).minusSeconds(1);
 
   /// Where the time of a file comes from.
   public enum TimeSource {
@@ -51,33 +37,12 @@ public record ListedFile(
     }
   }
 
-  /// {@return a file with the time of its name, or else that of the store}
+  /// When a file was taken.
   ///
-  /// A name from the future would hide all later snapshots, so it does not count. Where a name has
-  /// only a day, the store's time counts as far as it lies within that day.
-  ///
-  /// @param path where the time is looked for: the file's name, perhaps with folders before it
-  static ListedFile of(ObjectStore.Dated listed, String path, ZoneRules zone, Instant now) {
-    String name = listed.entry().name();
-    long size = listed.entry().sizeBytes();
-    // Some servers and archives give every file the time zero.
-    Optional<Instant> modified =
-        listed.modified().filter(time -> time.isAfter(Instant.EPOCH.plus(ZONES)));
-    Optional<NamedTime> named = NamedTime.find(path, zone, modified.orElse(now).plus(ZONES));
-    if (named.isEmpty()) {
-      Instant stored = modified.orElse(Instant.EPOCH);
-      return new ListedFile(name, size, listed.modified(), stored, TimeSource.STORE, stored);
-    }
-    Instant stated = named.get().time();
-    Instant stored = modified.orElse(stated);
-    Instant time =
-        named.get().form() == NamedTime.Form.DAY
-            ? Collections.max(List.of(stated, earlier(stored, stated.plus(DAY))))
-            : stated;
-    Instant freshAt =
-        earlier(stored, named.get().form() == NamedTime.Form.EXACT ? time : time.plus(ZONES));
-    return new ListedFile(name, size, listed.modified(), time, TimeSource.NAME, freshAt);
-  }
+  /// @param time the most likely one, between `earliest` and `latest`
+  /// @param isInName whether the name states a time or a day, be it in another zone
+  public record Timing(
+      Instant time, TimeSource source, Instant earliest, Instant latest, boolean isInName) {}
 
   /// {@return a file of this machine; the folder around it may have the time in its name}
   public static ListedFile ofLocal(Path file, Instant now) throws IOException {
@@ -92,21 +57,68 @@ public record ListedFile(
   /// @param folder the location of the folder around the file
   static ListedFile ofSingle(ObjectStore.Dated file, String folder, Instant now) {
     String around = folder.replaceFirst("/*(\\?.*)?$", "").replaceFirst(".*[/]", "");
-    return of(file, around + "/" + file.entry().name(), LocalZone.rules(), now);
+    String name = file.entry().name();
+    return new FileTimes(LocalZone.rules(), now)
+        .ofOne(new FileTimes.Found(file, around + "/" + name, NameShape.ofOne(name)));
   }
 
-  private static Instant earlier(Instant one, Instant other) {
-    return one.isBefore(other) ? one : other;
+  /// {@return when it was most likely taken}
+  public Instant time() {
+    return timing.time();
+  }
+
+  /// {@return whether it may be much older than its time, because a copy would look the same}
+  public boolean mayBeOlder() {
+    return timing.earliest().equals(Instant.EPOCH);
+  }
+
+  /// {@return the latest time at which it may have been taken, as far as that is known} A name from
+  /// the future makes no file fresher than the store says.
+  Instant freshAt() {
+    if (!timing.isInName()) {
+      return time();
+    }
+    return modified
+        .filter(stored -> stored.isAfter(timing.earliest().minus(Duration.ofDays(2))))
+        .filter(timing.latest()::isAfter)
+        .orElse(timing.latest());
+  }
+
+  /// Times are shown to the second, and what is shown must name the file.
+  boolean isSurelyTakenBy(Instant time) {
+    return !timing.latest().truncatedTo(ChronoUnit.SECONDS).isAfter(time);
+  }
+
+  /// {@return whether the listing gives a reason to think that this file is the later of two}
+  boolean mayBeNewerThan(ListedFile other) {
+    if (!timing.latest().isAfter(other.timing.earliest())) {
+      return false;
+    }
+    Duration storedLater =
+        Duration.between(other.modified.orElse(Instant.EPOCH), modified.orElse(Instant.EPOCH));
+    if (timing.earliest().equals(other.timing.earliest())) {
+      // The names say nothing. Files that were stored together may have been copied in any order.
+      return storedLater.plus(Schedule.TOGETHER).isPositive();
+    }
+    boolean areOfOneClock =
+        timing.isInName() && other.timing.isInName() && shape.series().equals(other.shape.series());
+    return !areOfOneClock
+        || timing.earliest().isAfter(other.timing.earliest())
+        || storedLater.compareTo(Schedule.TOGETHER) > 0;
   }
 
   /// {@return its time to the second, and where that comes from}
   public String describeTime() {
-    return time.truncatedTo(ChronoUnit.SECONDS)
-        + (timeSource == TimeSource.NAME ? " by its name" : " by the store");
+    return time().truncatedTo(ChronoUnit.SECONDS)
+        + (timing.source() == TimeSource.NAME ? " by its name" : " by the store");
   }
 
   /// {@return its name, as a message may show it}
   public String shownName() {
+    return shown(name);
+  }
+
+  static String shown(String name) {
     return Printable.text(Bytes.ofUtf8(name));
   }
 }

@@ -1,14 +1,16 @@
 package io.fireweed.restore.folder;
 
 import io.fireweed.archive.object.AgeFile;
-import io.fireweed.archive.object.Head;
-import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.object.Repository;
+import io.fireweed.format.bbolt.DbFile;
+import io.fireweed.format.bbolt.ReadTx;
 import io.fireweed.format.datadir.MemberDir;
+import io.fireweed.format.disk.LocalDisk;
+import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.RefusedException;
+import io.fireweed.format.schema.EtcdBucket;
 import io.fireweed.format.text.RawWords;
 import io.fireweed.restore.packed.Packing;
-import io.fireweed.restore.repository.OpenRepository;
 import io.fireweed.settings.Settings;
 import io.fireweed.store.Locations;
 import io.fireweed.store.ObjectStore;
@@ -27,8 +29,8 @@ import java.util.stream.Stream;
 
 /// Finds out whether a location holds the snapshots of another tool.
 ///
-/// A data directory and a location with any object of a repository do not, whatever else they hold.
-/// A repository costs one request, for its mark.
+/// A repository or a folder within one does not, whatever else it holds. A repository costs one
+/// request, for its mark. A location may end with a [NamePattern].
 @FunctionalInterface
 public interface LocationSearch {
   /// {@return how to reach a location, unless it is known to be a repository}
@@ -71,28 +73,43 @@ public interface LocationSearch {
   /// {@return the snapshots at a location, if it has any}
   default Optional<SnapshotFolder> findFolder(Optional<String> location, Instant now)
       throws IOException {
-    if (location.isPresent() && !mayBeFolder(location.get())) {
+    if (location.isPresent() && !mayBeFolder(Locations.withoutPattern(location.get()))) {
       return Optional.empty();
     }
     Optional<Access> access = findAccess(location);
     if (access.isEmpty()) {
       return Optional.empty();
     }
-    String place = access.get().location();
+    String place = Locations.withoutPattern(access.get().location());
     try (ObjectStore store =
         Stores.open(place, access.get().environment(), access.get().persistence())) {
-      return Optional.of(list(store, Locations.isLocation(place) ? store.location() : place, now))
+      String shown = Locations.isLocation(place) ? store.location() : place;
+      return Optional.of(list(store, shown, access.get().location(), now))
           .filter(folder -> !folder.series().isEmpty());
     }
   }
 
-  /// {@return the snapshots in a store; none if it is a repository or a data directory}
+  /// {@return the snapshots in a store; none if it is a repository}
   ///
-  /// @param shown the location, as messages show it
-  static SnapshotFolder list(ObjectStore store, String shown, Instant now) throws IOException {
-    List<ObjectStore.Dated> listing = hasMark(store) ? List.of() : store.listDated();
-    boolean isRuledOut = listing.stream().anyMatch(file -> rulesOut(file.entry().name()));
-    return SnapshotFolder.of(shown, isRuledOut ? List.of() : listing, now);
+  /// @param store that of the location without its pattern
+  static SnapshotFolder list(ObjectStore store, String location, Instant now) throws IOException {
+    return list(store, store.location(), location, now);
+  }
+
+  /// @param shown the folder, as messages show it
+  private static SnapshotFolder list(ObjectStore store, String shown, String location, Instant now)
+      throws IOException {
+    Optional<NamePattern> pattern =
+        Locations.findPattern(location).map(place -> new NamePattern(place.name()));
+    FolderListing listing =
+        FolderListing.of(hasMark(store) ? List.of() : store.listDated(), pattern);
+    SnapshotFolder folder =
+        SnapshotFolder.of(shown, listing.files(), now).selectedBy(pattern, listing.notes());
+    // A single archive, such as an installer bundle, must not hide the repository beside it.
+    boolean isOfRepository =
+        listing.hasRepository()
+            && folder.series().stream().noneMatch(one -> one.isSure() || one.files().size() > 1);
+    return folder.only(_ -> !isOfRepository);
   }
 
   /// {@return a folder with only the object that a location names, if there is one} A local path
@@ -129,15 +146,33 @@ public interface LocationSearch {
   /// {@return whether a directory has snapshots among its own files} It looks no deeper, because a
   /// mistyped word may be `/`.
   static boolean hasSnapshotsOnTop(String directory) throws IOException {
-    if (Locations.isLocation(directory) || !mayBeFolder(directory)) {
+    if (Locations.isLocation(directory) || !mayBeFolder(directory) || isDataDirectory(directory)) {
       return false;
     }
     FileNames names = new FileNames(List.of());
     try (Stream<Path> files = Files.list(RawWords.path(directory))) {
       return files
           .filter(Files::isRegularFile)
-          .anyMatch(
-              file -> names.role(String.valueOf(file.getFileName())) == FileNames.Role.SNAPSHOT);
+          .map(file -> names.role(String.valueOf(file.getFileName())))
+          .anyMatch(role -> role == FileNames.Role.SNAPSHOT || role == FileNames.Role.POSSIBLE);
+    }
+  }
+
+  /// {@return whether a word names a member's data, whatever lies beside that} A backup of the v2
+  /// API, as kubespray makes one, has the same folder `member`, but no bucket for keys.
+  static boolean isDataDirectory(String word) {
+    if (Locations.isLocation(word) || !mayBeFolder(word)) {
+      return false;
+    }
+    MemberDir place = MemberDir.of(RawWords.path(word));
+    if (!Files.isRegularFile(place.db())) {
+      return Files.exists(place.memberDir());
+    }
+    try (DbFile db = DbFile.open(new LocalDisk(), place.db());
+        ReadTx tx = db.read()) {
+      return tx.findBucket(EtcdBucket.KEY.bytes()).isPresent();
+    } catch (Fault | IOException unread) {
+      return true;
     }
   }
 
@@ -150,7 +185,7 @@ public interface LocationSearch {
     }
   }
 
-  private static boolean mayBeFolder(String location) throws IOException {
+  private static boolean mayBeFolder(String location) {
     if (Locations.isLocation(location)) {
       return true;
     }
@@ -160,10 +195,9 @@ public interface LocationSearch {
           && !RawWords.isGarbled(location)
           && Files.isDirectory(path)
           && Files.isReadable(path)
-          && !Files.exists(MemberDir.of(path).memberDir())
           && !Files.exists(path.resolve("wal"))
           && !path.toAbsolutePath().normalize().endsWith("member/snap")
-          && !OpenRepository.isRepository(location);
+          && !Files.isRegularFile(path.resolve(Repository.MARK));
     } catch (InvalidPathException odd) {
       return false;
     }
@@ -176,13 +210,5 @@ public interface LocationSearch {
       // If the listing is refused too, its message says more.
       return false;
     }
-  }
-
-  private static boolean rulesOut(String path) {
-    String name = path.substring(path.lastIndexOf('/') + 1);
-    return name.equals(Repository.MARK)
-        || name.equals(Head.NAME)
-        || ObjectName.parse(name).isPresent()
-        || path.startsWith("member/");
   }
 }

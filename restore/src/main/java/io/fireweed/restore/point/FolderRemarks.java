@@ -17,6 +17,11 @@ record FolderRemarks(PointListener listener) implements FolderReader.Listener {
   }
 
   @Override
+  public void warn(String text) {
+    listener.hear(new PointRemark.BackupInDoubt(text));
+  }
+
+  @Override
   public Progress progress() {
     return listener.progress();
   }

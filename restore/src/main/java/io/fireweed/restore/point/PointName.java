@@ -128,7 +128,7 @@ public sealed interface PointName {
             case Moment.Proven _, Moment.AtRevision _, Moment.Pinned _ ->
                 throw new BadRequestException(
                     "%s holds the snapshots of another tool, which are chosen by @latest or @TIME, not by @%s"
-                        .formatted(folder.location(), moment.word()));
+                        .formatted(folder.selection(), moment.word()));
           };
       return new InFolder(folder, Optional.of(choice), OptionalLong.empty());
     }

@@ -136,7 +136,7 @@ public record PointOpener(
       FolderReader reader = reader(name.folder(), access);
       FetchedFile fetched =
           name.choice().isPresent()
-              ? reader.takeFirstSound(name.choice().get())
+              ? reader.take(name.choice().get())
               : reader.takeAsItIs(name.folder().files().getFirst());
       listener.hear(new PointRemark.Taken(fetched.taken()));
       return fetched;
@@ -150,11 +150,11 @@ public record PointOpener(
     }
   }
 
-  /// {@return the damage that the lengths of a folder's newest files show} A file that is still
+  /// {@return the damage that the newest files of some series show by length} A file that is still
   /// being written is waited for, and is no damage.
-  public List<String> findFlaws(SnapshotFolder folder) throws IOException {
+  public List<String> findFlaws(SnapshotFolder folder, List<Series> current) throws IOException {
     List<String> flaws = new ArrayList<>();
-    for (Series series : folder.current()) {
+    for (Series series : current) {
       Optional<String> flaw = series.findFlaw();
       if (flaw.isPresent()) {
         try (OpenRepository access = repositories.open(Optional.of(folder.location()))) {

@@ -97,8 +97,10 @@ public record OpenRepository(
       recipients.addAll(WritingKeys.recipientsInKit(kit.text()));
     }
     List<String> names = settings.map(all -> all.configured().names()).orElse(List.of());
+    boolean isWatched = settings.flatMap(all -> all.agent().watch()).isPresent();
+    String place = isWatched ? Locations.withoutPattern(location) : location;
     return new OpenRepository(
-        new Repository(Stores.open(location, environment, persistence), keys),
+        new Repository(Stores.open(place, environment, persistence), keys),
         cluster.or(() -> names.stream().findFirst().filter(_ -> names.size() == 1)),
         names,
         settings.stream()

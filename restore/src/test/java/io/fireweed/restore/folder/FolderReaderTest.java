@@ -61,7 +61,7 @@ class FolderReaderTest {
               listener,
               Duration.ofMillis(1),
               InstantSource.fixed(now));
-      try (FetchedFile fetched = reader.takeFirstSound(folder.newest())) {
+      try (FetchedFile fetched = reader.take(folder.newest())) {
         return fetched.taken();
       }
     }

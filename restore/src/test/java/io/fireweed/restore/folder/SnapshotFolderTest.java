@@ -1,11 +1,8 @@
 package io.fireweed.restore.folder;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fireweed.format.fault.Finding;
-import io.fireweed.format.fault.NotFoundException;
-import io.fireweed.format.fault.RefusedException;
 import io.fireweed.store.ObjectStore;
 import java.time.Duration;
 import java.time.Instant;
@@ -14,6 +11,7 @@ import java.time.zone.ZoneRules;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -33,6 +31,18 @@ class SnapshotFolderTest {
   private static SnapshotFolder folder(String... names) {
     return SnapshotFolder.of(
         "here", Stream.of(names).map(name -> file(name, 100, NOW)).toList(), NOW);
+  }
+
+  private static Series series(ObjectStore.Dated... files) {
+    return SnapshotFolder.of("here", List.of(files), BERLIN, NOW).series().getFirst();
+  }
+
+  private static ListedFile listed(String name) {
+    return series(file(name, WHOLE_BYTES, NOW)).newest();
+  }
+
+  private static List<String> seriesNames(String... names) {
+    return folder(names).series().stream().map(Series::name).toList();
   }
 
   private static List<String> names(List<ListedFile> files) {
@@ -55,7 +65,16 @@ class SnapshotFolderTest {
           2026-01-01T03:04:05Z-000012/etcd.backup.gz, 2026-01-01T03:04:05Z
           snapshot_2026-01-01_030405.db, 2026-01-01T02:04:05Z
           etcd-2026-01-01_03:04:05/snapshot.db, 2026-01-01T02:04:05Z
-          db-2026-01-01_03-30, 2026-01-01T02:30:00Z
+          db-2026-01-01_03-30, 2026-01-01T03:30:00Z
+          etcd-2026-01-01_11:00:00_EST.db, 2026-01-01T16:00:00Z
+          etcd-2026-01-01_11:00:00_-03.db, 2026-01-01T14:00:00Z
+          etcd-2026-01-01_11:00:00_+0530.db, 2026-01-01T05:30:00Z
+          20260101T110000-0500.db, 2026-01-01T16:00:00Z
+          etcd-2026-01-01_06-30-PM.db, 2026-01-01T17:30:00Z
+          etcd-2026-01-01_12-30am.db, 2025-12-31T23:30:00Z
+          etcd-2026-01-02-10.10.10.221.db, 2026-01-02T22:59:59Z
+          24-01-2026_03.04.db, 2026-01-24T02:04:00Z
+          k8s1-01.24.2026.db, 2026-01-24T22:59:59Z
           etcd 2026.05.01 03.30.db, 2026-05-01T01:30:00Z
           20260101030405.db, 2026-01-01T02:04:05Z
           20260101-0304.db, 2026-01-01T02:04:00Z
@@ -67,9 +86,9 @@ class SnapshotFolderTest {
           etcd-2026-06-01.db, 2026-06-01T12:00:00Z
           """)
   void theTimeComesFromTheName(String name, Instant time) {
-    ListedFile listed = ListedFile.of(file(name, 1, NOW), name, BERLIN, NOW);
+    ListedFile listed = listed(name);
     assertThat(listed.time()).isEqualTo(time);
-    assertThat(listed.timeSource()).isEqualTo(ListedFile.TimeSource.NAME);
+    assertThat(listed.timing().source()).isEqualTo(ListedFile.TimeSource.NAME);
   }
 
   @ParameterizedTest
@@ -85,9 +104,9 @@ class SnapshotFolderTest {
         "etcd-Thu Jan  1 03:00:00 UTC 2026.db"
       })
   void anAmbiguousOrImpossibleTimeLeavesThatOfTheStore(String name) {
-    ListedFile listed = ListedFile.of(file(name, 1, NOW), name, BERLIN, NOW);
+    ListedFile listed = listed(name);
     assertThat(listed.time()).isEqualTo(NOW);
-    assertThat(listed.timeSource()).isEqualTo(ListedFile.TimeSource.STORE);
+    assertThat(listed.timing().source()).isEqualTo(ListedFile.TimeSource.STORE);
   }
 
   @Test
@@ -106,10 +125,15 @@ class SnapshotFolderTest {
             "backup.log-20260101.gz",
             "report-2026-01-01.pdf",
             "README",
+            "pki-2026-01-01.zip",
+            "token-2026-01-01",
+            "SHA256SUMS-2026-01-01",
+            "kubeadm-config.yaml.bak",
+            "dpkg.status.2.gz",
             "Full-0-9-1767225600.gz/0000000001",
             "m1/member/snap/db");
     assertThat(names(folder.files())).containsExactly("etcd-snapshot-node1.example.com-1767225600");
-    assertThat(folder.ignoredCount()).isEqualTo(13);
+    assertThat(folder.rest().ignoredCount()).isEqualTo(18);
   }
 
   @Test
@@ -128,60 +152,62 @@ class SnapshotFolderTest {
     }
   }
 
-  @Test
-  void seriesSideBySideAreNotGuessed() {
-    for (SnapshotFolder folder :
-        List.of(
-            folder("events/1767225601.db", "main/1767225600.db"),
-            folder("events/1767225601.db", "events/1767225603.db", "main/1767225602.db"),
-            folder("1767225500.db", "events/1767225601.db", "main/1767225600.db"))) {
-      assertThatThrownBy(folder::newest)
-          .isInstanceOf(RefusedException.class)
-          .hasMessageContaining("events, main");
-    }
-    assertThatThrownBy(folder("main-2026-01-01/a.db", "events-2026-01-01/a.db")::newest)
-        .hasMessageContaining("events-*, main-*");
-  }
-
   @ParameterizedTest
   @CsvSource({
     "101, 102",
     "1, 2",
     "10.0.0.1, 10.0.1.1",
     "生产, 测试",
-    "2026-01-01-main, 2026-01-01-events"
+    "2026-01-01-main, 2026-01-01-events",
+    "2026-01-01-k8s1, 2026-01-01-k8s2"
   })
   void foldersThatOnlyLookLikeATimeAreSeveralSeries(String one, String other) {
-    assertThatThrownBy(folder(one + "/1767225600.db", other + "/1767225601.db")::newest)
-        .isInstanceOf(RefusedException.class);
+    assertThat(seriesNames(one + "/1767225600.db", other + "/1767225601.db")).hasSize(2);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      textBlock =
+          """
+          etcd-snapshot-a-1767225600, etcd-snapshot-b-1767225601.zip, etcd-snapshot-*
+          2026/01/01/a.db, Mon/a.db.gz, a.db
+          2026-01/02/03-00/a.db, 2026-04-01_03:00_CEST/a.db, a.db
+          2026-01-01/etcd-0300.db, 2026-01-01/etcd-0400.db, etcd-*.db
+          backup-29453940-2026-01-01/a.db, backup-29455380-2026-01-02/a.db, backup-*/a.db
+          daily.0/a.db, weekly.1/a.db, a.db
+          02-01-2026/a.db, latest/a.db, a.db
+          snapshot-1.db, snapshot-2.db, snapshot-*.db
+          """)
+  void nodesRotationsAndCountersAreOneSeries(String one, String other, String series) {
+    assertThat(seriesNames(one, other)).containsExactly(series);
   }
 
   @Test
-  void nodesDatedFoldersAndAMoveAreOneSeries() {
-    assertThat(folder("s-node1-1767225600", "s-node2-1767225601").series()).hasSize(1);
-    assertThat(folder("2026/01/01/a.db", "2026/01/02/a.db", "Mon/a.db").series()).hasSize(1);
-    assertThat(folder("etcd-2026-01-01_03:00:00/a.db", "etcd-2026-01-02_03:00:00/a.db").series())
-        .hasSize(1);
-    assertThat(
-            folder("2026-01/02/03-00/a.db", "2026-03-01_CET/a.db", "2026-04-01_CEST/a.db").series())
-        .hasSize(1);
-    SnapshotFolder moved =
-        folder("old/1767225600.db", "old/1767225601.db", "new/1767225602.db", "new/1767225603.db");
-    assertThat(names(moved.newest().files()))
-        .containsExactly("new/1767225603.db", "new/1767225602.db");
-    assertThat(moved.newest().notes()).singleElement().asString().endsWith(": old");
-    assertThat(names(moved.newestBy(Instant.ofEpochSecond(1767225600)).files()))
-        .containsExactly("old/1767225600.db");
-    assertThatThrownBy(() -> moved.newestBy(Instant.ofEpochSecond(1767225599)))
-        .isInstanceOf(NotFoundException.class);
+  void aStoppedJobIsOverdueUnlessAnotherHasTakenOverOrItRanByHand() {
+    Function<String, List<String>> current =
+        times ->
+            folder(
+                    Stream.of(times.split(" "))
+                        .map(one -> one.charAt(0) + "-2026-01-0" + one.charAt(1) + "T03:00Z.db")
+                        .toArray(String[]::new))
+                .current(Duration.ofHours(30))
+                .stream()
+                .map(Series::name)
+                .toList();
+    assertThat(current.apply("a1 a2 a3 b2 b3 b4")).containsExactly("a-*.db", "b-*.db");
+    assertThat(current.apply("a1 a2 a3 b4 b5")).containsExactly("b-*.db");
+    assertThat(current.apply("a1 a2 a5 b3 b4 b6")).containsExactly("b-*.db");
   }
 
   @Test
-  void theFilesOfTheLocationItselfComeBeforeASubfolder() {
-    SnapshotFolder.Choice choice =
-        folder("1767225600.db", "1767225601.db", "manual/1767225602.db").newest();
-    assertThat(names(choice.files())).containsExactly("1767225601.db", "1767225600.db");
-    assertThat(choice.notes()).singleElement().asString().endsWith(": manual");
+  void tenThousandFilesOfFiftyClustersAreGrouped() {
+    String[] names =
+        IntStream.range(0, 10_000)
+            .mapToObj(n -> "c" + n % 50 + "/etcd-" + NOW.minusSeconds(3600L * (n / 50)) + ".db")
+            .toArray(String[]::new);
+    SnapshotFolder folder = folder(names);
+    assertThat(folder.current(Duration.ofDays(1))).hasSize(50);
+    assertThat(folder.newest().files()).hasSize(10_000);
   }
 
   @Test
@@ -192,8 +218,7 @@ class SnapshotFolderTest {
                     minutes.stream()
                         .map(at -> (1767225600 + 60 * at) + ".db")
                         .toArray(String[]::new))
-                .newest()
-                .series()
+                .newestSeries()
                 .suggestMaxAge()
                 .map(Duration::toHours);
     assertThat(hours.apply(List.of(0L, 1L, 2L))).isEmpty();
@@ -207,13 +232,10 @@ class SnapshotFolderTest {
   void theZoneOfAWriterMakesNoSnapshotTooOldAndACopyMakesNoneFresh() {
     Duration limit = Duration.ofHours(1);
     Function<String, Optional<Finding>> tooOld =
-        name -> {
-          ListedFile listed = ListedFile.of(file(name, 1, NOW), name, BERLIN, NOW);
-          return new Series("", List.of(listed)).findTooOld(limit, NOW);
-        };
+        name -> series(file(name, 1, NOW)).findTooOld(limit, NOW);
     assertThat(tooOld.apply("db-2026-06-01_04-00")).isEmpty();
     assertThat(tooOld.apply("db-2026-05-01_04-00")).isPresent();
     assertThat(tooOld.apply("db-2026-06-01T11:00:00Z")).isEmpty();
-    assertThat(tooOld.apply("db-2026-06-01T10:59:59Z")).isPresent();
+    assertThat(tooOld.apply("db-2026-06-01T10:50:00Z")).isPresent();
   }
 }

@@ -8,7 +8,9 @@ import io.fireweed.format.fault.Finding;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.restore.folder.FetchedFile;
 import io.fireweed.restore.folder.LocationSearch;
+import io.fireweed.restore.folder.Series;
 import io.fireweed.restore.folder.SnapshotFolder;
+import io.fireweed.restore.folder.TakenFile;
 import io.fireweed.restore.point.PointName;
 import io.fireweed.restore.point.PointOpener;
 import io.fireweed.restore.repository.OpenRepository;
@@ -51,8 +53,10 @@ public final class WatchSetup {
 
   /// What the location holds.
   ///
+  /// @param series the one with the newest snapshot
+  /// @param isSound whether that snapshot is
   /// @param maxAge how old the newest snapshot may become before the agent raises an alarm
-  public record Snapshots(SnapshotFolder folder, SnapshotFolder.Choice newest, Duration maxAge) {}
+  public record Snapshots(SnapshotFolder folder, Series series, boolean isSound, Duration maxAge) {}
 
   /// The state of the newest snapshot. The machine is set up in either case.
   public enum Result {
@@ -86,9 +90,8 @@ public final class WatchSetup {
         settings.isPresent()
             ? Optional.empty()
             : Optional.of(draft(ConfigurationText.forFile(context), snapshots.maxAge()));
-    boolean isSound = isNewestSound(caller.opener(settings), snapshots);
     Optional<Finding> tooOld =
-        snapshots.newest().series().findTooOld(snapshots.maxAge(), context.clock().instant());
+        snapshots.series().findTooOld(snapshots.maxAge(), context.clock().instant());
     tooOld.ifPresent(context::warn);
     if (text.isPresent()) {
       try (AtomicFile configuration = context.configuration().stage(text.get())) {
@@ -102,7 +105,7 @@ public final class WatchSetup {
     if (request.enablesAgent()) {
       context.startAgent();
     }
-    return isSound && tooOld.isEmpty() ? Result.SOUND : Result.DAMAGED_OR_TOO_OLD;
+    return snapshots.isSound() && tooOld.isEmpty() ? Result.SOUND : Result.DAMAGED_OR_TOO_OLD;
   }
 
   private Optional<Settings> findSettings() throws IOException {
@@ -128,29 +131,31 @@ public final class WatchSetup {
     SnapshotFolder folder;
     try (OpenRepository access = caller.open(settings)) {
       ObjectStore store = access.repository().store();
-      folder = LocationSearch.list(store, store.location(), context.clock().instant());
+      folder = LocationSearch.list(store, request.location(), context.clock().instant());
     }
-    SnapshotFolder.Choice newest = folder.newest();
+    Optional<TakenFile> newest = fetchNewest(caller.opener(settings), folder);
+    Series series =
+        newest.map(file -> folder.seriesOf(file.listed())).orElseGet(folder::newestSeries);
     Duration maxAge =
         settings
             .flatMap(all -> all.agent().watch())
             .map(WatchSettings::maxAge)
-            .or(newest.series()::suggestMaxAge)
+            .or(series::suggestMaxAge)
             .orElse(WatchSettings.USUAL.maxAge());
-    return new Snapshots(folder, newest, maxAge);
+    return new Snapshots(folder, series, newest.filter(TakenFile::isComplete).isPresent(), maxAge);
   }
 
-  /// Fetches the newest snapshot, so that a missing permission or key is refused now, and does not
-  /// become the agent's first alarm.
-  private boolean isNewestSound(PointOpener opener, Snapshots snapshots) throws IOException {
+  /// Fetches the newest snapshot, so that a missing permission or key, or a second cluster, is
+  /// refused now, and does not become the agent's first alarm.
+  private Optional<TakenFile> fetchNewest(PointOpener opener, SnapshotFolder folder)
+      throws IOException {
     try (FetchedFile newest =
         opener.fetch(
-            new PointName.InFolder(
-                snapshots.folder(), Optional.of(snapshots.newest()), OptionalLong.empty()))) {
-      return newest.taken().isComplete();
+            new PointName.InFolder(folder, Optional.of(folder.newest()), OptionalLong.empty()))) {
+      return Optional.of(newest.taken());
     } catch (CorruptException damage) {
       context.warn(Code.BACKUP_DAMAGED.tag(FailureText.of(damage)));
-      return false;
+      return Optional.empty();
     }
   }
 

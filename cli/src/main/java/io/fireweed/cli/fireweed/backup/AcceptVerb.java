@@ -60,6 +60,8 @@ public record AcceptVerb(
 
       --undo takes the last acceptance back, with its pins. It needs --confirm too.
 
+      For an agent that watches snapshots, it accepts the cluster as the newest snapshot shows it.
+
       JSON, stable, one line for each repository: repository, cluster_id, history, changed, and
       either revision and given_up, or with --undo time and histories.
 
@@ -91,6 +93,15 @@ public record AcceptVerb(
     if (clusters.size() > 1) {
       throw new CommandFailure(
           ExitCode.USAGE, "the configuration has several clusters\nhint: name one with --cluster");
+    }
+    if (settings.agent().watch().isPresent()) {
+      if (call.isOn(UNDO)) {
+        throw new CommandFailure(
+            ExitCode.USAGE,
+            "--undo requires a repository, but this configuration watches snapshots");
+      }
+      return new WatchAcceptance(call, settings, clusters.getFirst().name(), call.isOn(CONFIRM))
+          .run();
     }
     return new AcceptVerb(call, settings, clusters.getFirst(), printer).inAllRepositories();
   }

@@ -32,6 +32,7 @@ public final class Configuration {
       Set.of(
           "run",
           "status",
+          "accept",
           "points",
           "verify",
           "drill",

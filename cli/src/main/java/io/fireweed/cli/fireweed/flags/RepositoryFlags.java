@@ -157,10 +157,15 @@ public final class RepositoryFlags {
                           place ->
                               Locations.isSame(place, location)
                                   || (settings.agent().watch().isPresent()
-                                      && Locations.isWithin(location, place))));
+                                      && isInWatched(location, place))));
     } catch (IOException | Fault | CommandFailure unusable) {
       return Optional.empty();
     }
+  }
+
+  private static boolean isInWatched(String location, String watched) {
+    String folder = Locations.withoutPattern(watched);
+    return Locations.isSame(location, folder) || Locations.isWithin(location, folder);
   }
 
   /// Tries a store, and warns if it forbids deleting.

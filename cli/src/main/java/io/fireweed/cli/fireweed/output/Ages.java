@@ -1,5 +1,6 @@
 package io.fireweed.cli.fireweed.output;
 
+import io.fireweed.restore.folder.ListedFile;
 import java.time.Duration;
 import java.time.Instant;
 
@@ -15,6 +16,12 @@ public final class Ages {
   /// {@return `45 s old`, or that the time is still to come}
   public static String old(Instant then, Instant now) {
     return told(then, " old", now);
+  }
+
+  /// {@return the same for a snapshot, which may be the copy of an older one}
+  public static String old(ListedFile file, Instant now) {
+    return (file.mayBeOlder() && !file.time().isAfter(now) ? "at least " : "")
+        + old(file.time(), now);
   }
 
   /// {@return `45 s ago`, or that the time is still to come}

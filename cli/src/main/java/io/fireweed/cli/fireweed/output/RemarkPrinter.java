@@ -56,7 +56,7 @@ public final class RemarkPrinter implements PointListener {
           .println(
               "age: the snapshot is %s (%s)"
                   .formatted(
-                      Ages.old(file.listed().time(), terminal.clock().instant()),
+                      Ages.old(file.listed(), terminal.clock().instant()),
                       file.listed().describeTime()));
     }
   }

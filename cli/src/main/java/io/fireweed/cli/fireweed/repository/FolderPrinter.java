@@ -23,23 +23,27 @@ record FolderPrinter(PrintStream out, WriteOut format, Instant now) {
         case JSON -> out.println(json(folder, series));
       }
     }
-    if (format == WriteOut.TABLE && folder.ignoredCount() > 0) {
+    if (format == WriteOut.TABLE) {
+      out.println(
+          "grouped   by names alone; a command that reads a snapshot also compares contents");
+    }
+    if (format == WriteOut.TABLE && folder.rest().ignoredCount() > 0) {
       out.println(
           "ignored   "
-              + Humanize.count(folder.ignoredCount(), "file")
+              + Humanize.count(folder.rest().ignoredCount(), "file")
               + ", unfinished or no snapshot");
     }
   }
 
   private void table(SnapshotFolder folder, Series series) {
     if (folder.series().size() > 1) {
-      out.println("series    " + series.shownFolder());
+      out.println("series    " + series.shownName());
     }
     Table table = Table.ofWords("time", "time from", "size", "file");
     for (ListedFile file : series.files()) {
       table.row(
           TimePrinter.seconds(file.time()),
-          file.timeSource().word(),
+          file.timing().source().word(),
           file.sizeBytes() == 0 ? "empty" : Humanize.bytes(file.sizeBytes()),
           file.shownName());
     }
@@ -48,13 +52,13 @@ record FolderPrinter(PrintStream out, WriteOut format, Instant now) {
         "newest    %s, %s; %s in all"
             .formatted(
                 series.newest().shownName(),
-                Ages.old(series.newest().time(), now),
+                Ages.old(series.newest(), now),
                 Humanize.count(series.files().size(), "snapshot")));
   }
 
   private Json json(SnapshotFolder folder, Series series) {
-    Json json = new Json().beginObject().name("location").value(folder.location());
-    json.name("series").value(series.folder());
+    Json json = new Json().beginObject().name("location").value(folder.selection());
+    json.name("series").value(series.folder()).name("names").value(series.name());
     json.name("age_seconds").value(Ages.seconds(series.newest().time(), now));
     json.name("snapshots").beginArray();
     series.files().forEach(file -> begin(json, file).end());
@@ -64,7 +68,7 @@ record FolderPrinter(PrintStream out, WriteOut format, Instant now) {
   private static Json begin(Json json, ListedFile file) {
     json.beginObject().name("file").value(file.name()).name("size").value(file.sizeBytes());
     json.name("time").value(TimePrinter.seconds(file.time()));
-    return json.name("time_from").value(file.timeSource().word());
+    return json.name("time_from").value(file.timing().source().word());
   }
 
   void print(SnapshotFolder folder, FolderAudit audit) {

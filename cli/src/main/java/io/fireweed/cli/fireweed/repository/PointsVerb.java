@@ -47,8 +47,8 @@ public final class PointsVerb {
       The reach says since when any moment can be restored. It reads only file names and status
       files, so it needs no recovery kit. To check the contents, run: fireweed verify REPO
 
-      REPO may instead be a folder in which another tool keeps snapshots. They are listed by their
-      names and lengths, and none is downloaded.
+      REPO may instead be a folder in which another tool keeps snapshots. They are grouped by their
+      names, and none is downloaded.
 
       The age of the backups counts from the last backup run that left nothing unsaved, so the backups
       of an idle cluster stay fresh.
@@ -197,11 +197,13 @@ public final class PointsVerb {
   private static ExitCode list(Invocation call, SnapshotFolder folder, Optional<Duration> maxAge)
       throws IOException {
     new FolderPrinter(call.terminal().out(), WriteOut.of(call), call.now()).print(folder);
+    folder.rest().notes().forEach(text -> RemarkPrinter.note(call, text));
+    List<Series> current = folder.current(maxAge.orElse(Duration.ofDays(7)));
     List<String> problems = new ArrayList<>();
-    for (String flaw : PointFlags.opener(new LocalDisk(), call).findFlaws(folder)) {
+    for (String flaw : PointFlags.opener(new LocalDisk(), call).findFlaws(folder, current)) {
       problems.add(Code.BACKUP_DAMAGED.tag("the newest snapshot " + flaw));
     }
-    for (Series series : folder.current()) {
+    for (Series series : current) {
       folder.findLaterWrites(series.newest()).ifPresent(text -> RemarkPrinter.note(call, text));
       maxAge
           .flatMap(limit -> series.findTooOld(limit, call.now()))

@@ -25,6 +25,7 @@ import io.fireweed.format.text.Humanize;
 import io.fireweed.format.text.Json;
 import io.fireweed.host.verify.VerifyReport;
 import io.fireweed.restore.folder.FolderAudit;
+import io.fireweed.restore.folder.LocationSearch;
 import io.fireweed.restore.folder.SnapshotFolder;
 import io.fireweed.restore.point.PointVerification;
 import io.fireweed.restore.repository.OpenRepository;
@@ -99,7 +100,7 @@ public final class VerifyVerb implements Action {
         isPlace
             ? RepositoryFlags.locationSearch(call, patience(call)).findObject(word, call.now())
             : Optional.empty();
-    if (!hasMoment && single.isEmpty()) {
+    if (!hasMoment && single.isEmpty() && !LocationSearch.isDataDirectory(word)) {
       Optional<SnapshotFolder> folder = findFolder(call);
       if (isPlace || folder.isPresent()) {
         return verifyAll(call, folder);

@@ -20,6 +20,7 @@ import io.fireweed.restore.repository.OpenRepository;
 import io.fireweed.settings.Settings;
 import io.fireweed.setup.init.RepositoryPlace;
 import io.fireweed.setup.init.WatchSetup;
+import io.fireweed.store.Locations;
 import io.fireweed.store.Persistence;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -81,7 +82,8 @@ record WatchInit(Invocation call, WriteOut format, String location) implements W
 
   @Override
   public OpenRepository open(Optional<Settings> settings) throws IOException {
-    return RepositoryFlags.open(call, Optional.of(location), settings, Persistence.NONE);
+    return RepositoryFlags.open(
+        call, Optional.of(Locations.withoutPattern(location)), settings, Persistence.NONE);
   }
 
   @Override
@@ -109,14 +111,14 @@ record WatchInit(Invocation call, WriteOut format, String location) implements W
               case TABLE ->
                   "watching %s in %s; an alarm follows if a drill fails, or if none comes for %s"
                       .formatted(
-                          Humanize.count(snapshots.newest().files().size(), "snapshot"),
-                          snapshots.folder().location(),
+                          Humanize.count(snapshots.folder().files().size(), "snapshot"),
+                          snapshots.folder().selection(),
                           DurationText.printGo(snapshots.maxAge()));
               case JSON ->
                   new Json()
                       .beginObject()
                       .name("location")
-                      .value(snapshots.folder().location())
+                      .value(snapshots.folder().selection())
                       .name("configuration")
                       .value(InitFlags.file(call).toString())
                       .name("max_age_seconds")

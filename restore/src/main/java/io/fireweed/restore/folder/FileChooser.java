@@ -1,0 +1,328 @@
+package io.fireweed.restore.folder;
+
+import io.fireweed.format.fault.Advice;
+import io.fireweed.format.fault.Code;
+import io.fireweed.format.fault.CorruptException;
+import io.fireweed.format.fault.FailureText;
+import io.fireweed.format.fault.RefusedException;
+import io.fireweed.format.text.ListText;
+import io.fireweed.format.text.ShellWord;
+import io.fireweed.restore.folder.ClusterTraits.Relation;
+import io.fireweed.restore.folder.Doubts.Doubt;
+import java.io.IOException;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/// Decides by their content which of the files of a [SnapshotFolder.Choice] is meant.
+///
+/// It takes the newest sound file that the listing proposes. It then opens up to three more where
+/// the listing leaves [Doubts]. A file of another cluster ends the choice, and one with a higher
+/// revision wins if the times do not show the order. For one choice.
+final class FileChooser {
+  /// Each try may be a download of gigabytes.
+  private static final int TRIES_MAX = 10;
+
+  private static final int COMPARISONS_MAX = 3;
+
+  private final FolderReader reader;
+  private final SnapshotFolder.Choice choice;
+  private final Optional<FollowedCluster> followed;
+  private final FileTrials trials;
+  private final List<ListedFile> compared = new ArrayList<>();
+
+  /// Each of these holds [NameShape#writer]s.
+  private final Set<String> own = new HashSet<>();
+
+  private final Set<String> foreign = new HashSet<>();
+  private final Set<String> unreadable = new HashSet<>();
+
+  /// The file that is chosen so far. It is the only one that stays open.
+  private Optional<OpenedFile> best = Optional.empty();
+
+  private boolean isByRevision;
+
+  /// @param followed the cluster that is meant, so that the files of others are ignored
+  FileChooser(
+      FolderReader reader, SnapshotFolder.Choice choice, Optional<FollowedCluster> followed) {
+    this.reader = reader;
+    this.choice = choice;
+    this.followed = followed;
+    this.trials = new FileTrials(reader);
+  }
+
+  /// @throws CorruptException if all that were tried are damaged
+  /// @throws RefusedException if the files may be of several clusters, or a key or room is lacking
+  FetchedFile choose() throws IOException {
+    choice.notes().forEach(reader.listener()::note);
+    best = Optional.of(openNewest());
+    try {
+      compared.add(chosen());
+      settleDoubts();
+      own.add(chosen().shape().writer());
+      List<String> damage = newerThanChosen(trials.damage());
+      damage.forEach(reader.listener()::damaged);
+      noteWhatIsNewer();
+      return best.orElseThrow().taken(reader, reason(damage), damage);
+    } catch (IOException | RuntimeException failure) {
+      best.orElseThrow().close();
+      throw failure;
+    }
+  }
+
+  /// {@return those of the chosen file, which must still be open}
+  ClusterTraits traits() throws IOException {
+    return best.orElseThrow().traits();
+  }
+
+  /// {@return the writers that have turned out to be of the chosen cluster}
+  Set<String> own() {
+    return Set.copyOf(own);
+  }
+
+  /// {@return the writers of other clusters' snapshots, and of other files}
+  Set<String> foreign() {
+    Set<String> all = new HashSet<>(foreign);
+    choice.folder().files().stream()
+        .filter(trials::isSideFile)
+        .forEach(file -> all.add(file.shape().writer()));
+    return all;
+  }
+
+  private ListedFile chosen() {
+    return best.orElseThrow().listed();
+  }
+
+  private OpenedFile openNewest() throws IOException {
+    for (ListedFile file : choice.files()) {
+      if (trials.damage().size() + trials.sideFiles().size() == TRIES_MAX) {
+        break;
+      }
+      Optional<OpenedFile> opened =
+          isWorthOpening(file) ? open(file, followed.isPresent()) : Optional.empty();
+      if (opened.isPresent() && isIgnored(opened.get())) {
+        opened.get().close();
+      } else if (opened.isPresent()) {
+        return opened.get();
+      }
+    }
+    trials.requireNoKeyLack();
+    List<String> failures =
+        Stream.concat(trials.damage().values().stream(), trials.sideFiles().values().stream())
+            .toList();
+    failures.forEach(reader.listener()::damaged);
+    String location = choice.folder().selection();
+    throw new CorruptException(
+        Code.BACKUP_DAMAGED,
+        "%s: no snapshot can be used among the %d tried".formatted(location, failures.size()),
+        Advice.of("check all snapshots with: ").run("fireweed verify " + ShellWord.of(location)));
+  }
+
+  private boolean isWorthOpening(ListedFile file) {
+    String writer = file.shape().writer();
+    return trials.isUntried(file) && !foreign.contains(writer) && !unreadable.contains(writer);
+  }
+
+  /// @param isCompared whether its traits are needed, so that damage in them counts as well
+  private Optional<OpenedFile> open(ListedFile file, boolean isCompared) throws IOException {
+    return trials.attempt(
+        file,
+        () -> {
+          OpenedFile opened = reader.openSound(file);
+          try {
+            if (isCompared) {
+              ClusterTraits _ = opened.traits();
+            }
+            return opened;
+          } catch (IOException | RuntimeException failure) {
+            opened.close();
+            throw failure;
+          }
+        });
+  }
+
+  /// {@return whether a file is of another cluster than the followed one} Under that cluster's own
+  /// names it is not ignored, because the follower must hear of it.
+  private boolean isIgnored(OpenedFile file) throws IOException {
+    String writer = file.listed().shape().writer();
+    if (followed.isEmpty()
+        || followed.get().own().contains(writer)
+        || followed.get().traits().relationTo(file.traits()) == Relation.SAME) {
+      return false;
+    }
+    foreign.add(writer);
+    reader
+        .listener()
+        .note(ListedFile.shown(writer) + " is ignored, because it is not of the watched cluster");
+    return true;
+  }
+
+  private void settleDoubts() throws IOException {
+    // The names of members can only end doubts, so a folder without any is spared reading them.
+    if (choice.folder().series().size() == 1 && findDoubts(doubts(Set.of())).isEmpty()) {
+      return;
+    }
+    int limit = trials.count() + COMPARISONS_MAX;
+    Doubts doubts = doubts(traits().memberNames());
+    List<Doubt> open = findDoubts(doubts);
+    while (!open.isEmpty() && trials.count() < limit) {
+      compareWith(open.getFirst().file());
+      doubts = doubts(traits().memberNames());
+      open = findDoubts(doubts);
+    }
+    List<Series> jobs =
+        followed.isPresent() ? List.of() : doubts.unexplainedJobs(this::isWorthOpening);
+    if (!jobs.isEmpty()) {
+      throw severalClusters().ofUncompared(chosen(), jobs);
+    }
+    if (chosen().mayBeOlder() && open.stream().anyMatch(one -> one.kind() == Doubts.Kind.ORDER)) {
+      throw unknownOrder();
+    }
+    Set<String> names = doubts.names(open);
+    if (!names.isEmpty()) {
+      reader
+          .listener()
+          .note(
+              "these were not opened, and may be newer or of another cluster: "
+                  + ListText.ofFirst(names));
+    }
+  }
+
+  private Doubts doubts(Set<String> memberNames) {
+    return new Doubts(choice, chosen(), compared, memberNames);
+  }
+
+  private List<Doubt> findDoubts(Doubts doubts) {
+    Set<String> known = followed.map(FollowedCluster::own).orElse(Set.of());
+    return doubts.all(this::isWorthOpening).stream()
+        .filter(
+            doubt ->
+                doubt.kind() == Doubts.Kind.ORDER || !known.contains(doubt.file().shape().writer()))
+        .toList();
+  }
+
+  private void compareWith(ListedFile file) throws IOException {
+    Optional<OpenedFile> spare;
+    try {
+      spare = open(file, /* isCompared= */ true);
+    } catch (RefusedException closed) {
+      unreadable.add(file.shape().writer());
+      reader
+          .listener()
+          .note("cannot compare with " + reader.describe(file, FailureText.of(closed)));
+      return;
+    }
+    try {
+      if (spare.isEmpty() || isIgnored(spare.get())) {
+        return;
+      }
+      OpenedFile other = spare.get();
+      requireOneCluster(other);
+      compared.add(file);
+      if (isNewer(other)) {
+        isByRevision |= other.traits().revision() > traits().revision();
+        spare = best;
+        best = Optional.of(other);
+      } else if (!file.mayBeOlder()) {
+        own.add(file.shape().writer());
+      }
+    } finally {
+      if (spare.isPresent()) {
+        spare.get().close();
+      }
+    }
+  }
+
+  /// Files with the same names count as one cluster's unless their content denies it.
+  private void requireOneCluster(OpenedFile other) throws IOException {
+    Relation relation = traits().relationTo(other.traits());
+    boolean haveOneName = chosen().shape().writer().equals(other.listed().shape().writer());
+    if (followed.isEmpty()
+        && (relation == Relation.DIFFERENT || (relation == Relation.UNKNOWN && !haveOneName))) {
+      throw severalClusters().ofContent(chosen(), other.listed(), relation);
+    }
+  }
+
+  /// Of two files with one revision, the one whose name tells its time says more.
+  private boolean isNewer(OpenedFile other) throws IOException {
+    ListedFile file = other.listed();
+    long ahead = other.traits().revision() - traits().revision();
+    boolean isOrderOpen = chosen().mayBeOlder() || file.mayBeNewerThan(chosen());
+    return choice.allows(file)
+        && isOrderOpen
+        && !hasFallen()
+        && (ahead > 0 || (ahead == 0 && file.timing().isInName() && !chosen().timing().isInName()));
+  }
+
+  /// A follower must hear that its cluster has gone back, so no older file may stand in then.
+  private boolean hasFallen() throws IOException {
+    return followed.isPresent()
+        && followed.get().own().contains(chosen().shape().writer())
+        && chosen().time().isAfter(followed.get().time())
+        && traits().revision() < followed.get().traits().revision();
+  }
+
+  private SeveralClusters severalClusters() {
+    return new SeveralClusters(choice.folder().only(file -> !trials.isSideFile(file)));
+  }
+
+  private RefusedException unknownOrder() {
+    String location = choice.folder().selection();
+    return new RefusedException(
+        Code.POINT_UNAVAILABLE,
+        location
+            + ": cannot tell which snapshot is the newest, because many have no time in their names and were stored together, as by a copy",
+        Advice.of("name the file with the highest revision, which this shows: ")
+            .run("fireweed verify " + ShellWord.of(location)));
+  }
+
+  private List<String> newerThanChosen(Map<ListedFile, String> failures) {
+    return failures.entrySet().stream()
+        .filter(one -> isNewerThanChosen(one.getKey()))
+        .map(Map.Entry::getValue)
+        .toList();
+  }
+
+  private boolean isNewerThanChosen(ListedFile file) {
+    return choice.allows(file)
+        && !foreign.contains(file.shape().writer())
+        && ListedFile.ORDER.compare(file, chosen()) > 0;
+  }
+
+  private void noteWhatIsNewer() {
+    newerThanChosen(trials.sideFiles())
+        .forEach(text -> reader.listener().note("a newer file is ignored: " + text));
+    List<String> unlikely =
+        choice.folder().rest().unlikely().stream()
+            .filter(file -> choice.allows(file) && file.time().isAfter(chosen().time()))
+            .sorted(ListedFile.ORDER.reversed())
+            .map(ListedFile::shownName)
+            .toList();
+    if (!unlikely.isEmpty()) {
+      reader
+          .listener()
+          .note(
+              "newer files are ignored, because their names say that they are unfinished or no snapshots: "
+                  + ListText.ofFirst(unlikely));
+    }
+    choice.folder().findLaterWrites(chosen()).ifPresent(reader.listener()::note);
+  }
+
+  private String reason(List<String> damage) {
+    if (!damage.isEmpty()) {
+      return "the newest before the damage";
+    }
+    long count =
+        choice.files().stream()
+            .filter(file -> !trials.isSideFile(file) && !foreign.contains(file.shape().writer()))
+            .count();
+    return (count == 1 ? "the only snapshot" : "the newest of " + count + " snapshots")
+        + choice.time().map(time -> " by " + time.truncatedTo(ChronoUnit.SECONDS)).orElse("")
+        + (isByRevision ? ", as its revision shows" : "");
+  }
+}
