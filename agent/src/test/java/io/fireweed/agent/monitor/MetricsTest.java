@@ -66,6 +66,7 @@ class MetricsTest {
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),
+        Optional.empty(),
         0,
         0,
         0,

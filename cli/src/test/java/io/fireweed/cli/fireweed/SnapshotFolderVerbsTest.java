@@ -159,6 +159,9 @@ class SnapshotFolderVerbsTest {
   void aPatternChoosesAClusterForEveryCommand() throws IOException {
     put("aaa-default-2026-01-01.db", SNAPSHOT);
     put("bbb-default-2026-01-01.db", OF_ANOTHER_CLUSTER);
+    assertThat(run("points", folder, "-w", "json").requireExit(0).out())
+        .hasLineCount(1)
+        .contains("\"names\":\"aaa-default-*.db\"", "\"names\":\"bbb-default-*.db\"");
     String pattern = folder + "/aaa-*";
     assertThat(run("ls", folder + "@latest").requireExit(4, Code.SEVERAL_SERIES).err())
         .contains("'" + pattern + "'");

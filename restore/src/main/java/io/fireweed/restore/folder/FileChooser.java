@@ -17,18 +17,23 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// Decides by their content which of the files of a [SnapshotFolder.Choice] is meant.
 ///
 /// It takes the newest sound file that the listing proposes. It then opens up to three more where
-/// the listing leaves [Doubts]. A file of another cluster ends the choice, and one with a higher
-/// revision wins if the times do not show the order. For one choice.
+/// the listing leaves [Doubts], and further ones only where it would have to refuse or to guess
+/// the order. A file of another cluster ends the choice, and one with a higher revision wins if the
+/// times do not show the order. For one choice.
 final class FileChooser {
   /// Each try may be a download of gigabytes.
   private static final int TRIES_MAX = 10;
 
-  private static final int COMPARISONS_MAX = 3;
+  private static final int USUAL_COMPARISONS_MAX = 3;
+
+  /// Enough for the copy of a month of daily files.
+  static final int COMPARISONS_MAX = 40;
 
   private final FolderReader reader;
   private final SnapshotFolder.Choice choice;
@@ -167,16 +172,16 @@ final class FileChooser {
     if (choice.folder().series().size() == 1 && findDoubts(doubts(Set.of())).isEmpty()) {
       return;
     }
-    int limit = trials.count() + COMPARISONS_MAX;
+    int start = trials.count();
     Doubts doubts = doubts(traits().memberNames());
-    List<Doubt> open = findDoubts(doubts);
-    while (!open.isEmpty() && trials.count() < limit) {
-      compareWith(open.getFirst().file());
+    Optional<Doubt> next = findNext(doubts, 0);
+    while (next.isPresent()) {
+      compareWith(next.get().file());
       doubts = doubts(traits().memberNames());
-      open = findDoubts(doubts);
+      next = findNext(doubts, trials.count() - start);
     }
-    List<Series> jobs =
-        followed.isPresent() ? List.of() : doubts.unexplainedJobs(this::isWorthOpening);
+    List<Doubt> open = findDoubts(doubts);
+    List<Series> jobs = unexplainedJobs(doubts);
     if (!jobs.isEmpty()) {
       throw severalClusters().ofUncompared(chosen(), jobs);
     }
@@ -191,6 +196,40 @@ final class FileChooser {
               "these were not opened, and may be newer or of another cluster: "
                   + ListText.ofFirst(names));
     }
+  }
+
+  /// Beyond the usual comparisons, nothing is downloaded unless the limit is enough for an answer.
+  private Optional<Doubt> findNext(Doubts doubts, int openedCount) {
+    List<Doubt> open = findDoubts(doubts);
+    if (openedCount < USUAL_COMPARISONS_MAX) {
+      return open.stream().findFirst();
+    }
+    Set<String> jobs =
+        unexplainedJobs(doubts).stream().map(Series::name).collect(Collectors.toSet());
+    List<Doubt> decisive =
+        open.stream()
+            .filter(
+                doubt ->
+                    doubt.kind() == Doubts.Kind.ORDER
+                        ? chosen().mayBeOlder() || doubt.file().mayBeOlder()
+                        : jobs.contains(doubt.series().name()))
+            .toList();
+    // Of files whose names tell their order, one stands for its series.
+    long neededCount =
+        decisive.stream()
+            .map(
+                doubt ->
+                    doubt.kind() == Doubts.Kind.ORDER && doubt.file().mayBeOlder()
+                        ? doubt.file().name()
+                        : doubt.series().name())
+            .distinct()
+            .count();
+    return decisive.stream().findFirst().filter(_ -> openedCount + neededCount <= COMPARISONS_MAX);
+  }
+
+  /// A follower knows which cluster is meant.
+  private List<Series> unexplainedJobs(Doubts doubts) {
+    return followed.isPresent() ? List.of() : doubts.unexplainedJobs(this::isWorthOpening);
   }
 
   private Doubts doubts(Set<String> memberNames) {

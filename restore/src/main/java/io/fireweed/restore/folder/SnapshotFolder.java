@@ -161,6 +161,14 @@ public record SnapshotFolder(
     return series.stream().flatMap(one -> one.files().stream()).sorted(ListedFile.ORDER).toList();
   }
 
+  /// {@return the same for each [Series#folder], in the order of their names}
+  public Map<String, List<ListedFile>> filesBySubfolder() {
+    return files().stream()
+        .collect(
+            Collectors.groupingBy(
+                file -> Series.folderOf(file.shape().series()), TreeMap::new, Collectors.toList()));
+  }
+
   /// {@return the series of one of its files}
   public Series seriesOf(ListedFile file) {
     return series.stream()

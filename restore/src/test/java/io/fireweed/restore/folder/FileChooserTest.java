@@ -209,15 +209,28 @@ class FileChooserTest {
   }
 
   @Test
-  void tooManyCopiesWithoutTimesAreNotGuessed() throws IOException {
-    for (int age = 0; age < 4; age++) {
-      scene.copy("daily." + age + "/snapshot.db", "a-" + (6 - age));
+  void copiesWithoutTimesAreAllComparedUpToALimit() throws IOException {
+    scene.copy("daily.0/snapshot.db", "a-6");
+    for (int age = 1; age <= FileChooser.COMPARISONS_MAX; age++) {
+      scene.copy("daily." + age + "/snapshot.db", "a-" + Math.max(1, 6 - age));
     }
     assertThat(scene.latest().content()).isEqualTo("a-6");
-    scene.copy("daily.4/snapshot.db", "a-2");
+    scene.copy("daily.99/snapshot.db", "a-1");
     assertThatThrownBy(scene::latest)
         .isInstanceOf(RefusedException.class)
         .hasMessageContaining("cannot tell which snapshot is the newest");
+    assertThat(scene.openedCount()).isEqualTo(4);
+  }
+
+  @Test
+  void manyJobsOfOneClusterGiveAnAnswerAndHideNoSecondCluster() throws IOException {
+    for (String host : List.of("ash", "beech", "cedar", "elm", "fir", "oak")) {
+      write(host + "/etcd-2027-01-0#.db", "a", 4, 5);
+    }
+    write("elm/etcd-2027-01-0#.db", "a", 6);
+    assertThat(scene.latest().content()).isEqualTo("a-6");
+    write("yew/etcd-2027-01-0#.db", "b", 1, 2);
+    assertThat(scene.refusedPatterns()).contains("elm", "yew");
   }
 
   @Test

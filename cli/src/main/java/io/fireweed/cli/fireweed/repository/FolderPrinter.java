@@ -12,22 +12,25 @@ import io.fireweed.restore.folder.Series;
 import io.fireweed.restore.folder.SnapshotFolder;
 import java.io.PrintStream;
 import java.time.Instant;
+import java.util.List;
 
 /// Prints what `points` and `verify` find in a folder of another tool's snapshots.
 record FolderPrinter(PrintStream out, WriteOut format, Instant now) {
-  /// Prints a table, or a line of JSON, for each series.
+  /// Prints a table for each series, or a line of JSON for each subfolder.
   void print(SnapshotFolder folder) {
-    for (Series series : folder.series()) {
-      switch (format) {
-        case TABLE -> table(folder, series);
-        case JSON -> out.println(json(folder, series));
-      }
+    switch (format) {
+      case TABLE -> tables(folder);
+      case JSON ->
+          folder
+              .filesBySubfolder()
+              .forEach((subfolder, files) -> out.println(json(folder, subfolder, files)));
     }
-    if (format == WriteOut.TABLE) {
-      out.println(
-          "grouped   by names alone; a command that reads a snapshot also compares contents");
-    }
-    if (format == WriteOut.TABLE && folder.rest().ignoredCount() > 0) {
+  }
+
+  private void tables(SnapshotFolder folder) {
+    folder.series().forEach(series -> table(folder, series));
+    out.println("grouped   by names alone; a command that reads a snapshot also compares contents");
+    if (folder.rest().ignoredCount() > 0) {
       out.println(
           "ignored   "
               + Humanize.count(folder.rest().ignoredCount(), "file")
@@ -56,12 +59,12 @@ record FolderPrinter(PrintStream out, WriteOut format, Instant now) {
                 Humanize.count(series.files().size(), "snapshot")));
   }
 
-  private Json json(SnapshotFolder folder, Series series) {
+  private Json json(SnapshotFolder folder, String subfolder, List<ListedFile> files) {
     Json json = new Json().beginObject().name("location").value(folder.selection());
-    json.name("series").value(series.folder()).name("names").value(series.name());
-    json.name("age_seconds").value(Ages.seconds(series.newest().time(), now));
+    json.name("series").value(subfolder);
+    json.name("age_seconds").value(Ages.seconds(files.getLast().time(), now));
     json.name("snapshots").beginArray();
-    series.files().forEach(file -> begin(json, file).end());
+    files.forEach(file -> begin(json, file).name("names").value(file.shape().series()).end());
     return json.end().end();
   }
 
