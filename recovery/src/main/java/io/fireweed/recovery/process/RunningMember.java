@@ -120,13 +120,19 @@ public record RunningMember(long pid, MemberDir place, Path openDb, boolean isDe
 
   /// Ignores the units of container runtimes, which do not show who started the container.
   public static Optional<String> findUnit(String cgroups) {
-    return UNIT.matcher(cgroups)
-        .results()
-        .map(found -> found.group(1))
-        .findFirst()
+    return findAnyUnit(cgroups)
         .filter(
             unit ->
                 !unit.matches("(docker|containerd|cri-?o|podman|kubelet|snap\\.|k3s|k0s|rke2).*"));
+  }
+
+  /// {@return the unit of its control group, even if that runs much more than etcd}
+  public Optional<String> findAnyUnit() {
+    return findAnyUnit(EtcdFlags.text(file("cgroup")));
+  }
+
+  private static Optional<String> findAnyUnit(String cgroups) {
+    return UNIT.matcher(cgroups).results().map(found -> found.group(1)).findFirst();
   }
 
   public EtcdFlags flags() {

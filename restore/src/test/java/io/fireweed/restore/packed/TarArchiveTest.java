@@ -86,6 +86,19 @@ class TarArchiveTest {
         .hasMessageContaining("the limit of 64 GiB");
   }
 
+  /// The library reads such a chain by recursion.
+  @Test
+  void anEndlessChainOfHeadersIsRefused() {
+    for (byte kind :
+        new byte[] {TarConstants.LF_GNUTYPE_LONGNAME, TarConstants.LF_PAX_EXTENDED_HEADER_LC}) {
+      tar.reset();
+      for (int count = 0; count < 4096; count++) {
+        header(new TarArchiveEntry("next", kind), 0);
+      }
+      assertThatThrownBy(() -> list(ended())).isInstanceOf(UnsupportedException.class);
+    }
+  }
+
   @Test
   void anEndlessNameIsRefused() {
     header(new TarArchiveEntry("long", TarConstants.LF_GNUTYPE_LONGNAME), 1 << 30);

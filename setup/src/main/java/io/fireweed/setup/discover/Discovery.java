@@ -269,7 +269,7 @@ public final class Discovery {
     // The installer of k3s writes its flags and variables only into its unit.
     Optional<String> ofK3s =
         etcd.process()
-            .findUnit()
+            .findAnyUnit()
             .filter(name -> etcd.layout() == Layout.K3S && name.startsWith("k3s"));
     if (ofK3s.isPresent()) {
       named.addAll(new ServiceUnit(ofK3s.get(), environment).files());
