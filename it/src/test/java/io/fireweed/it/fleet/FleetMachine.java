@@ -70,6 +70,7 @@ final class FleetMachine {
     return GUIDE.steps().stream()
         .filter(step -> step.heading().equals(heading))
         .map(step -> step.command().replaceFirst("^fireweed ", ""))
+        .map(command -> command.replace(" -c /etc/fireweed/fireweed.yaml", ""))
         .toList();
   }
 
