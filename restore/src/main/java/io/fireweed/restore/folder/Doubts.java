@@ -132,7 +132,7 @@ final class Doubts {
     }
     boolean isJob =
         !isCompared(series)
-            && (series.isSure() || !own.isSure())
+            && isLikelySnapshot(series)
             && (series.files().size() > 1 || !series.folder().equals(own.folder()));
     return Optional.of(isJob ? Kind.OTHER_JOB : Kind.OTHER_NAME);
   }
@@ -196,12 +196,25 @@ final class Doubts {
     return writer;
   }
 
-  /// {@return the names of what is still in doubt} Writers within a series are left out, because
-  /// there may be one for every file.
+  /// {@return whether a doubt is about names that no comparison has covered} Numbers and rotations
+  /// within a series are left out, because there may be one for every file.
+  boolean isAboutNewName(Doubt doubt) {
+    return switch (doubt.kind()) {
+      case OTHER_JOB, OTHER_NAME -> true;
+      case OTHER_NUMBER -> !isCompared(doubt.series());
+      case ORDER, OTHER_MEMBER, NEIGHBOUR -> false;
+    };
+  }
+
+  /// Beside plain snapshots, archives tend to hold something else, and may be huge.
+  boolean isLikelySnapshot(Series series) {
+    return series.isSure() || !own.isSure();
+  }
+
+  /// {@return the names of what is still in doubt}
   Set<String> names(List<Doubt> doubts) {
     return doubts.stream()
-        .filter(doubt -> doubt.kind().compareTo(Kind.OTHER_NAME) <= 0)
-        .filter(doubt -> doubt.kind() == Kind.ORDER || !isCompared(doubt.series()))
+        .filter(doubt -> doubt.kind() == Kind.ORDER || isAboutNewName(doubt))
         .map(doubt -> doubt.series().shownName())
         .collect(Collectors.toCollection(TreeSet::new));
   }

@@ -23,14 +23,17 @@ import java.util.stream.Stream;
 /// Decides by their content which of the files of a [SnapshotFolder.Choice] is meant.
 ///
 /// It takes the newest sound file that the listing proposes. It then opens up to three more where
-/// the listing leaves [Doubts], and further ones only where it would have to refuse or to guess
-/// the order. A file of another cluster ends the choice, and one with a higher revision wins if the
-/// times do not show the order. For one choice.
+/// the listing leaves [Doubts], and further ones only where it would have to refuse, or to guess
+/// the order or the cluster. A file of another cluster ends the choice, and one with a higher
+/// revision wins if the times do not show the order. For one choice.
 final class FileChooser {
   /// Each try may be a download of gigabytes.
   private static final int TRIES_MAX = 10;
 
   private static final int USUAL_COMPARISONS_MAX = 3;
+
+  /// Enough for the nodes of two clusters. Where names are random, there is one for every file.
+  static final int NAME_COMPARISONS_MAX = 10;
 
   /// Enough for the copy of a month of daily files.
   static final int COMPARISONS_MAX = 40;
@@ -204,6 +207,23 @@ final class FileChooser {
     if (openedCount < USUAL_COMPARISONS_MAX) {
       return open.stream().findFirst();
     }
+    return findDecisive(doubts, open, openedCount).or(() -> findNewName(doubts, open, openedCount));
+  }
+
+  /// The first comparisons may all have met one cluster. A follower knows which one is meant.
+  private Optional<Doubt> findNewName(Doubts doubts, List<Doubt> open, int openedCount) {
+    List<Doubt> left =
+        open.stream()
+            .filter(
+                doubt -> doubts.isAboutNewName(doubt) && doubts.isLikelySnapshot(doubt.series()))
+            .toList();
+    return left.stream()
+        .findFirst()
+        .filter(_ -> followed.isEmpty() && openedCount + left.size() <= NAME_COMPARISONS_MAX);
+  }
+
+  /// {@return a doubt that would end in a refusal, or leave the order to a guess}
+  private Optional<Doubt> findDecisive(Doubts doubts, List<Doubt> open, int openedCount) {
     Set<String> jobs =
         unexplainedJobs(doubts).stream().map(Series::name).collect(Collectors.toSet());
     List<Doubt> decisive =

@@ -15,6 +15,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -147,12 +148,49 @@ class FileChooserTest {
   }
 
   @Test
-  void manyNodesOfOneClusterCostThreeComparisonsAtMost() throws IOException {
+  void manyNodesOfOneClusterCostOneFileEach() throws IOException {
     for (int node = 1; node <= 6; node++) {
-      write("prod-host" + node + "-2027-01-0#_03-0" + node + ".db", "a", 5, 6);
+      write("prod-host" + node + "-2027-01-0#_03-0" + node + ".db", "a", 4, 5, 6);
+    }
+    assertThat(scene.latest().content()).isEqualTo("a-6");
+    assertThat(scene.openedCount()).isEqualTo(6);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      textBlock =
+          """
+          %s.db, ash beech cedar elm fir, prod, 1
+          %s/snapshot.db, ash beech cedar elm fir, prod, 1
+          %s/etcd-2027-01-0#.tar.gz, ash beech cedar elm fir, prod, 2
+          etcd-10.0.0.%s-2027-01-0#.db, 1 2 3 4 5, 6, 2
+          etcd-snapshot-%s-179890000#, ash beech cedar elm fir, prod, 2
+          """)
+  void manyNewerNamesOfOneClusterHideNoOther(String form, String names, String other, int count)
+      throws IOException {
+    int minute = 0;
+    for (String name : names.split(" ")) {
+      minute += 10;
+      for (int day = 6; day > 6 - count; day--) {
+        scene.put(
+            form.formatted(name).replace("#", "" + day),
+            "a-" + day,
+            night(day).plusSeconds(60L * minute));
+      }
+    }
+    assertThat(scene.latest().content()).isEqualTo("a-6");
+    write(form.formatted(other), "b", IntStream.rangeClosed(1, count).toArray());
+    assertThatThrownBy(scene::latest).hasMessageContaining("has snapshots of different clusters");
+  }
+
+  @Test
+  void moreNamesThanCanBeComparedAreNotedAndCostThreeFiles() throws IOException {
+    for (int node = 1; node <= FileChooser.NAME_COMPARISONS_MAX + 2; node++) {
+      write("host" + node + "/etcd-2027-01-0#_03-00.db", "a", 5, 6);
     }
     assertThat(scene.latest().content()).isEqualTo("a-6");
     assertThat(scene.openedCount()).isEqualTo(4);
+    assertThat(scene.notes).singleElement().asString().startsWith("these were not opened");
   }
 
   @ParameterizedTest

@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -107,8 +108,9 @@ class FolderPropertyTest {
     job.write("a", 0, job.first);
     job.addOtherFiles();
     try {
+      int seriesCount = job.scene.read(Optional.empty(), reader -> reader.folder().series().size());
       assertThat(job.scene.latest().content()).isEqualTo("a-" + job.count);
-      assertThat(job.scene.openedCount()).isLessThanOrEqualTo(4);
+      assertThat(job.scene.openedCount()).isLessThanOrEqualTo(3 + seriesCount);
       job.checkTimeAfter(1 + job.random.nextInt(job.count));
     } catch (AssertionError | RuntimeException failure) {
       throw new AssertionError(failure + "\n" + job.scene, failure);
