@@ -26,6 +26,11 @@ public record ShownSettings(String text, Redaction redaction) {
       Pattern.compile(
           "(?!.*file$)(.*(pass|key).*|env|environment|webhook|heartbeat|start|stop|command)");
 
+  /// A location with a login, or with options of rclone. No store accepts it, which may be the very
+  /// reason for the report.
+  private static final Pattern LOCATION_WITH_SECRET =
+      Pattern.compile("(?is)\\w+://[^/]*:.*@.*|rclone::?[^:]*,.*");
+
   /// @throws RefusedException if the file has a mistake, since a secret may then stand anywhere
   public static ShownSettings of(Path file, Map<String, String> environment) throws IOException {
     Section top = SettingsFile.top(file, environment);
@@ -58,19 +63,23 @@ public record ShownSettings(String text, Redaction redaction) {
         String name = setting.at("", pair.getKeyNode()).literal();
         Setting value = setting.at(name, pair.getValueNode());
         if (!value.isAbsent()) {
-          all.put(
-              name,
-              copy(
-                  value, isSecret || SECRET_NAME.matcher(Section.folded(name)).matches(), secrets));
+          all.put(name, copy(value, isSecret || holdsSecret(name, value), secrets));
         }
       }
       return all;
     }
-    if (!isSecret) {
+    if (!isSecret && !LOCATION_WITH_SECRET.matcher(setting.literal()).matches()) {
       return setting.literal();
     }
     secrets.add(setting.literal());
     setting.variables().forEach(name -> secrets.add(setting.environment().getOrDefault(name, "")));
     return Redaction.HIDDEN;
+  }
+
+  /// A user may be given as `name:password`.
+  private static boolean holdsSecret(String name, Setting value) {
+    String folded = Section.folded(name);
+    return SECRET_NAME.matcher(folded).matches()
+        || (folded.equals("user") && value.literal().contains(":"));
   }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fireweed.fixtures.FreePorts;
 import io.fireweed.fixtures.Slow;
 import io.fireweed.restore.repository.KitText;
+import io.fireweed.settings.ShownSettings;
 import io.fireweed.setup.kit.RecoveryKit;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -13,6 +14,8 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class BugReportTest {
   @TempDir Path folder;
@@ -74,6 +77,29 @@ class BugReportTest {
         .doesNotContain("planted", "AGE-SECRET-KEY", "FIREWEED-LINK-KEY");
     assertThat(run.out()).contains("verdict  ");
     FireweedRun.of("doctor", "-c", configuration, "--report", report).requireExit(4);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          repo                                     | root:plant
+          repo                                     | root:plant's #1
+          s3://AKIA:plant/ed@bucket/etcd           | root:x
+          rclone::crypt,password2=planted:etcd     | root:x
+          rclone:box,key_pem=planted:etcd          | root:x
+          """)
+  void aSecretInsideAnotherSettingIsNotShown(String repository, String user) throws IOException {
+    Path configuration =
+        Files.writeString(
+            folder.resolve("fireweed.yaml"),
+            "repository: \"%s\"\ncluster: {name: prod, endpoints: ['127.0.0.1:1'], user: \"%s\"}\n"
+                .formatted(repository, user));
+
+    assertThat(ShownSettings.of(configuration, Map.of()).text())
+        .contains("name: prod")
+        .doesNotContain("plant");
   }
 
   @Test
