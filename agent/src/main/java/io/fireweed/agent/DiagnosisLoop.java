@@ -97,9 +97,15 @@ final class DiagnosisLoop {
 
   private Duration lookWithoutAlarm() throws IOException {
     Optional<EtcdWarning> found = look(false);
-    lasting = lastFound.isPresent() ? found : Optional.empty();
+    lasting = found.filter(one -> hasLasted(one, lastFound, lasting.isPresent()));
     lastFound = found;
     return lasting.isPresent() ? WHILE_WARNING : LONGEST_PAUSE;
+  }
+
+  /// A rolling restart may have one member down at one look, and another at the next. A warning
+  /// that is already given follows the diagnosis without a gap.
+  static boolean hasLasted(EtcdWarning found, Optional<EtcdWarning> before, boolean isWarning) {
+    return isWarning || before.map(EtcdWarning::text).equals(Optional.of(found.text()));
   }
 
   private Optional<EtcdWarning> look(boolean hasAlarm) throws IOException {
