@@ -120,6 +120,19 @@ record Background(
     return alarms.isEmpty() ? Facts.Service.SERVES : Facts.Service.NO_SPACE;
   }
 
+  /// {@return the voters by the newest backup}
+  ///
+  /// @param hasOwnBackups whether the cluster that serves has been backed up beside an earlier one,
+  ///     which is then meant
+  List<String> savedVoters(MemberRound.Answer serving, boolean hasOwnBackups) {
+    return heads().stream()
+        .filter(head -> !hasOwnBackups || head.clusterId() != serving.responder().clusterId())
+        .filter(head -> !head.notes(Head.VOTER).isEmpty())
+        .max(Comparator.comparing(Head::reached))
+        .map(head -> head.notes(Head.VOTER).stream().sorted().toList())
+        .orElse(List.of());
+  }
+
   /// {@return what the backup runs on a voter's machine say of its disk}
   Facts.DiskState notedDisk(Peer voter, Instant now) {
     return heads().stream()

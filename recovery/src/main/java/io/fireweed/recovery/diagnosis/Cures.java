@@ -168,7 +168,7 @@ final class Cures {
     if (machine.isPod()) {
       cautions.add("make sure that no deleted pod still runs on a node that is cut off");
     }
-    recover(machine.isPod() ? recoverInPods() : RECOVER);
+    recover(machine.isPod() ? recoverInPods() : RECOVER, everyVoter());
     return "the quorum is lost for good: " + lostDisks();
   }
 
@@ -252,16 +252,37 @@ final class Cures {
     unknown.add("whether somebody has emptied or restored the cluster on purpose");
     cautions.add(
         "a recovery leaves out what clients have written to this cluster; that stays in the old data directories");
-    steps.next("stop the member", everyVoter(), STOP);
-    recover(
+    steps.next("unless that was intended, stop the member", everyVoter(), STOP);
+    Advice recovery =
         seen.earlierHistory()
             .map(id -> Advice.toRun("fireweed node recover --history " + ShellWord.of(id)))
-            .orElse(RECOVER));
+            .orElse(RECOVER);
+    List<String> all =
+        seen.savedVoters().containsAll(everyVoter()) ? seen.savedVoters() : everyVoter();
+    List<String> absent = all.stream().filter(name -> !everyVoter().contains(name)).toList();
+    if (absent.size() > all.size() / 2) {
+      returnToMajority(absent);
+      steps.otherwise(
+          "if so many starts are refused that no quorum is left, interrupt the others, and recover side by side",
+          machine.isPod() ? here : all,
+          recovery);
+    } else {
+      recover(recovery, all);
+    }
     steps.otherwise(
         "if the running cluster is the right one, see what keeping it gives up",
         here,
         Advice.toRun("fireweed accept"));
     return "the cluster serves, but lacks writes that the backups have, as after a start on empty disks or on old data";
+  }
+
+  /// A few members have founded a cluster of their own, and the real one may well have survived.
+  private void returnToMajority(List<String> absent) {
+    unknown.add(
+        "whether %s, which this cluster does not list, still have the real one"
+            .formatted(ListText.of(absent)));
+    steps.next("unless they run, start the members side by side", absent, START);
+    steps.next("when those serve, replace the member", everyVoter(), JOIN);
   }
 
   private String keysDeleted(Pin before) {
@@ -324,7 +345,7 @@ final class Cures {
   }
 
   /// Under kubeadm and with `clients:`, a recovery stops and starts the clients by itself.
-  private void recover(Advice command) {
+  private void recover(Advice command, List<String> voters) {
     boolean controlsClients =
         machine.findKubeadm().isPresent() || machine.member().clients().isPresent();
     if (!controlsClients) {
@@ -337,8 +358,7 @@ final class Cures {
       steps.next("recover once, and the other pods follow", here, command);
       return;
     }
-    steps.next(
-        facts.voters().size() > 1 ? "recover side by side" : "recover", everyVoter(), command);
+    steps.next(voters.size() > 1 ? "recover side by side" : "recover", voters, command);
     if (!controlsClients) {
       steps.next("wait until clients may come in", here, Advice.toRun("fireweed node wait --all"));
     }

@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
 
 /// Asks members side by side, each on a thread of its own, so that one which hangs delays no other.
 final class MemberRound implements AutoCloseable {
@@ -25,7 +26,7 @@ final class MemberRound implements AutoCloseable {
   private final ClientOptions options;
   private final List<Network.Session> sessions = new CopyOnWriteArrayList<>();
   private final List<Answer> answers = new ArrayList<>();
-  private final List<Finding> refusals = new ArrayList<>();
+  private final List<Refusal> refusals = new ArrayList<>();
 
   sealed interface Reply {}
 
@@ -44,7 +45,7 @@ final class MemberRound implements AutoCloseable {
     }
   }
 
-  private record Refusal(Finding finding) implements Reply {}
+  private record Refusal(Endpoint endpoint, Finding finding) implements Reply {}
 
   private record Silence() implements Reply {}
 
@@ -65,7 +66,7 @@ final class MemberRound implements AutoCloseable {
     for (Errand<Reply> errand : errands) {
       switch (Survey.findResult(errand).orElse(new Silence())) {
         case Answer answer -> answers.add(answer);
-        case Refusal(Finding finding) -> refusals.add(finding);
+        case Refusal refusal -> refusals.add(refusal);
         case Silence _ -> {}
       }
     }
@@ -88,7 +89,16 @@ final class MemberRound implements AutoCloseable {
 
   /// {@return why a member that runs has refused this machine's login or certificate}
   Optional<Finding> findRefusal() {
-    return refusals.stream().findFirst();
+    return refusals.stream().map(Refusal::finding).findFirst();
+  }
+
+  /// {@return where a member has answered, if only with a refusal}
+  List<Address> heard() {
+    return Stream.concat(
+            answers.stream().map(answer -> answer.responder().endpoint()),
+            refusals.stream().map(Refusal::endpoint))
+        .flatMap(endpoint -> Address.find(endpoint).stream())
+        .toList();
   }
 
   private Reply askAt(Endpoint endpoint, Duration limit) throws IOException {
@@ -107,11 +117,11 @@ final class MemberRound implements AutoCloseable {
                   session.tlsFailures().values().stream()
                       .findFirst()
                       .map(text -> new Finding(Code.CERTIFICATE_UNUSABLE, text, "")))
-          .<Reply>map(Refusal::new)
+          .<Reply>map(finding -> new Refusal(endpoint, finding))
           .orElse(new Silence());
     } catch (RefusedException refused) {
       // Only a refused login has a code. The other cause is a TLS file that cannot be used.
-      return new Refusal(Finding.of(refused, Code.CERTIFICATE_UNUSABLE, ""));
+      return new Refusal(endpoint, Finding.of(refused, Code.CERTIFICATE_UNUSABLE, ""));
     }
   }
 

@@ -223,6 +223,7 @@ public final class Survey {
         known.otherPlans().isNewerThan(known.ownPlans()),
         serving.isPresent() ? comparison.flatMap(BackupComparison::cause) : round.findRefusal(),
         earlier.map(ClusterGeneration::id),
+        serving.map(answer -> known.savedVoters(answer, earlier.isPresent())).orElse(List.of()),
         massDeletion,
         known.stored().isPresent()
             && ownDisk.isPresent()
@@ -245,14 +246,12 @@ public final class Survey {
     };
   }
 
-  /// A member does not hang just because a firewall hides its client port, or because it advertises
-  /// an address such as 127.0.0.1, at which this machine's own member answers.
+  /// A member does not hang just because a firewall hides its client port, because its certificate
+  /// does not fit, or because it advertises an address such as 127.0.0.1, at which this machine's
+  /// own member answers.
   private static boolean ignoresClients(
       Peer voter, Map<Address, Network.Port> ports, MemberRound round) {
-    List<Address> answered =
-        round.answers().stream()
-            .flatMap(one -> Address.find(one.responder().endpoint()).stream())
-            .toList();
+    List<Address> answered = round.heard();
     return Address.all(voter.clientUrls()).stream()
         .anyMatch(
             address -> ports.get(address) == Network.Port.OPEN && !answered.contains(address));

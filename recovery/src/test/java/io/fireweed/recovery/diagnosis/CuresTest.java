@@ -47,6 +47,7 @@ class CuresTest {
             false,
             Optional.empty(),
             Optional.empty(),
+            List.of("m1", "m2", "m3"),
             Optional.empty(),
             true);
     return new Cures(machine, seen)
@@ -76,6 +77,20 @@ class CuresTest {
         .containsExactly(
             "next [m1] fireweed doctor",
             "else [m1, m2] fireweed node recover --lost m3 --without m3");
+  }
+
+  @Test
+  void aClusterWithWrongDataDoesNotSayWhoTheMembersAre() {
+    Machine kubeadm = machine(Optional.of(Path.of("kubernetes")), List.of());
+
+    assertThat(commands(kubeadm, Facts.Service.CONTRADICTS_BACKUPS, "A?"))
+        .startsWith(
+            "next [m1] fireweed node stop",
+            "next [m2, m3] fireweed node start",
+            "next [m1] fireweed node join",
+            "else [m1, m2, m3] fireweed node recover");
+    assertThat(commands(kubeadm, Facts.Service.CONTRADICTS_BACKUPS, "A? A?"))
+        .startsWith("next [m1, m2] fireweed node stop", "next [m1, m2, m3] fireweed node recover");
   }
 
   @Test

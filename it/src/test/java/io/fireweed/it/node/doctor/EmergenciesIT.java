@@ -326,6 +326,28 @@ class EmergenciesIT extends Scenarios {
     site.requireOneCluster(site.all());
   }
 
+  /// The first machine of kubeadm does that, because its manifest names no other member.
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aMemberThatHasFoundedItsOwnClusterJoinsTheOthers(boolean doOthersRun) throws IOException {
+    site.clusterSettings = ", learn-members: on";
+    m1.listed = Optional.of(List.of(m1));
+    beginWithBackupsEverywhere();
+    long cluster = m2.header().getClusterId();
+    site.kill(doOthersRun ? List.of(m1) : site.all());
+    m1.wipe();
+    m1.founding = m1.listed;
+    m1.start();
+    m1.header();
+
+    Prescription cure = ask(m1, "wrong-data");
+
+    assertThat(cure.lines("next")).noneMatch(line -> line.command().contains("recover"));
+    cure.follow();
+    assertThat(m1.header().getClusterId()).isEqualTo(cluster);
+    requireHealthy();
+  }
+
   /// A recovery ends with exit code 3 if it leaves out what the wrong cluster has written.
   private void followAlthoughWritesAreLeftOut(Prescription cure) throws IOException {
     for (Prescription.Line line : cure.lines("next")) {

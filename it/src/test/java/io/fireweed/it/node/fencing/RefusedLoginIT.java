@@ -1,5 +1,7 @@
 package io.fireweed.it.node.fencing;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.fireweed.client.MemberMetrics;
 import io.fireweed.fixtures.Authority;
 import io.fireweed.fixtures.Eventually;
@@ -158,6 +160,7 @@ class RefusedLoginIT extends Scenarios {
         Site.PATIENCE, m3::log, () -> m3.log().split("serving client traffic", -1).length > 2);
     m1.noteCommitted();
     m1.fireweed("backup").ends(0, m3.endpoint() + " runs, but cannot be compared");
+    assertThat(m1.fireweed("doctor").says("verdict  ").text()).doesNotContain("member-silent");
 
     List.of(m1, m2).forEach(Box::kill);
     m1.peerListen = Optional.of("http://127.0.0.1:" + FreePorts.one());
