@@ -9,6 +9,7 @@ import io.fireweed.format.fault.Finding;
 import io.fireweed.format.text.ListText;
 import io.fireweed.format.text.ShellWord;
 import io.fireweed.recovery.machine.Machine;
+import io.fireweed.restore.plan.Peer;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
@@ -45,6 +46,7 @@ final class Cures {
         switch (situation) {
           case MEMBER_STOPPED -> memberStopped();
           case MEMBER_SILENT -> memberSilent();
+          case MEMBER_UNSTARTED -> memberUnstarted();
           case DISK_LOST -> diskLost();
           case QUORUM_DOWN -> quorumDown();
           case NO_LEADER -> noLeader();
@@ -105,6 +107,38 @@ final class Cures {
             " does not answer",
             " do not answer")
         + "; the cluster has a quorum, and serves";
+  }
+
+  /// `node start` refuses an empty directory, and `node join` needs a quorum.
+  private String memberUnstarted() {
+    List<String> ids = facts.names(Facts.Voter::isUnstarted);
+    List<String> urls =
+        Peer.peerUrls(seen.voters().stream().filter(one -> ids.contains(one.name())).toList());
+    boolean hasQuorum =
+        facts.service() == Facts.Service.SERVES || facts.service() == Facts.Service.NO_SPACE;
+    steps.next("start etcd with --initial-cluster-state existing", urls, Advice.NONE);
+    steps.next("start the member", facts.names(Facts.Voter::mayStart), START);
+    if (hasQuorum) {
+      for (String id : ids) {
+        steps.otherwise(
+            "if it was added by mistake, remove it",
+            here,
+            Advice.toRun("etcdctl member remove " + id + etcdctlFlags()));
+      }
+    } else {
+      steps.otherwise(
+          "only if it can never start at that address, stop the clients, and then the member",
+          everyVoter(),
+          STOP);
+      steps.otherwise(
+          "if you have stopped the members for that, recover without it"
+              + (machine.isPod() || everyVoter().size() == 1 ? "" : ", side by side"),
+          machine.isPod() ? here : everyVoter(),
+          RECOVER);
+    }
+    return said(ids, " is listed as a member, but has", " are listed as members, but have")
+        + " never started; the cluster has "
+        + (hasQuorum ? "a quorum, and serves" : "no quorum");
   }
 
   private String diskLost() {
@@ -174,7 +208,7 @@ final class Cures {
 
   private String machineSilent() {
     List<String> silent = facts.names(Facts.Voter::isSilent);
-    List<String> answering = facts.names(voter -> !voter.isSilent());
+    List<String> answering = facts.names(voter -> !voter.isSilent() && !voter.isUnstarted());
     unknown.add(
         "whether "
             + said(
@@ -295,7 +329,6 @@ final class Cures {
   }
 
   private String dbFull() {
-    ClientOptions client = machine.cluster().client();
     cautions.add(
         "if the agents defragment, set maintenance: off first. Afterwards, maintenance.compact-after keeps old revisions from filling the db again");
     steps.next(
@@ -303,7 +336,7 @@ final class Cures {
         here,
         Advice.toRun(
             "etcdctl defrag --cluster --compaction --auto-disalarm --command-timeout 10m"
-                + (machine.isPod() ? "" : " " + EtcdctlFlags.of(client, client.endpoints()))));
+                + etcdctlFlags()));
     steps.otherwise(
         "if the alarm stays, raise --quota-backend-bytes, or look for large keys",
         here,
@@ -431,8 +464,14 @@ final class Cures {
         .collect(Collectors.joining(", and "));
   }
 
+  private String etcdctlFlags() {
+    ClientOptions client = machine.cluster().client();
+    return machine.isPod() ? "" : " " + EtcdctlFlags.of(client, client.endpoints());
+  }
+
+  /// A member that has never started has no machine that could run a command.
   private List<String> everyVoter() {
-    return facts.names(_ -> true);
+    return facts.names(voter -> !voter.isUnstarted());
   }
 
   private static String said(List<String> names, String ofOne, String ofSeveral) {

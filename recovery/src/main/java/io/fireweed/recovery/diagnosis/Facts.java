@@ -48,7 +48,9 @@ record Facts(
     EMPTY,
     DAMAGED,
     /// It holds a cluster that a recovery has replaced.
-    OUTDATED
+    OUTDATED,
+    /// The member was added, and has never started.
+    NEW
   }
 
   record Voter(String name, Reach reach, DiskState disk) {
@@ -57,7 +59,11 @@ record Facts(
     }
 
     boolean isSilent() {
-      return reach == Reach.SILENT;
+      return reach == Reach.SILENT && !isUnstarted();
+    }
+
+    boolean isUnstarted() {
+      return disk == DiskState.NEW && !runs();
     }
 
     /// {@return whether it is stopped, and cannot start on what its disk holds}
@@ -68,7 +74,7 @@ record Facts(
 
     /// {@return whether it is stopped, and nothing is known that speaks against starting it}
     boolean mayStart() {
-      return reach == Reach.STOPPED && !hasLostDisk();
+      return reach == Reach.STOPPED && !hasLostDisk() && !isUnstarted();
     }
 
     boolean hasFullDisk() {

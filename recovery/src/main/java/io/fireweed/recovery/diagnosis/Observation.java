@@ -2,6 +2,7 @@ package io.fireweed.recovery.diagnosis;
 
 import io.fireweed.archive.pin.Pin;
 import io.fireweed.format.fault.Finding;
+import io.fireweed.restore.plan.Peer;
 import java.util.List;
 import java.util.Optional;
 
@@ -13,6 +14,7 @@ import java.util.Optional;
 /// @param isComplete whether the repository, the comparison with it and the disk were in time
 record Observation(
     Facts facts,
+    List<Peer> voters,
     Diagnosis.Saved saved,
     boolean isEncrypted,
     Optional<PlanFacts.Open> plan,

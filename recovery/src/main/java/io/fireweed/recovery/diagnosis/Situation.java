@@ -7,6 +7,8 @@ public enum Situation {
   MEMBER_STOPPED,
   /// The cluster has a quorum, and a member hangs or its machine is silent.
   MEMBER_SILENT,
+  /// A voter was added, and has never started. That may have cost the quorum.
+  MEMBER_UNSTARTED,
   DISK_LOST,
   /// Starting members would bring the quorum back, unless disks are lost that nobody has seen.
   QUORUM_DOWN,

@@ -207,13 +207,16 @@ public final class Survey {
                                 : reach(voter, ports, round),
                             voter.name().equals(machine.name())
                                 ? ownDisk.orElse(Facts.DiskState.UNKNOWN)
-                                : known.notedDisk(voter, now)))
+                                : voter.isUnnamed()
+                                    ? Facts.DiskState.NEW
+                                    : known.notedDisk(voter, now)))
                 .toList(),
             plan.map(PlanFacts.Open::awaited).orElse(List.of()),
             serving.map(answer -> known.leftOut(answer, machine)).orElse(List.of()),
             massDeletion.isPresent());
     return new Observation(
         facts,
+        voters,
         earlier
             .<Diagnosis.Saved>map(
                 one -> new Diagnosis.Saved.UpTo(one.lastRevision(), one.reached()))

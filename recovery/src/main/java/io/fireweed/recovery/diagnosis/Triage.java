@@ -32,6 +32,8 @@ final class Triage {
       return Optional.of(Situation.DISK_LOST);
     } else if (facts.any(Facts.Voter::mayStart)) {
       return Optional.of(Situation.MEMBER_STOPPED);
+    } else if (facts.any(Facts.Voter::isUnstarted)) {
+      return Optional.of(Situation.MEMBER_UNSTARTED);
     } else if (facts.any(voter -> voter.reach() != Facts.Reach.ANSWERS)) {
       return Optional.of(Situation.MEMBER_SILENT);
     } else if (facts.service() == Facts.Service.NO_SPACE) {
@@ -52,6 +54,8 @@ final class Triage {
       return Optional.of(Situation.NO_LEADER);
     } else if (facts.most(voter -> voter.runs() || voter.mayStart())) {
       return Optional.of(Situation.QUORUM_DOWN);
+    } else if (facts.most(voter -> voter.runs() || voter.mayStart() || voter.isUnstarted())) {
+      return Optional.of(Situation.MEMBER_UNSTARTED);
     }
     return Optional.of(
         facts.any(Facts.Voter::isSilent) ? Situation.MACHINE_SILENT : Situation.QUORUM_LOST);

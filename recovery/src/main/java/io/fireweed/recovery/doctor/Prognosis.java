@@ -88,7 +88,7 @@ public record Prognosis(Diagnosis diagnosis, List<Readiness.Item> checks) {
     return switch (diagnosis.situation()) {
       case KEYS_DELETED, REINSTALLED -> false;
       case DB_FULL -> code == Code.NOSPACE_ALARM || code == Code.DB_FILLING_UP;
-      case MEMBER_STOPPED, MEMBER_SILENT, NO_LEADER -> isOfOutage;
+      case MEMBER_STOPPED, MEMBER_SILENT, MEMBER_UNSTARTED, NO_LEADER -> isOfOutage;
       case DISK_FULL -> isOfOutage || code == Code.NOT_ENOUGH_SPACE;
       case DISK_LOST, QUORUM_DOWN, QUORUM_LOST, MACHINE_SILENT ->
           isOfOutage || code == Code.DATA_DIR_DAMAGED || code == Code.DATA_DIR_OUTDATED;
@@ -112,6 +112,7 @@ public record Prognosis(Diagnosis diagnosis, List<Readiness.Item> checks) {
           part != Readiness.Part.FILES;
       case MEMBER_STOPPED,
           MEMBER_SILENT,
+          MEMBER_UNSTARTED,
           DISK_LOST,
           QUORUM_DOWN,
           NO_LEADER,

@@ -28,6 +28,9 @@ import java.util.Optional;
 
 /// Compares one machine's settings with the running cluster.
 public final class MemberCheck {
+  private static final Advice CORRECT_NAME =
+      Advice.of(
+          "set member.name as etcd's --name; on a machine without a member, leave member: out");
   private final Machine machine;
   private final Network network;
   private final LeftOutMembers leftOut;
@@ -178,9 +181,7 @@ public final class MemberCheck {
         here.size() == 1
             ? Optional.of(here.getFirst())
             : held.or(() -> named.filter(one -> runsHere || here.contains(one)));
-    // One that was added, and has not started yet, has no name.
-    boolean isUnnamed =
-        own.filter(member -> member.name().equals(Long.toHexString(member.id()))).isPresent();
+    boolean isUnnamed = own.filter(Peer::isUnnamed).isPresent();
     boolean isLeftOut = own.isEmpty() && leftOut.namesByUrl().containsValue(machine.name());
     if (!isUnnamed && !isLeftOut && (own.isEmpty() || !own.equals(named))) {
       flaws.add(
@@ -198,7 +199,11 @@ public final class MemberCheck {
                       .orElse(
                           "this machine has neither the address nor the directory of such a member; the members are "
                               + String.join(", ", Peer.names(members))),
-              "set member.name as etcd's --name; on a machine without a member, leave member: out"));
+              own.isPresent() || named.isPresent()
+                  ? CORRECT_NAME
+                  : CORRECT_NAME
+                      .and("; if it was removed from the cluster, and is to come back: ")
+                      .run("fireweed node join")));
     }
     if (held.isPresent() && !held.equals(own)) {
       flaws.add(

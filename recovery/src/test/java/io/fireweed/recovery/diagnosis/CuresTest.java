@@ -41,6 +41,7 @@ class CuresTest {
     Observation seen =
         new Observation(
             facts,
+            List.of(),
             new Diagnosis.Saved.UpTo(9, Instant.EPOCH),
             true,
             Optional.empty(),

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /// | `A` | answers | `s` | sound |
 /// | `L` | listens | `?` | unknown |
 /// | `X` | is stopped | `e`, `d`, `o` | empty, damaged, outdated |
-/// | `-` | is silent | `f` | full |
+/// | `-` | is silent | `f`, `n` | full, new |
 class TriageTest {
   @ParameterizedTest
   @CsvSource({
@@ -30,6 +30,12 @@ class TriageTest {
     "SERVES, A? A? Xd, , DISK_LOST",
     "SERVES, A? A? Ae, ,",
     "SERVES, A? A? A? Xs Xe, , DISK_LOST",
+    "SERVES, A? A? A? Xn, , MEMBER_UNSTARTED",
+    "SERVES, A? A? A? -n, , MEMBER_UNSTARTED",
+    "SERVES, A? A? A? An, ,",
+    "NO_QUORUM, A? Xn, , MEMBER_UNSTARTED",
+    "NO_QUORUM, A? A? Xs Xn, , QUORUM_DOWN",
+    "NO_QUORUM, A? Xe Xe -n, , QUORUM_LOST",
     "NO_QUORUM, A? Xs Xs, , QUORUM_DOWN",
     "NO_QUORUM, X? X? X?, , QUORUM_DOWN",
     "NO_QUORUM, L? Xe X?, , QUORUM_DOWN",
@@ -83,7 +89,7 @@ class TriageTest {
           new Facts.Voter(
               "m" + (voters.size() + 1),
               List.of(Facts.Reach.values()).get("ALX-".indexOf(letters.charAt(at))),
-              List.of(Facts.DiskState.values()).get("s?fedo".indexOf(letters.charAt(at + 1)))));
+              List.of(Facts.DiskState.values()).get("s?fedon".indexOf(letters.charAt(at + 1)))));
     }
     return voters;
   }

@@ -26,6 +26,11 @@ public record Peer(String name, long id, List<String> peerUrls, List<String> cli
         row.clientUrls());
   }
 
+  /// {@return whether it was added and has never started, so that it goes by its id}
+  public boolean isUnnamed() {
+    return name.equals(Long.toHexString(id));
+  }
+
   /// {@return whether clients or peers reach it there}
   public boolean isAt(Address address) {
     return Address.all(clientUrls).contains(address) || Address.all(peerUrls).contains(address);

@@ -87,6 +87,16 @@ class EmergenciesIT extends Scenarios {
     site.finish(Stream.of(boxes).map(box -> box.fireweed("backup")).toList(), 6);
   }
 
+  private Call etcdctl(Prescription.Line line) {
+    List<String> words = new PrintedHint(line.command()).words();
+    return site.call(
+        "etcdctl",
+        out ->
+            new CommandLine(
+                    EtcdCtl.program(), Dialect.ETCD, new Terminal(out, out, false, Map.of()))
+                .run(words.toArray(String[]::new)));
+  }
+
   private void encrypt() throws IOException {
     Path file = site.folder.resolve("kit");
     m1.fireweed("init --encrypt --output " + file).ends(0);
@@ -134,6 +144,65 @@ class EmergenciesIT extends Scenarios {
 
     ask(m3, "disk-lost").follow();
 
+    requireHealthy();
+  }
+
+  @Test
+  void aMemberThatWasAddedByMistakeIsRemoved() throws IOException {
+    beginWithBackupsEverywhere();
+    String url = site.add("m4").peerUrl;
+    Eventually.within(
+        Site.PATIENCE,
+        site::lastWords,
+        () -> {
+          m1.etcdctl("member add m4 --peer-urls " + url);
+          return m1.ask(EtcdClient::members).size() == 4;
+        });
+    site.all().forEach(Box::header);
+
+    Prescription cure = ask(m1, "member-unstarted");
+
+    assertThat(cure.doctor().text()).contains(url).doesNotContain("node start", "node recover");
+    etcdctl(cure.lines("else").getFirst()).ends(0);
+    requireHealthy();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aSecondMemberThatNeverStartedHasTakenTheQuorum(boolean canStart) throws IOException {
+    site.size = 1;
+    site.begin();
+    m1.etcdctl("member add m2 --peer-urls " + m2.peerUrl).requireSuccess();
+    Eventually.within(
+        Site.PATIENCE,
+        site::lastWords,
+        () -> m1.ask(client -> client.status(m1.endpoint())).getLeader() == 0);
+    site.awaitStaleBackup();
+
+    Prescription cure = ask(m1, "member-unstarted");
+
+    cure.doctor().says("--initial-cluster-state existing").says(m2.peerUrl);
+    if (canStart) {
+      m2.founding = Optional.of(List.of(m1, m2));
+      site.etcdFlags = "--initial-cluster-state existing";
+      m2.start();
+      site.requireOneCluster(List.of(m1, m2));
+    } else {
+      cure.lines("else").forEach(line -> site.finish(cure.begin(line), 0));
+      site.requireRecovered();
+    }
+  }
+
+  @Test
+  void aRemovedMemberIsToldHowToComeBack() {
+    beginWithBackupsEverywhere();
+    m1.removeMember(m3.header().getMemberId());
+    m3.kill();
+    site.write("without");
+
+    Call doctor = m3.fireweed("doctor").ends(3, "if it was removed from the cluster");
+
+    m3.follow(m3.follow(doctor, "join").ends(4), "join --peer-urls").ends(0);
     requireHealthy();
   }
 
@@ -411,14 +480,7 @@ class EmergenciesIT extends Scenarios {
     assertThat(lines)
         .singleElement()
         .satisfies(line -> assertThat(line.command()).containsPattern("^(\\S+/)?etcdctl "));
-    List<String> words = new PrintedHint(lines.getFirst().command()).words();
-    site.call(
-            "etcdctl",
-            out ->
-                new CommandLine(
-                        EtcdCtl.program(), Dialect.ETCD, new Terminal(out, out, false, Map.of()))
-                    .run(words.toArray(String[]::new)))
-        .ends(0);
+    etcdctl(lines.getFirst()).ends(0);
     requireHealthy();
   }
 
