@@ -159,8 +159,8 @@ final class FileChooser {
   private boolean isIgnored(OpenedFile file) throws IOException {
     String writer = file.listed().shape().writer();
     if (followed.isEmpty()
-        || followed.get().own().contains(writer)
-        || followed.get().traits().relationTo(file.traits()) == Relation.SAME) {
+        || followed.get().traits().relationTo(file.traits()) == Relation.SAME
+        || followed.get().hasOwnName(file.listed(), choice.folder())) {
       return false;
     }
     foreign.add(writer);
@@ -287,7 +287,7 @@ final class FileChooser {
         isByRevision |= other.traits().revision() > traits().revision();
         spare = best;
         best = Optional.of(other);
-      } else if (!file.mayBeOlder()) {
+      } else if (!file.mayBeOlder() || isOfChosenJob(other)) {
         own.add(file.shape().writer());
       }
     } finally {
@@ -295,6 +295,11 @@ final class FileChooser {
         spare.get().close();
       }
     }
+  }
+
+  private boolean isOfChosenJob(OpenedFile other) throws IOException {
+    return other.listed().shape().series().equals(chosen().shape().series())
+        && traits().relationTo(other.traits()) == Relation.SAME;
   }
 
   /// Files with the same names count as one cluster's unless their content denies it.
@@ -321,9 +326,9 @@ final class FileChooser {
   /// A follower must hear that its cluster has gone back, so no older file may stand in then.
   private boolean hasFallen() throws IOException {
     return followed.isPresent()
-        && followed.get().own().contains(chosen().shape().writer())
         && chosen().time().isAfter(followed.get().time())
-        && traits().revision() < followed.get().traits().revision();
+        && traits().revision() < followed.get().traits().revision()
+        && followed.get().hasOwnName(chosen(), choice.folder());
   }
 
   private SeveralClusters severalClusters() {

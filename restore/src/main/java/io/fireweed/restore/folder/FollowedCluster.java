@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -107,6 +108,23 @@ public record FollowedCluster(
         : Optional.of(
             file.shownName()
                 + " does not have the keys of the earlier snapshots: the cluster was wiped or replaced");
+  }
+
+  /// {@return whether a file is named as this cluster's are} A job that counts its files uses no
+  /// name twice, so two of this cluster show that the next number is its own as well.
+  boolean hasOwnName(ListedFile file, SnapshotFolder folder) {
+    if (own.contains(file.shape().writer())) {
+      return true;
+    }
+    String family = NameShape.family(file.shape().writer());
+    List<String> writers =
+        folder.seriesOf(file).files().stream()
+            .map(other -> other.shape().writer())
+            .filter(writer -> NameShape.family(writer).equals(family))
+            .toList();
+    return file.time().isAfter(time)
+        && Set.copyOf(writers).size() == writers.size()
+        && writers.stream().filter(own::contains).count() > 1;
   }
 
   /// {@return whether a series has files of this cluster}

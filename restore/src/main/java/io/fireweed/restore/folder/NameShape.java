@@ -45,7 +45,15 @@ public record NameShape(String writer, String glob, String series) {
   private static final Pattern K3S_NODE =
       Pattern.compile("(?<=^|/)(etcd-snapshot|on-demand)-[^/]*-\\*(\\.[a-z]+)*+$");
 
-  private static final Pattern RUN_NUMBER = Pattern.compile("(?i)(?<![a-z\\d])\\d{5,}+(?![a-z])");
+  /// What Kubernetes appends to the name of a job's pod, or of a backup of Rancher.
+  private static final String RANDOM_ENDING = "[bcdfghj-np-tv-xz24-9]{5}(?![a-z\\d])";
+
+  /// A long number, or a random ending after such a number or before the time. After a single
+  /// letter, as in Rancher's `c-dtvlr`, the ending names a cluster.
+  private static final Pattern RUN_NUMBER =
+      Pattern.compile(
+          "(?i)(?<![a-z\\d])\\d{5,}+(?![a-z])(-%1$s)?|(?<=[a-z\\d]{2}-)%1$s(?=[-_.]\\*)"
+              .formatted(RANDOM_ENDING));
 
   /// In the name of a folder, other numbers tend to name clusters.
   private static final Pattern COUNTER =

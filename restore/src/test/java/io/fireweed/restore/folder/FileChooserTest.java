@@ -52,6 +52,8 @@ class FileChooserTest {
           aaa-default-2027-01-0#.db, bbb-default-2027-01-0#.db, aaa-*, bbb-*
           prod-2027-01-0#.db, prod-eu-2027-01-0#.db, prod-[0-9]*.*, prod-eu-*
           etcd-snapshot-node1-179890000#, etcd-snapshot-other1-179890000#, etcd-snapshot-node1-*, etcd-snapshot-other1-*
+          c-dtvlr-2027-01-0#.db, c-fdsgq-2027-01-0#.db, c-dtvlr-*, c-fdsgq-*
+          etcd-dtvlr-2027-01-0#.db, etcd-fdsgq-2027-01-0#.db, etcd-dtvlr-*, etcd-fdsgq-*
           101/2027-01-0#.db, 102/2027-01-0#.db, 101, 102
           daily/prod-2027-01-0#.db, daily/prod-eu-2027-01-0#.db, */prod-[0-9]*.*, */prod-eu-*
           etcd-2027-01-0#.db, manual/etcd-2027-01-0#.db, etcd-*, manual
@@ -71,6 +73,25 @@ class FileChooserTest {
     write("staging/etcd-2027-01-0#.db", "b", 5, 6);
     assertThat(scene.refusedPatterns()).containsExactly("prod", "staging");
     assertThatThrownBy(() -> scene.by(night(3))).hasMessageContaining("different clusters");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"c-%s-rl-%s_2027-01-0#T03:00:00Z.zip", "%s-2945#940-%s.db"})
+  void theRandomEndingOfEachRunHidesNoSecondCluster(String form) throws IOException {
+    List<String> endings = List.of("mx2f6", "gh8rg", "x9wgf", "cwn4m", "d24f5", "2456b");
+    for (int day = 1; day <= 6; day++) {
+      boolean isEarly = day <= 2;
+      write(
+          form.formatted(isEarly ? "dtvlr" : "fdsgq", endings.get(day - 1)),
+          isEarly ? "a" : "b",
+          day);
+    }
+    List<String> patterns = scene.refusedPatterns();
+    assertThat(patterns).hasSize(2);
+    assertThat(scene.latestOf(patterns.getFirst()).content()).isEqualTo("a-2");
+    assertThat(scene.latestOf(patterns.getLast()).content()).isEqualTo("b-6");
+    assertThat(scene.openedCount()).isOne();
+    assertThat(scene.notes).isEmpty();
   }
 
   @Test

@@ -85,6 +85,40 @@ class FollowedClusterTest {
     assertThat(conflict).isPresent();
   }
 
+  @Test
+  void theRandomEndingOfEachRunDoesNotHideThatTheClusterWasWiped() throws IOException {
+    put("c-dtvlr-rl-mx2f6", 3, "a-6");
+    put("c-dtvlr-rl-gh8rg", 4, "a-6");
+    assertThat(look()).isEqualTo("a-6");
+    put("c-dtvlr-rl-x9wgf", 5, "b-1");
+    assertThat(look()).isEqualTo("b-1");
+    assertThat(conflict).isPresent();
+  }
+
+  @Test
+  void aJobThatCountsItsFilesDoesNotHideThatTheClusterWasWiped() throws IOException {
+    scene.put("snap-1.db", "a-6", Instant.parse("2027-01-03T03:00:00Z"));
+    scene.put("snap-2.db", "a-6", Instant.parse("2027-01-04T03:00:00Z"));
+    assertThat(look()).isEqualTo("a-6");
+    scene.put("snap-3.db", "b-1", Instant.parse("2027-01-05T03:00:00Z"));
+    assertThat(look()).isEqualTo("b-1");
+    followed = Optional.of(conflict.orElseThrow().rival());
+    assertThat(look()).isEqualTo("b-1");
+    assertThat(conflict).isEmpty();
+  }
+
+  @Test
+  void aNumberedNodeOfASecondClusterIsIgnored() throws IOException {
+    for (int day = 3; day <= 4; day++) {
+      put("etcd-snapshot-node1", day, "a-6");
+      put("etcd-snapshot-node2", day, "a-6");
+    }
+    assertThat(look()).isEqualTo("a-6");
+    put("etcd-snapshot-node3", 5, "b-1");
+    assertThat(look()).isEqualTo("a-6");
+    assertThat(conflict).isEmpty();
+  }
+
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
