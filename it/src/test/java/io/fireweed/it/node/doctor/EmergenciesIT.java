@@ -452,7 +452,8 @@ class EmergenciesIT extends Scenarios {
               .filter(line -> line.startsWith("fireweed put-back "))
               .findFirst()
               .orElseThrow();
-      m2.type(new PrintedHint(undo), Map.of()).ends(0);
+      m2.type(new PrintedHint(undo + " --undo-file " + site.folder.resolve("undo")), Map.of())
+          .ends(0);
     }
     assertThat(m1.keys()).isEqualTo(before);
   }
