@@ -44,7 +44,7 @@ public record AgentCalls(MachineBackup backup, String location) {
       if (Answers.hasOtherEndpoints(answer.orElseThrow(), job.cluster().client())) {
         requireSameCluster(job);
       }
-      waits.accept("note: the agent of this machine has done it");
+      waits.accept("note: the agent of this machine has made this backup");
       return report.get();
     }
   }

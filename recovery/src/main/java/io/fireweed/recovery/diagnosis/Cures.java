@@ -363,11 +363,11 @@ final class Cures {
             : "whether etcd's own certificates are at fault, and whether it serves its other clients");
     cautions.add("do not recover or restart etcd for this: its data is not affected");
     if (isLogin) {
-      cautions.add("Fireweed's user needs etcd's role root");
+      cautions.add("besides the right password, Fireweed's user needs etcd's role root");
     }
     steps.next(
         isLogin
-            ? "correct cluster.user, or the file that cluster.password-file names, in the configuration"
+            ? "correct the password in the file that cluster.password-file names (a relative path begins at the configuration's folder), or cluster.user"
             : "correct the files that cluster.tls names in the configuration",
         here,
         Advice.NONE);

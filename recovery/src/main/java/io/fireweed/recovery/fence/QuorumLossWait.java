@@ -296,7 +296,7 @@ public final class QuorumLossWait {
         }
         waiter.pause(
             Code.OLD_CLUSTER_MAY_BE_RUNNING,
-            "for the time of one backup, which would show a quorum of those that --lost names");
+            "for the time of one backup, in case the machines that --lost names still serve and back up");
       }
       case OldQuorum.Status.Alive(Finding finding) -> {
         // What answers may be the new cluster, which the others have made meanwhile.

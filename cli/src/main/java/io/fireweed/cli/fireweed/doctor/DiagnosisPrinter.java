@@ -92,7 +92,7 @@ record DiagnosisPrinter(Invocation call, Diagnosis diagnosis) {
     out.println(
         label("cure")
             + switch (prognosis.outlook()) {
-              case WORKS -> "would work, as far as this machine can check";
+              case WORKS -> "the steps at the top would work, as far as this machine can check";
               case UNPROVEN ->
                   "nothing speaks against it, but the backups were not opened"
                       + (lacksKit ? "; to try them first, add --identity" : "");

@@ -91,7 +91,9 @@ final class StartStopVerbs {
             format == WriteOut.JSON
                 ? Advice.of(new Json().beginObject().name("stopped").value(name).end().toString())
                 : Advice.of(
-                        "stopped   " + StoredText.shown(name) + "\nnext      to go on as before: ")
+                        "stopped   "
+                            + StoredText.shown(name)
+                            + "\nnext      go on with your repair. Only to start it as it was: ")
                     .run("fireweed node start"));
     return ExitCode.DONE;
   }

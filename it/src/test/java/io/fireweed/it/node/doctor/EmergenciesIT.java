@@ -514,7 +514,7 @@ class EmergenciesIT extends Scenarios {
     Prescription cure = ask(m1, "access-refused");
 
     assertThat(cure.doctor().text())
-        .contains("correct cluster.user")
+        .contains("correct the password", "cluster.user")
         .doesNotContain("node recover", Site.PASSWORD);
     site.clusterSettings = ", user: root, password: x";
     m1.configure();
