@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// The optional lines of a head about members that changed, which every later release must read.
+/// The optional lines of a head, which every later release must read.
 class HeadNotesGoldenTest {
   private static final Instant REMOVED_AT = Instant.ofEpochSecond(1_800_000_000);
   private static final String REMOVED = "https://10.0.0.3:2379";
@@ -53,6 +53,12 @@ class HeadNotesGoldenTest {
 
     assertThat(head.notes(SavedKeys.NOTE)).containsExactly(SavedKeys.ELSEWHERE);
     assertThat(V2KeysNote.saysPresent(head)).isTrue();
+  }
+
+  @Test
+  void theEndOfTheLastGapIsRead() throws IOException {
+    assertThat(head("/head-with-gap.txt").findIntactSince())
+        .contains(Instant.ofEpochSecond(1_800_000_000));
   }
 
   @Test
