@@ -161,6 +161,12 @@ class RepositoryModelPropertyTest {
 
   @Test
   @Slow
+  void aNamedHistoryWithoutItsRecordTellsOfALaterOne() throws IOException {
+    play(new Random(74057534284172L), folder);
+  }
+
+  @Test
+  @Slow
   void bothListsIgnoreASegmentThatIsDatedBeforeItsBase() throws IOException {
     play(new Random(247597751769647L), folder, Bases.FREQUENT);
   }

@@ -62,7 +62,11 @@ record NewerHistoryCheck(
     List<Folder> all = Stream.concat(generation.folders().stream(), Stream.of(other)).toList();
     ClusterGenerations together =
         new ClusterGenerations(new Catalog(catalog.repository(), all, List.of()));
-    return together.current().size() == 1 && together.replaced().isEmpty();
+    // A replaced folder that has lost all its bases and segments says nothing about the generation.
+    return together.current().size() == 1
+        && together.replaced().stream()
+            .flatMap(old -> old.folders().stream())
+            .allMatch(folder -> folder.findNewest().isEmpty());
   }
 
   /// {@return whether a folder was written to after the generation's last run} A tick comes after
