@@ -13,7 +13,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 
 /// Adds to a [ShortListing] the old chains on which the generations and their newest points depend.
 ///
@@ -67,7 +66,10 @@ final class NeededChains {
                           run.from(), run.last().to(), TickDisputes.commonRevision(run, folder))));
       if (!other.isSameAs(folder)) {
         revisions.addAll(List.of(other.savedRevision(), other.knownRevision()));
-        revisions.addAll(lastSavesBelowEnd(folder, other));
+        revisions.addAll(lastSavesBelow(folder, endsOf(other)));
+        if (folder.lastRevision() < other.lastRevision()) {
+          revisions.addAll(lastSavesBelow(folder, lastSavesBelow(other, endsOf(folder))));
+        }
         CommonRevision commonRevision = CommonRevision.of(catalog, folder, other);
         commonRevision.gaps().forEach(gap -> revisions.add(gap.below()));
         isInDoubt |= Clocks.mayHaveOutrun(folder, other, commonRevision);
@@ -78,17 +80,21 @@ final class NeededChains {
         isInDoubt ? _ -> true : chain -> revisions.stream().anyMatch(chain::touches));
   }
 
-  /// {@return the revisions that a folder saved last before it reached the end of another}
+  /// {@return the revisions that a folder saved last before it reached each of some revisions}
   ///
-  /// [Clocks] compares the two clocks there. If a base has such a revision, the exact time is that
-  /// of the segment which ends the chain before it. An end in an unlisted chain is left to the next
-  /// round.
-  private static List<Long> lastSavesBelowEnd(Folder folder, Folder other) {
+  /// [Clocks] compares two clocks at a folder's end, and at the other's last save before that. If a
+  /// base has such a revision, the exact time is that of the segment which ends the chain before
+  /// it. A revision in an unlisted chain is left to the next round.
+  private static List<Long> lastSavesBelow(Folder folder, List<Long> ends) {
     List<Long> saved = folder.data().stream().map(ObjectName::to).toList();
-    return Stream.of(other.savedRevision(), other.knownRevision(), other.lastRevision())
+    return ends.stream()
         .filter(end -> folder.unlisted().stream().noneMatch(chain -> chain.touches(end)))
         .flatMap(end -> saved.stream().filter(to -> to < end).max(Long::compare).stream())
         .toList();
+  }
+
+  private static List<Long> endsOf(Folder folder) {
+    return List.of(folder.savedRevision(), folder.knownRevision(), folder.lastRevision());
   }
 
   /// {@return whether a folder's head, its furthest chain and a witness that agreed are all in the

@@ -157,6 +157,7 @@ class RepositoryModelPropertyTest {
   @Slow
   void aShortListHasTheSegmentThatShowsHowFarClocksDiffer() throws IOException {
     play(new Random(241368747129846L), folder, Bases.FREQUENT);
+    play(new Random(171890488720275L), folder, Bases.FREQUENT);
   }
 
   @Test
