@@ -15,31 +15,31 @@
     </license>
   </licenses>
   <modules>
-    <module>fixtures</module>
-    <module>format</module>
-    <module>host</module>
-    <module>raft</module>
-    <module>api</module>
-    <module>net</module>
-    <module>storage</module>
-    <module>server</module>
-    <module>client</module>
-    <module>store</module>
-    <module>archive</module>
-    <module>settings</module>
-    <module>backup</module>
-    <module>kubernetes</module>
-    <module>restore</module>
-    <module>undo</module>
-    <module>recovery</module>
-    <module>setup</module>
-    <module>ui</module>
-    <module>agent</module>
+    <module>tests/fixtures</module>
+    <module>foundation/format</module>
+    <module>foundation/host</module>
+    <module>member/raft</module>
+    <module>foundation/api</module>
+    <module>foundation/net</module>
+    <module>member/storage</module>
+    <module>member/server</module>
+    <module>tools/client</module>
+    <module>tools/store</module>
+    <module>tools/archive</module>
+    <module>tools/settings</module>
+    <module>tools/backup</module>
+    <module>tools/kubernetes</module>
+    <module>tools/restore</module>
+    <module>tools/undo</module>
+    <module>tools/recovery</module>
+    <module>tools/setup</module>
+    <module>tools/ui</module>
+    <module>tools/agent</module>
     <module>cli</module>
-    <module>testkit</module>
-    <module>embedded</module>
-    <module>bench</module>
-    <module>it</module>
+    <module>tests/testkit</module>
+    <module>member/embedded</module>
+    <module>tests/bench</module>
+    <module>tests/it</module>
   </modules>
   <properties>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>

@@ -180,15 +180,15 @@ run_side_by_side() {
   state=$(printf '%s\n' "$built_code" "$part" "$@" | cksum)
   unfinished=$unfinished_parts/${state%% *}
   # shellcheck disable=SC2086
-  (cd it && exec "$jdk/bin/java" $shared_jvm -Dslow=true -Dfireweed.root="$root" \
+  (cd tests/it && exec "$jdk/bin/java" $shared_jvm -Dslow=true -Dfireweed.root="$root" \
     -Dfireweed.jar="$class_path" -Dfireweed.archive="$archive" \
     -Dfireweed.flags="$(printf '%s ' $flags)" "$@" \
-    -cp "$root/it/target/test-classes:$root/cli/target/test-classes:$(cat target/class-path)" \
+    -cp "$root/tests/it/target/test-classes:$root/cli/target/test-classes:$(cat target/class-path)" \
     io.fireweed.it.runner.DataPart "$unfinished" $scenarios)
   # A stray System.exit(0) must not pass for the end, so the JVM ends with 80, as that of the gate.
   [ $? -eq 80 ] || : >.fireweed/check.failed
-  mkdir -p it/target/surefire-reports
-  find "$unfinished" -name 'TEST-*.xml' -exec cp -t it/target/surefire-reports {} + ||
+  mkdir -p tests/it/target/surefire-reports
+  find "$unfinished" -name 'TEST-*.xml' -exec cp -t tests/it/target/surefire-reports {} + ||
     : >.fireweed/check.failed
   [ -e .fireweed/check.failed ] || rm -r "$unfinished"
 }

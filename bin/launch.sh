@@ -22,7 +22,10 @@ oldest_jdk=25
 heap=
 # A build is over before the second compiler has earned what it takes.
 maven_tuning='-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=200m -Xms512m'
-built_modules='format host raft api net storage server client store archive settings backup kubernetes restore undo recovery setup agent cli'
+built_modules='foundation/format foundation/host foundation/api foundation/net
+  member/raft member/storage member/server
+  tools/client tools/store tools/archive tools/settings tools/backup tools/kubernetes tools/restore
+  tools/undo tools/recovery tools/setup tools/agent cli'
 
 say() {
   printf '%s: %s\n' "$tool" "$1" >&2
@@ -160,7 +163,8 @@ find_jar() {
 
 is_stale() {
   [ -e "$dist/current" ] || return 0
-  set -- "$root/pom.xml" "$root/.mvn" "$root/ui/pom.xml" "$root/ui/package-lock.json" "$root/ui/src"
+  set -- "$root/pom.xml" "$root/.mvn" "$root/tools/ui/pom.xml" \
+    "$root/tools/ui/package-lock.json" "$root/tools/ui/src"
   for module in $built_modules; do
     set -- "$@" "$root/$module/pom.xml" "$root/$module/src/main"
   done
@@ -244,7 +248,7 @@ publish() {
     cp "$jar" "$stage/lib"
   done
   # What the class-data archive is trained on; see learn_all.
-  cp "$root/fixtures/src/main/resources/vectors/v34-snapshot.db.gz" "$stage/lib/sample.db.gz"
+  cp "$root/tests/fixtures/src/main/resources/vectors/v34-snapshot.db.gz" "$stage/lib/sample.db.gz"
   id=$(cat "$stage/lib"/* | cksum)
   id=${id%% *}-${id##* }
   if [ -d "$dist/$id" ]; then

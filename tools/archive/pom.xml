@@ -5,6 +5,7 @@
     <groupId>io.fireweed</groupId>
     <artifactId>fireweed</artifactId>
     <version>${revision}</version>
+    <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>fireweed-archive</artifactId>
   <packaging>jar</packaging>

@@ -24,8 +24,8 @@ import org.junit.jupiter.api.io.TempDir;
 /// libraries come from Maven Central.
 @Slow
 class OutsideProjectsIT {
-  private static final Path ROOT = Path.of(System.getProperty("fireweed.root", ".."));
-  private static final Path SOURCES = ROOT.resolve("embedded/src/test/resources/outside");
+  private static final Path ROOT = Path.of(System.getProperty("fireweed.root", "../.."));
+  private static final Path SOURCES = ROOT.resolve("member/embedded/src/test/resources/outside");
   private static final String JDK = System.getProperty("java.home");
   private static final String JETCD = "io.etcd:jetcd-core:0.8.6";
   private static final String JUNIT_5 = "org.junit.jupiter:junit-jupiter:5.13.4";
@@ -57,7 +57,8 @@ class OutsideProjectsIT {
   @Test
   void theJarHoldsNothingThatCanClashAndNamesWhatItHolds() throws IOException {
     String credits =
-        Files.readString(ROOT.resolve("embedded/src/main/resources/META-INF/THIRD-PARTY.txt"));
+        Files.readString(
+            ROOT.resolve("member/embedded/src/main/resources/META-INF/THIRD-PARTY.txt"));
     try (ZipFile jar = new ZipFile(jar())) {
       List<String> files =
           jar.stream().filter(entry -> !entry.isDirectory()).map(ZipEntry::getName).toList();

@@ -68,7 +68,7 @@ class ModulesTest {
     String pom = Files.readString(Checkout.root().resolve("pom.xml"));
 
     assertThat(Stream.concat(table().stream().map(Arrows::module), withoutRow))
-        .containsExactlyInAnyOrderElementsOf(found("<module>(.+)</module>", pom));
+        .containsExactlyInAnyOrderElementsOf(found("<module>(?:.+/)?(.+)</module>", pom));
   }
 
   @ParameterizedTest

@@ -24,16 +24,16 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SlowTierIT {
   private static final String CHECKOUT =
       """
-      tests=it/src/test/java/io/fireweed
-      mkdir -p .ci bin docs it/target $tests
+      tests=tests/it/src/test/java/io/fireweed
+      mkdir -p .ci bin docs tests/it/target $tests
       cp "$REAL/dev" "$REAL/.gitignore" .
       cp "$REAL/.ci/slow-tier.sh" .ci
-      cp "$REAL/it/src/test/resources/slow-tier/launch.sh" bin
-      install "$REAL/it/src/test/resources/slow-tier/run-tests" bin/mvn
+      cp "$REAL/tests/it/src/test/resources/slow-tier/launch.sh" bin
+      install "$REAL/tests/it/src/test/resources/slow-tier/run-tests" bin/mvn
       ln bin/mvn bin/java
       printf 'one OneIT\\ndata EarlyIT LateIT\\ntwo TwoIT\\n\\nlate LateIT\\n' >.ci/slow-parts.txt
       for name in One Early Late Two; do : >$tests/${name}IT.java; done
-      touch code README.md docs/ui.png it/target/class-path
+      touch code README.md docs/ui.png tests/it/target/class-path
       git init -q
       commit
       """;

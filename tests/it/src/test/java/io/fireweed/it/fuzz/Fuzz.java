@@ -127,8 +127,13 @@ public final class Fuzz {
   private static SortedMap<String, String> findTargets() throws IOException {
     SortedMap<String, String> targets = new TreeMap<>();
     List<Path> roots;
-    try (Stream<Path> modules = Files.list(Checkout.root())) {
-      roots = modules.map(one -> one.resolve("src/test/java")).filter(Files::isDirectory).toList();
+    try (Stream<Path> modules = Files.walk(Checkout.root(), 2)) {
+      roots =
+          modules
+              .filter(one -> !one.startsWith(Checkout.root().resolve(".fireweed")))
+              .map(one -> one.resolve("src/test/java"))
+              .filter(Files::isDirectory)
+              .toList();
     }
     for (Path root : roots) {
       try (Stream<Path> files = Files.walk(root)) {

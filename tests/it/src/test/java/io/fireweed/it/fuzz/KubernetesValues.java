@@ -27,7 +27,7 @@ abstract class KubernetesValues implements FuzzTarget {
 
   @Override
   public List<byte[]> seeds() throws IOException {
-    return Seeds.ofFiles("fixtures/src/main/resources/kubernetes", files);
+    return Seeds.ofFiles("tests/fixtures/src/main/resources/kubernetes", files);
   }
 
   @Override

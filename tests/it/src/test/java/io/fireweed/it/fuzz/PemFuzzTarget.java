@@ -25,7 +25,8 @@ public final class PemFuzzTarget implements FuzzTarget {
   @Override
   public List<byte[]> seeds() throws IOException {
     List<byte[]> seeds = new ArrayList<>();
-    List<byte[]> files = Seeds.ofFiles("format/src/test/resources/io/fireweed/format/pem", ".*");
+    List<byte[]> files =
+        Seeds.ofFiles("foundation/format/src/test/resources/io/fireweed/format/pem", ".*");
     files.add(revocations());
     for (byte[] file : files) {
       seeds.add(file);

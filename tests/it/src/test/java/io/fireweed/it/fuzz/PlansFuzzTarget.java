@@ -22,11 +22,11 @@ public final class PlansFuzzTarget implements FuzzTarget {
   public PlansFuzzTarget() throws IOException {
     recordings =
         Recordings.of(
-            "it/src/test/resources/plan-1",
-            "it/src/test/resources/plan-1-scope",
-            "it/src/test/resources/plan-2-barrier",
-            "recovery/src/test/resources/plan-1-amended",
-            "restore/src/test/resources/plan-3-locks");
+            "tests/it/src/test/resources/plan-1",
+            "tests/it/src/test/resources/plan-1-scope",
+            "tests/it/src/test/resources/plan-2-barrier",
+            "tools/recovery/src/test/resources/plan-1-amended",
+            "tools/restore/src/test/resources/plan-3-locks");
   }
 
   @Override

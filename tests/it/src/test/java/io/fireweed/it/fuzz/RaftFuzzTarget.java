@@ -19,7 +19,8 @@ public final class RaftFuzzTarget implements FuzzTarget {
 
   @Override
   public List<byte[]> seeds() throws IOException {
-    return Seeds.ofFiles("raft/src/test/resources/io/fireweed/raft/wire", "messages-.*").stream()
+    return Seeds.ofFiles("member/raft/src/test/resources/io/fireweed/raft/wire", "messages-.*")
+        .stream()
         .flatMap(file -> new String(file, StandardCharsets.UTF_8).lines())
         .map(line -> HexFormat.of().parseHex(line.substring(line.lastIndexOf(' ') + 1)))
         .toList();

@@ -40,8 +40,8 @@ public final class RepositoryFuzzTarget implements FuzzTarget {
             Seeds.REPOSITORIES + "repository-1-ticks.zip",
             Seeds.REPOSITORIES + "repository-1-proofs.zip",
             Seeds.REPOSITORIES + "repository-1-import",
-            "archive/src/test/resources/repository-1-flags",
-            "recovery/src/test/resources/plan-1-amended");
+            "tools/archive/src/test/resources/repository-1-flags",
+            "tools/recovery/src/test/resources/plan-1-amended");
   }
 
   @Override

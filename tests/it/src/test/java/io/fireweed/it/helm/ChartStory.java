@@ -80,7 +80,7 @@ abstract class ChartStory {
             List.of(
                 "sh",
                 "-ec",
-                "cd \"$0\"; cp -ru \"$1\" it/src/test/resources/helm \"$3\"; packaging/helm/package \"$2\" \"$3\"",
+                "cd \"$0\"; cp -ru \"$1\" tests/it/src/test/resources/helm \"$3\"; packaging/helm/package \"$2\" \"$3\"",
                 Checkout.root().toString(),
                 MINIO.toString(),
                 version,

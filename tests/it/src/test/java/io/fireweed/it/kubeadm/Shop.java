@@ -32,7 +32,7 @@ record Shop(SystemdMachine node) {
 
   void open() throws IOException {
     Files.copy(
-        Checkout.root().resolve("it/src/test/resources/kubeadm/shop.yaml"),
+        Checkout.root().resolve("tests/it/src/test/resources/kubeadm/shop.yaml"),
         node.room().shared().resolve("shop.yaml"));
     node.run("echo apples >/mnt/volumes/m2-a/list; kubectl create -f /mnt/shop.yaml");
   }

@@ -11,7 +11,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /// No command of a page is without its test.
 class CoverageTest {
-  private static final String TESTS = "it/src/test/java/io/fireweed/it/manual/";
+  private static final String TESTS = "tests/it/src/test/java/io/fireweed/it/manual/";
 
   @ParameterizedTest
   @CsvSource({

@@ -46,7 +46,7 @@ final class BootedDebian implements AutoCloseable {
 
   BootedDebian(Path root, Path packages, Path folder) throws IOException {
     this.folder = folder;
-    Path resources = Checkout.root().resolve("it/src/test/resources/packages");
+    Path resources = Checkout.root().resolve("tests/it/src/test/resources/packages");
     List<String> command = new ArrayList<>(List.of("unshare", "--mount", "--wd=" + folder));
     command.addAll(List.of("sh", "-ec", MAKE_DISK, "disk"));
     Stream.of(root, packages, resources).map(Path::toString).forEach(command::add);

@@ -35,7 +35,7 @@ final class DebianMachine implements AutoCloseable {
   DebianMachine(Path root, Path packages, Path folder) throws IOException {
     ProcessBuilder boot =
         new ProcessBuilder("unshare --mount --net --pid --kill-child sh -ec".split(" ", -1));
-    Path systemctl = Checkout.root().resolve("it/src/test/resources/packages/systemctl");
+    Path systemctl = Checkout.root().resolve("tests/it/src/test/resources/packages/systemctl");
     boot.command()
         .addAll(List.of(BOOT, "boot", root.toString(), packages.toString(), systemctl.toString()));
     holder = boot.directory(folder.toFile()).redirectErrorStream(true).start();

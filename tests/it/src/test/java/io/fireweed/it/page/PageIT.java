@@ -29,7 +29,7 @@ class PageIT {
   /// On a busy machine the demo alone takes minutes to make its history.
   private static final Duration PATIENCE = Duration.ofMinutes(10);
 
-  private static final Path UI = Checkout.root().resolve("ui");
+  private static final Path UI = Checkout.root().resolve("tools/ui");
   private static final Pattern ADDRESS = Pattern.compile("http://\\S+token=\\S+(?=\n)");
   private static final Pattern ENDPOINTS =
       Pattern.compile("(?:http://)?127\\.0\\.0\\.1:\\d+(?:,(?:http://)?127\\.0\\.0\\.1:\\d+)+");
@@ -45,7 +45,7 @@ class PageIT {
         findProgram("node").isPresent()
             && Files.isDirectory(UI.resolve("node_modules/playwright-core"))
             && PageIT.class.getResource("/io/fireweed/ui/app.js") != null,
-        "needs Node and the built page; ui/build says what is missing");
+        "needs Node and the built page; tools/ui/build says what is missing");
 
     Path programs = folderOfPrograms();
     String path = programs + File.pathSeparator + System.getenv("PATH");

@@ -1,4 +1,4 @@
-/// The page of `fireweed ui` in a real browser. The steps of the visit are in `ui/test`.
+/// The page of `fireweed ui` in a real browser. The steps of the visit are in `tools/ui/test`.
 @NullMarked
 package io.fireweed.it.page;
 

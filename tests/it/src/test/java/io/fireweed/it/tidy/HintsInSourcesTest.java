@@ -138,8 +138,7 @@ class HintsInSourcesTest {
 
   private static List<Path> sources() {
     return ProjectFiles.withExtension("java").stream()
-        .filter(
-            file -> ProjectFiles.name(file).matches("(?!(bench|fixtures|testkit)/).*/src/main/.*"))
+        .filter(file -> ProjectFiles.name(file).matches("(?!tests/).*/src/main/.*"))
         .toList();
   }
 

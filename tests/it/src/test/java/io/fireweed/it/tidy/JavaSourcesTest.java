@@ -28,7 +28,7 @@ class JavaSourcesTest {
     for (Path file : sources()) {
       List<String> lines = ProjectFiles.lines(file);
       boolean format =
-          ProjectFiles.name(file).matches("format/.*Format\\.java")
+          ProjectFiles.name(file).matches("foundation/format/.*Format\\.java")
               || lines.stream().anyMatch(line -> LAYOUT_TABLE.matcher(line).matches());
       if (format) {
         formats++;

@@ -76,7 +76,9 @@ class NamesInDocumentsTest {
   void flagsAndMessagesAreThoseOfThePrograms() {
     String code =
         SOURCES.stream()
-            .filter(name -> name.startsWith("cli/src/main") || name.startsWith("server/src/main"))
+            .filter(
+                name ->
+                    name.startsWith("cli/src/main") || name.startsWith("member/server/src/main"))
             .map(NamesInDocumentsTest::text)
             .collect(Collectors.joining());
     for (String page :

@@ -1,5 +1,5 @@
-/// The server of the page that `fireweed ui` shows. It only reads, and `ui/src/api.ts` describes
-/// its answers.
+/// The server of the page that `fireweed ui` shows. It only reads, and `tools/ui/src/api.ts`
+/// describes its answers.
 ///
 /// | class | job |
 /// |---|---|
@@ -16,7 +16,7 @@
 /// ## How a request is answered
 ///
 /// 1. The page in `ui` is Svelte, and knows nothing about backups. It asks `agent.page`, as
-///    `ui/src/api.ts` describes.
+///    `tools/ui/src/api.ts` describes.
 /// 2. `Listings` keeps the last list of each repository. The overview comes from `agent.status`,
 ///    and the timeline from an `archive.timeline.Outline`; neither needs a key.
 /// 3. For a moment, `undo.browse` builds a point as a restore does, up to the end of its chain,
