@@ -21,7 +21,8 @@ class NamesInDocumentsTest {
   private static final String BELOW = "/java/io/fireweed/";
   private static final List<String> SOURCES =
       ProjectFiles.withExtension("java").stream().map(ProjectFiles::name).toList();
-  private static final List<String> MODULES = all("<module>(\\w+)</module>", text("pom.xml"));
+  private static final List<String> MODULES =
+      all("<module>(?:\\w+/)?(\\w+)</module>", text("pom.xml"));
 
   @Test
   void thePictureShowsExactlyTheModulesOfTheBuild() {
@@ -69,7 +70,7 @@ class NamesInDocumentsTest {
         .isSubsetOf(all("(?m)^  ([a-z-]+)\\)", text("dev")));
     assertThat(all("(?:`|dev test )([a-z]+ \\w+(?:Test|IT))\\b", pages))
         .isNotEmpty()
-        .allMatch(test -> has(test.split(" ", 2)[0] + "/", test.split(" ", 2)[1]));
+        .allMatch(test -> has(test.split(" ", 2)[0] + "/src/", test.split(" ", 2)[1]));
   }
 
   @Test
@@ -175,7 +176,8 @@ class NamesInDocumentsTest {
 
   private static boolean has(String folder, String type) {
     return SOURCES.stream()
-        .anyMatch(name -> name.startsWith(folder) && name.endsWith("/" + type + ".java"));
+        .anyMatch(
+            name -> ("/" + name).contains("/" + folder) && name.endsWith("/" + type + ".java"));
   }
 
   private static List<String> all(String regex, String text) {
