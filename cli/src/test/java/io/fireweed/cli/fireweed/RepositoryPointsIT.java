@@ -15,8 +15,8 @@ import io.fireweed.archive.point.PointBuilder;
 import io.fireweed.archive.point.choose.PointRequest;
 import io.fireweed.archive.point.replay.Scratch;
 import io.fireweed.archive.retention.Keep;
+import io.fireweed.archive.rows.ClusterMetadata;
 import io.fireweed.archive.rows.SegmentReader;
-import io.fireweed.archive.rows.Surroundings;
 import io.fireweed.cli.fireweed.BackedUp.Due;
 import io.fireweed.fixtures.ClusterPlan;
 import io.fireweed.fixtures.GateCases;
@@ -259,11 +259,11 @@ class RepositoryPointsIT extends BackupScene {
     try (ObjectStore store = Stores.open(first.getParent().toString(), Map.of())) {
       Repository repository = new Repository(store, Keys.NONE);
       Label label;
-      Surroundings around;
+      ClusterMetadata around;
       try (OpenObject object =
           repository.open("", ObjectName.parse(first.getFileName().toString()).orElseThrow())) {
         label = object.label();
-        around = new SegmentReader(object, Keys.NONE).surroundings();
+        around = new SegmentReader(object, Keys.NONE).metadata();
       }
       for (long at = 3; at <= 10_001; at++) {
         byte[] value =

@@ -312,7 +312,7 @@ class StandbyIT extends TickScene {
                 contents.status().rowCount(),
                 contents.hashKv(),
                 point.revision(),
-                point.surroundings(),
+                point.metadata(),
                 point.version(),
                 point.losses().stream().map(Advice::text).toList(),
                 point.warnings()),

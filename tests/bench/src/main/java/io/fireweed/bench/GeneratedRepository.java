@@ -9,11 +9,11 @@ import io.fireweed.archive.object.Position;
 import io.fireweed.archive.object.Repository;
 import io.fireweed.archive.object.Witness;
 import io.fireweed.archive.rows.Chain;
+import io.fireweed.archive.rows.ClusterMetadata;
 import io.fireweed.archive.rows.DbRows;
 import io.fireweed.archive.rows.Row;
 import io.fireweed.archive.rows.RowLedger;
 import io.fireweed.archive.rows.SegmentReader;
-import io.fireweed.archive.rows.Surroundings;
 import io.fireweed.format.bbolt.ReadTx;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.schema.Revision;
@@ -176,16 +176,16 @@ final class GeneratedRepository {
             ledger.add(row);
           });
     }
-    Surroundings surroundings =
-        new Surroundings(new TreeMap<>(), List.of(), List.of(), new TreeMap<>(), compacted);
+    ClusterMetadata metadata =
+        new ClusterMetadata(new TreeMap<>(), List.of(), List.of(), new TreeMap<>(), compacted);
     Label label =
         Label.of(ObjectKind.SEGMENT, before.revision(), to, head.newest().serial() + 1, now)
             .with("link-before", before.link())
             .with("bytes", rows.size())
-            .with("content", surroundings.digest());
+            .with("content", metadata.digest());
     put(
         chain.position().into(label),
-        SegmentReader.body(surroundings, new ByteArrayInputStream(rows.toByteArray())));
+        SegmentReader.body(metadata, new ByteArrayInputStream(rows.toByteArray())));
   }
 
   private Row nextRow() {

@@ -5,9 +5,9 @@ import io.fireweed.archive.object.Label;
 import io.fireweed.archive.object.ObjectKind;
 import io.fireweed.archive.object.PackedObject;
 import io.fireweed.archive.rows.Chain;
+import io.fireweed.archive.rows.ClusterMetadata;
 import io.fireweed.archive.rows.Row;
 import io.fireweed.archive.rows.SegmentReader;
-import io.fireweed.archive.rows.Surroundings;
 import io.fireweed.format.schema.KeyValue;
 import io.fireweed.format.schema.Revision;
 import io.fireweed.format.schema.RevisionKey;
@@ -25,8 +25,8 @@ import java.util.TreeMap;
 final class GeneratedSegments {
   private static final int REVISIONS_A_DELETION = 1_000;
   private static final Bytes KEY = Bytes.ofUtf8("job");
-  private static final Surroundings NOTHING =
-      new Surroundings(new TreeMap<>(), List.of(), List.of(), new TreeMap<>(), 0);
+  private static final ClusterMetadata NOTHING =
+      new ClusterMetadata(new TreeMap<>(), List.of(), List.of(), new TreeMap<>(), 0);
 
   private GeneratedSegments() {}
 

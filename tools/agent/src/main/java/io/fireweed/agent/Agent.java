@@ -237,7 +237,7 @@ public final class Agent {
         Optional.of(
             new Fleet(
                 setup,
-                new ServedCluster.Surroundings(
+                new ServedCluster.ClusterMetadata(
                     host, destinations, new Semaphore(1), this::overlay, this::announce)));
   }
 

@@ -29,7 +29,7 @@ final class Fleet {
   /// For the last tick and segment. A base that is under way is given up.
   private static final Duration STOP_LIMIT = Duration.ofSeconds(20);
 
-  private final ServedCluster.Surroundings around;
+  private final ServedCluster.ClusterMetadata around;
   private final FolderWatch folderWatch;
   private final Map<String, ServedCluster> served = new ConcurrentSkipListMap<>();
 
@@ -41,7 +41,7 @@ final class Fleet {
   /// Opens the loops of all clusters, without starting them.
   ///
   /// @throws io.fireweed.format.fault.RefusedException if another agent serves one of them
-  Fleet(Setup setup, ServedCluster.Surroundings around) throws IOException {
+  Fleet(Setup setup, ServedCluster.ClusterMetadata around) throws IOException {
     ConfiguredClusters configured = setup.settings().configured();
     this.around = around;
     this.folderWatch = new FolderWatch(configured.files());

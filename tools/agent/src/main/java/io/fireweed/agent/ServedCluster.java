@@ -34,7 +34,7 @@ final class ServedCluster {
   private static final Duration OPENING_PAUSE = Duration.ofSeconds(30);
 
   private final String name;
-  private final Surroundings around;
+  private final ClusterMetadata around;
   private final List<AlarmWatch> alarmWatches;
   private final CertificateWatch certificates;
   private volatile Optional<ClusterSetup> setup = Optional.empty();
@@ -48,7 +48,7 @@ final class ServedCluster {
   /// What all clusters of an agent share.
   ///
   /// @param drillTurn of all drills of this process, of which one runs at a time
-  record Surroundings(
+  record ClusterMetadata(
       Agent.Host host,
       List<Destination> destinations,
       Semaphore drillTurn,
@@ -68,7 +68,7 @@ final class ServedCluster {
     void hear(Event event, Supplier<Coverage> status);
   }
 
-  ServedCluster(String name, Surroundings around) {
+  ServedCluster(String name, ClusterMetadata around) {
     this.name = name;
     this.around = around;
     this.certificates = new CertificateWatch(text -> log(around.destinations().getFirst(), text));

@@ -196,7 +196,7 @@ final class BackupRunner implements SlowStoreWork {
           verifier.verify();
           run.writer().publish("");
         }
-        observed.keepSurroundings();
+        observed.keepMetadata();
         sweep(haste);
         return true;
       } catch (MemberFailure failure) {

@@ -2,9 +2,9 @@ package io.fireweed.backup;
 
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.Label;
-import io.fireweed.archive.tick.Anchor;
 import io.fireweed.archive.tick.OwnTicks;
 import io.fireweed.archive.tick.TickClaim;
+import io.fireweed.archive.tick.TickStart;
 import io.fireweed.archive.tick.TickWriter;
 import io.fireweed.archive.tick.WaitingWrites;
 import io.fireweed.backup.check.continuity.Continuity;
@@ -234,12 +234,12 @@ public final class ContinuousCapture implements AutoCloseable {
   public void copyToSpool() throws IOException {
     // Even after backup runs have switched to the spool, the thread that writes ticks may still
     // hang in an upload to the store. Its revisions need a copy too.
-    Optional<Anchor> anchor =
+    Optional<TickStart> tickStart =
         isTickingIntoStore && isSpooling()
-            ? agentState.findJoined().map(AgentState.Joined::anchor)
+            ? agentState.findJoined().map(AgentState.Joined::tickStart)
             : findUnstored();
-    if (anchor.isPresent() && hasRoomInSpool()) {
-      agentState.spares().write(anchor.get());
+    if (tickStart.isPresent() && hasRoomInSpool()) {
+      agentState.spares().write(tickStart.get());
       spoolBytes = session.spool().sizeBytes();
     }
   }
@@ -252,7 +252,7 @@ public final class ContinuousCapture implements AutoCloseable {
     long stored = standing().revision();
     if (agentState
         .spares()
-        .settle(agentState.findJoined().filter(joined -> isInStore(joined.anchor())), stored)) {
+        .settle(agentState.findJoined().filter(joined -> isInStore(joined.tickStart())), stored)) {
       spoolBytes = session.spool().sizeBytes();
     }
   }
@@ -269,11 +269,13 @@ public final class ContinuousCapture implements AutoCloseable {
 
   /// {@return the watch and its starting point, if the watch has delivered revisions that the store
   /// does not have yet}
-  private Optional<Anchor> findUnstored() {
+  private Optional<TickStart> findUnstored() {
     return agentState
         .findJoined()
-        .map(AgentState.Joined::anchor)
-        .filter(anchor -> isInStore(anchor) && anchor.journal().newest() > standing().revision());
+        .map(AgentState.Joined::tickStart)
+        .filter(
+            tickStart ->
+                isInStore(tickStart) && tickStart.buffer().newest() > standing().revision());
   }
 
   /// {@return the spool's head, or else the last head that went to the store}
@@ -309,45 +311,47 @@ public final class ContinuousCapture implements AutoCloseable {
     if (joined.isEmpty()) {
       return;
     }
-    Anchor anchor = joined.get().anchor();
+    TickStart tickStart = joined.get().tickStart();
     ChangeFeed feed = joined.get().feed();
-    isTickingIntoStore = isInStore(anchor);
+    isTickingIntoStore = isInStore(tickStart);
     if (!isTickingIntoStore) {
-      writer.write(anchor);
+      writer.write(tickStart);
       return;
     }
-    if (!claim.getKey().equals(anchor.head().history())) {
-      claim = newClaim(anchor.head().history());
+    if (!claim.getKey().equals(tickStart.head().history())) {
+      claim = newClaim(tickStart.head().history());
     }
     TickClaim current = claim.getValue();
     TickClaim.Cluster cluster = claimed -> feed.lacks(claimed, job.repository().keys());
-    long clusterId = anchor.head().clusterId();
-    long seen = anchor.journal().newest();
+    long clusterId = tickStart.head().clusterId();
+    long seen = tickStart.buffer().newest();
     // When the process or its watch ends, unstored revisions are written even if another agent is
     // in charge of the ticks. That agent's member may have died first, and a recovery does not wait
     // for this agent to take over.
     boolean isUrgent = isLast || (!feed.isAlive() && seen > current.claimed());
     try {
-      long stored = writer.reached(anchor).revision();
+      long stored = writer.reached(tickStart).revision();
       if (seen > stored && (isUrgent || current.isOurs(clusterId, seen, cluster))) {
-        if (!isUrgent && current.allowsWaiting() && waiting.areAllAfter(stored, anchor.journal())) {
+        if (!isUrgent
+            && current.allowsWaiting()
+            && waiting.areAllAfter(stored, tickStart.buffer())) {
           return;
         }
         job.requireMounted();
-        writer.write(anchor);
+        writer.write(tickStart);
       }
     } finally {
       ticked =
           Optional.of(
               new Ticked(
                   feed,
-                  anchor.head().history(),
-                  Math.max(writer.reached(anchor).revision(), Math.min(seen, current.claimed())),
+                  tickStart.head().history(),
+                  Math.max(writer.reached(tickStart).revision(), Math.min(seen, current.claimed())),
                   current.isHeld()));
     }
-    if (current.isDue(writer.reached(anchor).revision())) {
+    if (current.isDue(writer.reached(tickStart).revision())) {
       job.requireMounted();
-      current.renew(clusterId, writer.reached(anchor), cluster);
+      current.renew(clusterId, writer.reached(tickStart), cluster);
     }
   }
 
@@ -363,18 +367,18 @@ public final class ContinuousCapture implements AutoCloseable {
             System::nanoTime));
   }
 
-  private boolean isInStore(Anchor anchor) {
-    return anchor.ticks().repository().equals(job.repository());
+  private boolean isInStore(TickStart tickStart) {
+    return tickStart.ticks().repository().equals(job.repository());
   }
 
   /// Saves the remaining revisions as a segment before the process ends, if the watch is still
   /// open. The thread that makes the backup runs calls this after its last run.
   public void finish() throws IOException {
-    Optional<Anchor> anchor = agentState.findJoined().map(AgentState.Joined::anchor);
+    Optional<TickStart> tickStart = agentState.findJoined().map(AgentState.Joined::tickStart);
     Optional<Head> last = findLastHead();
-    if (anchor.isPresent() && last.isPresent() && isWatching()) {
+    if (tickStart.isPresent() && last.isPresent() && isWatching()) {
       HistoryWriter.Place place =
-          isInStore(anchor.get()) ? HistoryWriter.Place.STORE : HistoryWriter.Place.SPOOL;
+          isInStore(tickStart.get()) ? HistoryWriter.Place.STORE : HistoryWriter.Place.SPOOL;
       if (place == HistoryWriter.Place.STORE) {
         job.requireMounted();
       }
@@ -392,10 +396,10 @@ public final class ContinuousCapture implements AutoCloseable {
     ticking.lock();
     try {
       tick(true);
-      Optional<Anchor> anchor =
-          agentState.findJoined().map(AgentState.Joined::anchor).filter(this::isInStore);
-      if (anchor.isPresent()) {
-        claim.getValue().resign(anchor.get().head().clusterId());
+      Optional<TickStart> tickStart =
+          agentState.findJoined().map(AgentState.Joined::tickStart).filter(this::isInStore);
+      if (tickStart.isPresent()) {
+        claim.getValue().resign(tickStart.get().head().clusterId());
       }
     } finally {
       ticking.unlock();
@@ -414,10 +418,10 @@ public final class ContinuousCapture implements AutoCloseable {
     Optional<AgentState.Joined> joined = agentState.findJoined();
     Optional<Head> saved =
         joined
-            .map(AgentState.Joined::anchor)
+            .map(AgentState.Joined::tickStart)
             .filter(this::isInStore)
-            .map(Anchor::head)
-            .filter(anchored -> !isCoveredByPublishedHead(anchored))
+            .map(TickStart::head)
+            .filter(withTickStart -> !isCoveredByPublishedHead(withTickStart))
             .or(() -> head);
     Optional<Ticked> ticks =
         ticked.filter(
@@ -429,7 +433,7 @@ public final class ContinuousCapture implements AutoCloseable {
             .filter(
                 one ->
                     saved
-                        .filter(last -> last.history().equals(one.anchor().head().history()))
+                        .filter(last -> last.history().equals(one.tickStart().head().history()))
                         .isPresent())
             .map(AgentState.Joined::feed);
     Optional<Long> until =
@@ -455,10 +459,11 @@ public final class ContinuousCapture implements AutoCloseable {
         agentState.divergedMembers());
   }
 
-  private boolean isCoveredByPublishedHead(Head anchored) {
+  private boolean isCoveredByPublishedHead(Head withTickStart) {
     return head.filter(
             last ->
-                last.history().equals(anchored.history()) && last.revision() >= anchored.revision())
+                last.history().equals(withTickStart.history())
+                    && last.revision() >= withTickStart.revision())
         .isPresent();
   }
 

@@ -347,7 +347,7 @@ public final class NodeVerbs {
       Machine machine, RecoveryOutcome outcome, WriteOut format, PrintStream out) {
     switch (format) {
       case TABLE -> {
-        outcome.verdict().ifPresent(verdict -> PlanPrinter.print(verdict, out));
+        outcome.recoveryPoint().ifPresent(verdict -> PlanPrinter.print(verdict, out));
         outcome.missing().forEach(text -> out.println(Advice.of("missing   ").and(text)));
         outcome.kept().forEach(path -> out.println("kept      " + path));
         out.println(
@@ -376,7 +376,7 @@ public final class NodeVerbs {
                 .value(machine.member().name())
                 .name("plan")
                 .value(outcome.plan().orElse(""));
-        outcome.verdict().ifPresent(verdict -> PlanPrinter.describe(json, verdict));
+        outcome.recoveryPoint().ifPresent(verdict -> PlanPrinter.describe(json, verdict));
         outcome.agreement().ifPresent(agreement -> describe(json, agreement));
         outcome
             .clients()

@@ -9,13 +9,13 @@ import io.fireweed.format.fault.StoredAdvice;
 import io.fireweed.format.text.Humanize;
 import io.fireweed.format.text.Json;
 import io.fireweed.recovery.node.OpenPhase;
-import io.fireweed.restore.plan.Offer;
-import io.fireweed.restore.plan.Opening;
+import io.fireweed.restore.plan.Candidate;
 import io.fireweed.restore.plan.Peer;
 import io.fireweed.restore.plan.Plan;
+import io.fireweed.restore.plan.PlanDefinition;
+import io.fireweed.restore.plan.RecoveryPoint;
 import io.fireweed.restore.plan.Report;
 import io.fireweed.restore.plan.Step;
-import io.fireweed.restore.plan.Verdict;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.time.InstantSource;
@@ -31,7 +31,7 @@ record PlanPrinter(PrintStream out, WriteOut format, InstantSource clock) {
       String name, String state, List<String> peerUrls, String release, String disk) {}
 
   void print(Plan plan) throws IOException {
-    Opening opening = plan.opening();
+    PlanDefinition definition = plan.definition();
     Map<String, Report> reports = plan.reports();
     List<Line> lines = new ArrayList<>();
     for (String name : plan.machines()) {
@@ -40,12 +40,12 @@ record PlanPrinter(PrintStream out, WriteOut format, InstantSource clock) {
           new Line(
               name,
               plan.standing(name),
-              urls(opening, name),
+              urls(definition, name),
               report.map(one -> one.release().label()).orElse(""),
               report.map(Report::disk).orElse("")));
     }
     Plan.State state = plan.state(clock.instant());
-    print(opening, state.word(), lines, plan.findVerdict());
+    print(definition, state.word(), lines, plan.findRecoveryPoint());
     if (format == WriteOut.TABLE && state == Plan.State.OPEN) {
       out.println("file      " + plan.path(plan.has(Step.POINT, "") ? Step.POINT : Step.OPEN, ""));
       out.println(
@@ -55,12 +55,12 @@ record PlanPrinter(PrintStream out, WriteOut format, InstantSource clock) {
   }
 
   void print(OpenPhase.Draft draft) {
-    Opening opening = draft.opening();
+    PlanDefinition definition = draft.definition();
     print(
-        opening,
+        definition,
         "not written",
-        opening.names().stream()
-            .map(name -> new Line(name, "awaited", urls(opening, name), "", ""))
+        definition.names().stream()
+            .map(name -> new Line(name, "awaited", urls(definition, name), "", ""))
             .toList(),
         Optional.empty());
     if (format == WriteOut.TABLE) {
@@ -68,22 +68,29 @@ record PlanPrinter(PrintStream out, WriteOut format, InstantSource clock) {
     }
   }
 
-  private static List<String> urls(Opening opening, String name) {
-    return opening.findMember(name).map(Peer::peerUrls).orElse(List.of());
+  private static List<String> urls(PlanDefinition definition, String name) {
+    return definition.findMember(name).map(Peer::peerUrls).orElse(List.of());
   }
 
-  private void print(Opening opening, String state, List<Line> lines, Optional<Verdict> verdict) {
-    String opened = opening.time().truncatedTo(ChronoUnit.SECONDS).toString();
+  private void print(
+      PlanDefinition definition,
+      String state,
+      List<Line> lines,
+      Optional<RecoveryPoint> recoveryPoint) {
+    String opened = definition.time().truncatedTo(ChronoUnit.SECONDS).toString();
     switch (format) {
       case TABLE -> {
         out.println(
             "plan      "
-                + opening.id()
+                + definition.id()
                 + " of "
                 + opened
                 + ", "
                 + state
-                + opening.founder().map(name -> "; founder " + StoredText.shown(name)).orElse(""));
+                + definition
+                    .founder()
+                    .map(name -> "; founder " + StoredText.shown(name))
+                    .orElse(""));
         Table table = Table.ofWords("machine", "state", "peer urls", "etcd", "disk");
         lines.forEach(
             line ->
@@ -96,17 +103,17 @@ record PlanPrinter(PrintStream out, WriteOut format, InstantSource clock) {
                     line.release(),
                     StoredText.shown(line.disk())));
         table.print(Table.Border.BOX, out);
-        verdict.ifPresentOrElse(
+        recoveryPoint.ifPresentOrElse(
             fixed -> print(fixed, out),
             () ->
                 out.println(
                     "point     "
-                        + opening
+                        + definition
                             .at()
                             .map(revision -> "revision " + revision)
                             .orElse("the newest that the backups or a disk hold")
                         + ", once every machine has reported"));
-        opening
+        definition
             .findDroppedLocks()
             .ifPresent(
                 locks ->
@@ -120,13 +127,13 @@ record PlanPrinter(PrintStream out, WriteOut format, InstantSource clock) {
             new Json()
                 .beginObject()
                 .name("plan")
-                .value(opening.id())
+                .value(definition.id())
                 .name("state")
                 .value(state)
                 .name("opened")
                 .value(opened)
                 .name("founder")
-                .value(opening.founder().orElse(""))
+                .value(definition.founder().orElse(""))
                 .name("machines")
                 .beginArray();
         lines.forEach(
@@ -144,52 +151,52 @@ record PlanPrinter(PrintStream out, WriteOut format, InstantSource clock) {
                     .value(line.disk())
                     .end());
         json.end();
-        opening
+        definition
             .findDroppedLocks()
             .ifPresent(locks -> json.name("dropped_locks").value(locks.count()));
-        verdict.ifPresent(fixed -> describe(json, fixed));
+        recoveryPoint.ifPresent(fixed -> describe(json, fixed));
         out.println(json.end());
       }
     }
   }
 
-  static void print(Verdict verdict, PrintStream out) {
-    Offer offer = verdict.offer();
+  static void print(RecoveryPoint recoveryPoint, PrintStream out) {
+    Candidate candidate = recoveryPoint.candidate();
     out.println(
         "point     revision "
-            + offer.revision()
+            + candidate.revision()
             + ", from the backups"
-            + offer
+            + candidate
                 .tail()
                 .map(
                     _ ->
                         " up to "
-                            + offer.last().to()
-                            + (offer.end().index() == 0
+                            + candidate.last().to()
+                            + (candidate.end().index() == 0
                                 ? " and what the agents stored after that"
-                                : " and the disk of " + StoredText.shown(verdict.source())))
+                                : " and the disk of " + StoredText.shown(recoveryPoint.source())))
                 .orElse("")
             + "; moved up to "
-            + verdict.startRevision());
-    if (offer.revision() > verdict.committedRevision()) {
+            + recoveryPoint.startRevision());
+    if (candidate.revision() > recoveryPoint.committedRevision()) {
       out.println(
           Advice.of(
                   "in doubt  revisions "
-                      + new Span(verdict.committedRevision() + 1, offer.revision())
+                      + new Span(recoveryPoint.committedRevision() + 1, candidate.revision())
                       + " are kept, and may or may not have been acknowledged: ")
               .run(
                   "fireweed diff REPO@rev:"
-                      + verdict.committedRevision()
+                      + recoveryPoint.committedRevision()
                       + " REPO@rev:"
-                      + offer.revision()));
+                      + candidate.revision()));
     }
-    if (verdict.droppedRevision() > offer.revision()) {
+    if (recoveryPoint.droppedRevision() > candidate.revision()) {
       out.println(
           "dropped   revisions "
-              + new Span(offer.revision() + 1, verdict.droppedRevision())
+              + new Span(candidate.revision() + 1, recoveryPoint.droppedRevision())
               + ", as asked; they may have been acknowledged");
     }
-    offer
+    candidate
         .losses()
         .forEach(
             text ->
@@ -198,19 +205,19 @@ record PlanPrinter(PrintStream out, WriteOut format, InstantSource clock) {
   }
 
   /// Adds the member `point`.
-  static void describe(Json json, Verdict verdict) {
+  static void describe(Json json, RecoveryPoint recoveryPoint) {
     json.name("point")
         .beginObject()
         .name("revision")
-        .value(verdict.offer().revision())
+        .value(recoveryPoint.candidate().revision())
         .name("committed_revision")
-        .value(verdict.committedRevision())
+        .value(recoveryPoint.committedRevision())
         .name("start_revision")
-        .value(verdict.startRevision());
+        .value(recoveryPoint.startRevision());
     json.name("release")
-        .value(verdict.release().label())
+        .value(recoveryPoint.release().label())
         .name("missing")
-        .values(verdict.offer().losses())
+        .values(recoveryPoint.candidate().losses())
         .end();
   }
 }

@@ -185,7 +185,7 @@ public final class RecoverVerb {
     }
     return id.isEmpty()
         ? plans.all().stream()
-            .filter(plan -> plan.opening().number() == plans.nextNumber() - 1)
+            .filter(plan -> plan.definition().number() == plans.nextNumber() - 1)
             .toList()
         : List.of(plans.require(id));
   }
@@ -253,12 +253,12 @@ public final class RecoverVerb {
       } else {
         command.requireNoneOpen(call.now());
         OpenPhase.Draft draft = draft(call, catalog, plans);
-        decisions.requireFit(draft.opening(), List.of());
+        decisions.requireFit(draft.definition(), List.of());
         if (DryRunFlag.isOn(call)) {
           printer.print(draft);
           return ExitCode.DONE;
         }
-        plan = command.write(draft.opening(), call.now());
+        plan = command.write(draft.definition(), call.now());
       }
       decisions.record(plan);
       decisions
@@ -330,7 +330,7 @@ public final class RecoverVerb {
                           Advice.of("warning: ")
                               .and(Code.WRITES_MISSING.tag(StoredText.shown(text)))));
       draft
-          .opening()
+          .definition()
           .findUnguarded()
           .ifPresent(
               text ->
@@ -371,7 +371,7 @@ public final class RecoverVerb {
                                 .and("\nhint: on that machine: ")
                                 .runAnywhere("fireweed doctor")));
       }
-      if (backups.undoesChangeOfUsers(draft.opening())) {
+      if (backups.undoesChangeOfUsers(draft.definition())) {
         RemarkPrinter.note(
             call,
             "users, roles or passwords have changed since this point, and go back too; clients and cluster.user will need their passwords of that time");
@@ -384,7 +384,7 @@ public final class RecoverVerb {
   private static OpenPhase.Draft checkLocks(Invocation call, Backups backups, OpenPhase.Draft draft)
       throws IOException {
     LockPolicy policy = LocksFlag.policy(call);
-    StaleLocks stale = backups.staleLocks(draft.opening(), policy);
+    StaleLocks stale = backups.staleLocks(draft.definition(), policy);
     if (policy == LockPolicy.DROP) {
       DroppedLocks dropped = DroppedLocks.of(stale);
       RemarkPrinter.note(call, stale.toldAsDropped());

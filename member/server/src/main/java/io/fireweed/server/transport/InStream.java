@@ -52,7 +52,7 @@ final class InStream {
   private final StreamKind kind;
   private final MemberId member;
   private final UrlPicker urls;
-  private final Surroundings here;
+  private final TransportContext here;
   private final PeerStatus status;
   private final Listener listener;
   private final Counter receivedBytes;
@@ -68,7 +68,7 @@ final class InStream {
       StreamKind kind,
       MemberId member,
       UrlPicker urls,
-      Surroundings here,
+      TransportContext here,
       PeerStatus status,
       Listener listener) {
     this.kind = kind;

@@ -46,7 +46,7 @@ final class OutStream {
   private final StreamKind kind;
   private final MemberId member;
   private final Connection connection;
-  private final Surroundings here;
+  private final TransportContext here;
   private final PeerStatus status;
   private final Counter sentBytes;
   private final Frames frames;
@@ -67,7 +67,7 @@ final class OutStream {
       StreamKind kind,
       MemberId member,
       Connection connection,
-      Surroundings here,
+      TransportContext here,
       PeerStatus status) {
     this.kind = kind;
     this.member = member;

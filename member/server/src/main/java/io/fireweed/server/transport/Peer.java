@@ -37,7 +37,7 @@ final class Peer {
       Set.of(MessageType.PRE_VOTE, MessageType.VOTE, MessageType.PROPOSE, MessageType.READ_INDEX);
 
   private final MemberId member;
-  private final Surroundings here;
+  private final TransportContext here;
   private final UrlPicker urls;
   private final PeerStatus status;
   private final Pipeline pipeline;
@@ -56,7 +56,7 @@ final class Peer {
   Peer(
       MemberId member,
       List<String> peerUrls,
-      Surroundings here,
+      TransportContext here,
       Dialler patient,
       RaftImages images,
       InstantSource clock) {

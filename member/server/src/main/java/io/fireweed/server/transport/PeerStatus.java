@@ -11,13 +11,13 @@ final class PeerStatus {
   private static final Logger LOG = LoggerFactory.getLogger(PeerStatus.class);
 
   private final MemberId member;
-  private final Surroundings here;
+  private final TransportContext here;
   private boolean isActive;
 
   /// Since when it is as it is.
   private long sinceNanos = System.nanoTime();
 
-  PeerStatus(MemberId member, Surroundings here) {
+  PeerStatus(MemberId member, TransportContext here) {
     this.member = member;
     this.here = here;
   }

@@ -47,7 +47,7 @@ public final class PeerTransport implements Transport, AutoCloseable {
 
   /// What [#begin] brings.
   private record Begun(
-      Surroundings here, Dialler patient, RaftImages images, LongPredicate removed) {}
+      TransportContext here, Dialler patient, RaftImages images, LongPredicate removed) {}
 
   private final TransportOptions options;
   private final PeerTls tls;
@@ -88,7 +88,7 @@ public final class PeerTransport implements Transport, AutoCloseable {
       throws IOException {
     dbs.clean();
     Dialler dialler = new Dialler(tls, watchdog, options.readTimeout(), options.writeTimeout());
-    Surroundings here = new Surroundings(options, dialler, client, metrics, inbox);
+    TransportContext here = new TransportContext(options, dialler, client, metrics, inbox);
     Dialler patient =
         new Dialler(tls, watchdog, SnapshotSender.ANSWER_PATIENCE, SnapshotSender.WRITE_PATIENCE);
     begun = Optional.of(new Begun(here, patient, images, removed));

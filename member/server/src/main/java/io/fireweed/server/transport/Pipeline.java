@@ -26,7 +26,7 @@ final class Pipeline {
 
   private final MemberId member;
   private final UrlPicker urls;
-  private final Surroundings here;
+  private final TransportContext here;
   private final PeerStatus status;
   private final Map<String, String> headers;
   private final Duration limit;
@@ -34,7 +34,7 @@ final class Pipeline {
   private final AtomicInteger workers = new AtomicInteger();
   private volatile boolean ended;
 
-  Pipeline(MemberId member, UrlPicker urls, Surroundings here, PeerStatus status) {
+  Pipeline(MemberId member, UrlPicker urls, TransportContext here, PeerStatus status) {
     this.member = member;
     this.urls = urls;
     this.here = here;
@@ -92,7 +92,7 @@ final class Pipeline {
   }
 
   /// A 403 counts as any other error: something between the members may say that.
-  static void requireTaken(Answer answer, String url, MemberId member, Surroundings here)
+  static void requireTaken(Answer answer, String url, MemberId member, TransportContext here)
       throws IOException {
     if (answer.status() == 204) {
       return;
@@ -105,7 +105,7 @@ final class Pipeline {
   }
 
   /// Says why another member does not listen, in words that operators look for.
-  static void tellIgnored(String text, String url, MemberId member, Surroundings here) {
+  static void tellIgnored(String text, String url, MemberId member, TransportContext here) {
     String why =
         switch (text) {
           case Gate.INCOMPATIBLE -> "server version incompatibility";

@@ -31,12 +31,12 @@ final class Prober {
 
   private final MemberId member;
   private final UrlPicker urls;
-  private final Surroundings here;
+  private final TransportContext here;
   private final InstantSource clock;
   private final Thread thread;
   private long nextTold = System.nanoTime();
 
-  Prober(MemberId member, UrlPicker urls, Surroundings here, InstantSource clock) {
+  Prober(MemberId member, UrlPicker urls, TransportContext here, InstantSource clock) {
     this.member = member;
     this.urls = urls;
     this.here = here;

@@ -8,7 +8,7 @@ import java.util.List;
 /// Without that a leader that is not known could not bring this member up to date, and so never
 /// become known.
 record Remote(MemberId member, List<String> urls, Pipeline pipeline) {
-  static Remote of(MemberId member, List<String> urls, Surroundings here) {
+  static Remote of(MemberId member, List<String> urls, TransportContext here) {
     return new Remote(
         member,
         List.copyOf(urls),

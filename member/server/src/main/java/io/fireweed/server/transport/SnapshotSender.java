@@ -46,7 +46,7 @@ final class SnapshotSender {
 
   private final MemberId member;
   private final UrlPicker urls;
-  private final Surroundings here;
+  private final TransportContext here;
   private final PeerStatus status;
   private final Dialler dialler;
   private final RaftImages images;
@@ -58,7 +58,7 @@ final class SnapshotSender {
   SnapshotSender(
       MemberId member,
       UrlPicker urls,
-      Surroundings here,
+      TransportContext here,
       PeerStatus status,
       Dialler dialler,
       RaftImages images) {

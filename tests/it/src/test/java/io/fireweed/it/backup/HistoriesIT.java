@@ -425,7 +425,7 @@ class HistoriesIT {
       site.client().delete(Ask.delete("k0"));
       saver.backup();
       assertThat(saver.contents("@latest").pairs()).isEqualTo(pairs.subList(1, pairs.size()));
-      assertThat(saver.surroundings().members()).hasSize(1);
+      assertThat(saver.metadata().members()).hasSize(1);
     }
   }
 

@@ -11,8 +11,8 @@ import io.fireweed.archive.object.ObjectKind;
 import io.fireweed.archive.object.OpenObject;
 import io.fireweed.archive.object.Repository;
 import io.fireweed.archive.retention.Keep;
+import io.fireweed.archive.rows.ClusterMetadata;
 import io.fireweed.archive.rows.SegmentReader;
-import io.fireweed.archive.rows.Surroundings;
 import io.fireweed.backup.Backup;
 import io.fireweed.backup.job.BackupJob;
 import io.fireweed.backup.job.BackupReport;
@@ -220,12 +220,12 @@ final class Saver {
   }
 
   /// {@return what the newest segment has beside its rows}
-  Surroundings surroundings() throws IOException {
+  ClusterMetadata metadata() throws IOException {
     try (ObjectStore opened = Stores.open(location, environment);
         OpenObject segment =
             new Repository(opened, keys)
                 .open(current().path(), current().all(ObjectKind.SEGMENT).getLast())) {
-      return new SegmentReader(segment, keys).surroundings();
+      return new SegmentReader(segment, keys).metadata();
     }
   }
 }

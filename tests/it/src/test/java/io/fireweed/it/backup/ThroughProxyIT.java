@@ -91,7 +91,7 @@ class ThroughProxyIT {
     saver.command().requireSuccess();
 
     assertThat(saver.contents("@latest").pairs()).containsExactly("app/a=1");
-    assertThat(saver.surroundings().members())
+    assertThat(saver.metadata().members())
         .map(member -> member.id().value())
         .containsExactly(site.id(0));
   }

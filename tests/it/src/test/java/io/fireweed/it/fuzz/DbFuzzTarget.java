@@ -1,7 +1,7 @@
 package io.fireweed.it.fuzz;
 
 import io.fireweed.archive.rows.BaseRest;
-import io.fireweed.archive.rows.Surroundings;
+import io.fireweed.archive.rows.ClusterMetadata;
 import io.fireweed.fixtures.FuzzTarget;
 import io.fireweed.format.bbolt.Cursor;
 import io.fireweed.format.bbolt.DbFile;
@@ -74,7 +74,7 @@ public final class DbFuzzTarget implements FuzzTarget {
   private static void readExamined(ReadTx tx) throws Exception {
     Examination.of(tx).requireSound();
     MetaRows.findNewerRelease(tx);
-    Surroundings.of(tx);
+    ClusterMetadata.of(tx);
     BaseRest.bucketsOf(tx);
   }
 

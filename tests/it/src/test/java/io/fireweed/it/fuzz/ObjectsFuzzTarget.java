@@ -99,7 +99,7 @@ public final class ObjectsFuzzTarget implements FuzzTarget {
     RevisionTimes.of(object.label());
     SegmentReader rows = new SegmentReader(object, Keys.NONE);
     rows.compactRevision();
-    rows.surroundings();
+    rows.metadata();
     rows.finish(Row::userKey);
   }
 

@@ -4,9 +4,9 @@ import io.fireweed.fixtures.FuzzTarget;
 import io.fireweed.it.fuzz.ChangedRepository.Recordings;
 import io.fireweed.restore.plan.Plan;
 import io.fireweed.restore.plan.Plans;
+import io.fireweed.restore.plan.RecoveryPoint;
 import io.fireweed.restore.plan.Report;
 import io.fireweed.restore.plan.Step;
-import io.fireweed.restore.plan.Verdict;
 import io.fireweed.restore.salvage.UncommittedTail;
 import java.io.IOException;
 import java.time.Instant;
@@ -43,10 +43,10 @@ public final class PlansFuzzTarget implements FuzzTarget {
     plans.findOpen(NOW);
     plans.replaced();
     for (Plan plan : plans.all()) {
-      plan.opening().findDroppedLocks();
-      plan.opening().moved();
-      plan.opening().learners();
-      plan.opening().names().forEach(plan::standing);
+      plan.definition().findDroppedLocks();
+      plan.definition().moved();
+      plan.definition().learners();
+      plan.definition().names().forEach(plan::standing);
       plan.findRoster();
       plan.addresses();
       plan.machines();
@@ -56,8 +56,8 @@ public final class PlansFuzzTarget implements FuzzTarget {
       plan.misreported();
       plan.findLaterVoters(0);
       plan.findDiskVoters(0);
-      plan.stoppedBy(Step.DOWN, plan.opening().oldVoters());
-      plan.findVerdict().ifPresent(Verdict::digest);
+      plan.stoppedBy(Step.DOWN, plan.definition().oldVoters());
+      plan.findRecoveryPoint().ifPresent(RecoveryPoint::digest);
       plan.findClusterId();
       decide(plan);
     }
@@ -67,7 +67,8 @@ public final class PlansFuzzTarget implements FuzzTarget {
     SortedMap<String, Report> reports = plan.reports();
     if (!reports.isEmpty()) {
       for (UncommittedTail wish : UncommittedTail.values()) {
-        Verdict.of(reports, plan.opening().oldVoters().size(), List.copyOf(reports.keySet()), wish);
+        RecoveryPoint.of(
+            reports, plan.definition().oldVoters().size(), List.copyOf(reports.keySet()), wish);
       }
     }
   }

@@ -33,7 +33,7 @@ public class EmbeddedCluster extends TestScoped implements DeclaredExtension {
   private static final Duration PAUSE = Duration.ofMillis(50);
 
   private final List<String> flags;
-  private final List<ClusterSeat> seats = new ArrayList<>();
+  private final List<MemberSlot> slots = new ArrayList<>();
   private final Set<String> cutUrls = ConcurrentHashMap.newKeySet();
   private Optional<Path> folder = Optional.empty();
 
@@ -69,17 +69,17 @@ public class EmbeddedCluster extends TestScoped implements DeclaredExtension {
 
   /// {@return where clients reach one member; the same after a restart}
   public synchronized String clientUrl(int member) {
-    return seat(member).clientUrl();
+    return slot(member).clientUrl();
   }
 
   /// {@return a member's data directory, which goes with [#close]}
   public synchronized Path dataDirectory(int member) {
-    return seat(member).data();
+    return slot(member).data();
   }
 
   /// {@return whether a member runs, cut off or not}
   public synchronized boolean isRunning(int member) {
-    return seat(member).isRunning();
+    return slot(member).isRunning();
   }
 
   /// {@return the number of the member that leads} Waits for an election.
@@ -97,14 +97,14 @@ public class EmbeddedCluster extends TestScoped implements DeclaredExtension {
 
   /// Ends a member as SIGTERM does: a leader hands over first. Its directory stays.
   public synchronized void stop(int member) {
-    take(seat(member)::stop);
+    take(slot(member)::stop);
   }
 
   /// Ends a member as SIGKILL does: nothing more reaches its files or the other members.
   public synchronized void crash(int member) {
-    ClusterSeat seat = seat(member);
-    boolean wasConnected = sever(seat);
-    seat.crash();
+    MemberSlot slot = slot(member);
+    boolean wasConnected = sever(slot);
+    slot.crash();
     if (wasConnected) {
       heal(member);
     }
@@ -114,38 +114,38 @@ public class EmbeddedCluster extends TestScoped implements DeclaredExtension {
   /// caught up; without waiting, if it is cut off or has nobody to make a majority with.
   public synchronized void restart(int member) {
     stop(member);
-    ClusterSeat seat = seat(member);
-    take(() -> seat.open(memberFlags()));
+    MemberSlot slot = slot(member);
+    take(() -> slot.open(memberFlags()));
     if (connected().contains(member) && connected().size() >= QUORUM) {
-      awaitReady(seat);
+      awaitReady(slot);
     }
   }
 
   /// Cuts a member off from the other two, both ways, until [#heal]; clients still reach it.
   /// Returns when it has noticed that it has no leader, after one or two election timeouts.
   public synchronized void cut(int member) {
-    ClusterSeat seat = seat(member);
-    boolean _ = sever(seat);
+    MemberSlot slot = slot(member);
+    boolean _ = sever(slot);
     // Until then it passes lease renewals to its leader, in requests that name no sender.
     var _ =
         await(
             "member " + member + " without a leader",
-            () -> !seat.isRunning() || seat.reports("etcd_server_has_leader 0"),
+            () -> !slot.isRunning() || slot.reports("etcd_server_has_leader 0"),
             Boolean::booleanValue);
   }
 
   /// Ends a [#cut]. Returns at once; the member catches up by itself.
   public synchronized void heal(int member) {
-    cutUrls.remove(seat(member).relay().url());
+    cutUrls.remove(slot(member).relay().url());
   }
 
   /// Stops all members and removes their directories. More calls do nothing.
   @Override
   public synchronized void close() {
-    if (!seats.isEmpty()) {
-      ClusterSeat seat = seats.removeLast();
-      try (PeerRelay _ = seat.relay()) {
-        seat.stop();
+    if (!slots.isEmpty()) {
+      MemberSlot slot = slots.removeLast();
+      try (PeerRelay _ = slot.relay()) {
+        slot.stop();
       } catch (IOException e) {
         throw new UncheckedIOException(e);
       } finally {
@@ -162,12 +162,12 @@ public class EmbeddedCluster extends TestScoped implements DeclaredExtension {
     try {
       folder = Optional.of(Files.createTempDirectory("embedded-cluster"));
       for (int member = 0; member < SIZE; member++) {
-        seats.add(new ClusterSeat("m" + member, folder.get(), PeerRelay.open(cutUrls::contains)));
+        slots.add(new MemberSlot("m" + member, folder.get(), PeerRelay.open(cutUrls::contains)));
       }
-      for (ClusterSeat seat : seats) {
-        seat.open(memberFlags());
+      for (MemberSlot slot : slots) {
+        slot.open(memberFlags());
       }
-      seats.forEach(EmbeddedCluster::awaitReady);
+      slots.forEach(EmbeddedCluster::awaitReady);
       isFounded = true;
     } finally {
       if (!isFounded) {
@@ -177,42 +177,42 @@ public class EmbeddedCluster extends TestScoped implements DeclaredExtension {
   }
 
   private List<String> memberFlags() {
-    String founders = String.join(",", seats.stream().map(ClusterSeat::founder).toList());
+    String founders = String.join(",", slots.stream().map(MemberSlot::founder).toList());
     return Stream.concat(Stream.of("--initial-cluster=" + founders), flags.stream()).toList();
   }
 
-  private ClusterSeat seat(int member) {
+  private MemberSlot slot(int member) {
     if (member < 0 || member >= SIZE) {
       throw new IllegalArgumentException("member 0, 1 or 2 expected, found " + member);
     }
-    if (seats.isEmpty()) {
+    if (slots.isEmpty()) {
       throw new IllegalStateException("a cluster that was started expected, found one that is not");
     }
-    return seats.get(member);
+    return slots.get(member);
   }
 
   /// {@return whether it was not cut off before}
-  private boolean sever(ClusterSeat seat) {
-    boolean isNew = cutUrls.add(seat.relay().url());
-    seats.forEach(each -> each.relay().enforce());
+  private boolean sever(MemberSlot slot) {
+    boolean isNew = cutUrls.add(slot.relay().url());
+    slots.forEach(each -> each.relay().enforce());
     return isNew;
   }
 
   private List<Integer> connected() {
     return IntStream.range(0, SIZE)
-        .filter(member -> isRunning(member) && !cutUrls.contains(seat(member).relay().url()))
+        .filter(member -> isRunning(member) && !cutUrls.contains(slot(member).relay().url()))
         .boxed()
         .toList();
   }
 
   private List<Integer> leading() {
     return connected().stream()
-        .filter(member -> seat(member).reports("etcd_server_is_leader 1"))
+        .filter(member -> slot(member).reports("etcd_server_is_leader 1"))
         .toList();
   }
 
-  private static void awaitReady(ClusterSeat seat) {
-    var _ = await("an answer at " + seat.clientUrl(), seat::isReady, Boolean::booleanValue);
+  private static void awaitReady(MemberSlot slot) {
+    var _ = await("an answer at " + slot.clientUrl(), slot::isReady, Boolean::booleanValue);
   }
 
   private static <T> T await(String what, Supplier<T> look, Predicate<T> isThere) {
@@ -242,7 +242,7 @@ public class EmbeddedCluster extends TestScoped implements DeclaredExtension {
 
   @Override
   synchronized void startUnlessStarted() {
-    if (seats.isEmpty()) {
+    if (slots.isEmpty()) {
       take(this::found);
     }
   }

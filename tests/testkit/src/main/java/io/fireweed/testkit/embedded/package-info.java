@@ -30,7 +30,7 @@
 /// Callers: tests, of this project and of others. Invariants: nothing listens outside 127.0.0.1; a
 /// closed object leaves no port, no thread of its own and, unless the directory was given, no file.
 /// [MortalDisk] ends all writing at once, as the end of a process does; [Ports] finds free ones.
-/// Each [ClusterSeat] is reached by the others through its [PeerRelay], where a cut is made.
+/// Each [MemberSlot] is reached by the others through its [PeerRelay], where a cut is made.
 ///
 /// This package alone is also shipped as `fireweed-embedded`, where JUnit may be absent. Only
 /// [JUnitCallbacks] names JUnit's types; [DeclaredExtension] and [JUnitForms] attach it.

@@ -11,9 +11,9 @@ import io.fireweed.archive.object.Repository;
 import io.fireweed.archive.object.RevisionTimes;
 import io.fireweed.archive.object.StoredObject;
 import io.fireweed.archive.rows.Chain;
+import io.fireweed.archive.rows.ClusterMetadata;
 import io.fireweed.archive.rows.Row;
 import io.fireweed.archive.rows.SegmentReader;
-import io.fireweed.archive.rows.Surroundings;
 import io.fireweed.format.bbolt.BulkOptions;
 import io.fireweed.format.bbolt.BulkWriter;
 import io.fireweed.format.disk.DiskFile;
@@ -188,8 +188,8 @@ public final class PlayedMachine {
 
   private Map.Entry<ObjectName, Label> storeRows(Label fields, Position before) throws IOException {
     Chain chain = new Chain(Keys.NONE, before.revision(), before.link());
-    Surroundings around =
-        new Surroundings(
+    ClusterMetadata around =
+        new ClusterMetadata(
             new TreeMap<>(), List.of(), List.of(), new TreeMap<>(), cluster.compactRevision());
     ByteArrayOutputStream rows = new ByteArrayOutputStream();
     while (chain.revision() < cluster.revision()) {

@@ -5,8 +5,8 @@ import io.fireweed.format.text.ShellWord;
 import io.fireweed.restore.plan.Peer;
 import io.fireweed.restore.plan.Plan;
 import io.fireweed.restore.plan.Plans;
+import io.fireweed.restore.plan.RecoveryPoint;
 import io.fireweed.restore.plan.Report;
-import io.fireweed.restore.plan.Verdict;
 import io.fireweed.undo.browse.Suggestions;
 import java.io.IOException;
 import java.time.Instant;
@@ -48,7 +48,7 @@ record RecoveryView(List<PlanView> plans, List<Suggestions.Command> commands) {
     List<Plan> all = new Plans(listing.shelf().repository().repository(), listing.name()).all();
     for (Plan plan :
         all.stream()
-            .sorted(Comparator.comparing((Plan one) -> one.opening().time()).reversed())
+            .sorted(Comparator.comparing((Plan one) -> one.definition().time()).reversed())
             .limit(MAX_PLANS)
             .toList()) {
       plans.add(view(plan, listing, now));
@@ -70,7 +70,7 @@ record RecoveryView(List<PlanView> plans, List<Suggestions.Command> commands) {
 
   private static PlanView view(Plan plan, Listing listing, Instant now) throws IOException {
     Plan.State state = plan.state(now);
-    Optional<Verdict> verdict = plan.findVerdict();
+    Optional<RecoveryPoint> recoveryPoint = plan.findRecoveryPoint();
     List<String> awaited = state == Plan.State.OPEN ? plan.awaited() : List.of();
     Map<String, Report> reports = plan.reports();
     List<MachineView> machines = new ArrayList<>();
@@ -81,7 +81,7 @@ record RecoveryView(List<PlanView> plans, List<Suggestions.Command> commands) {
               name,
               plan.standing(name),
               awaited.contains(name),
-              plan.opening().findMember(name).map(Peer::peerUrls).orElse(List.of()),
+              plan.definition().findMember(name).map(Peer::peerUrls).orElse(List.of()),
               report.map(one -> one.release().label()).orElse(""),
               report.map(Report::disk).orElse("")));
     }
@@ -89,10 +89,10 @@ record RecoveryView(List<PlanView> plans, List<Suggestions.Command> commands) {
     return new PlanView(
         plan.id(),
         state,
-        plan.opening().time(),
+        plan.definition().time(),
         switch (state) {
           case OPEN ->
-              verdict.isPresent()
+              recoveryPoint.isPresent()
                   ? "The point is fixed. Waiting for the members of " + names + "."
                   : awaited.isEmpty()
                       ? "All machines have reported, and are choosing the point."
@@ -101,8 +101,8 @@ record RecoveryView(List<PlanView> plans, List<Suggestions.Command> commands) {
           case EXPIRED -> "It was not finished within a day, and no machine acts on it.";
           case CANCELLED -> "It was cancelled.";
         },
-        verdict.map(fixed -> fixed.offer().revision()).or(plan.opening()::at),
-        verdict.map(fixed -> fixed.offer().losses()).orElse(List.of()),
+        recoveryPoint.map(fixed -> fixed.candidate().revision()).or(plan.definition()::at),
+        recoveryPoint.map(fixed -> fixed.candidate().losses()).orElse(List.of()),
         machines,
         state == Plan.State.OPEN
             ? List.of(

@@ -43,7 +43,7 @@ public final class ClusterMembers {
     }
     try (OpenObject object =
         catalog.repository().open(newest.orElseThrow().path(), segment.get())) {
-      return new SegmentReader(object, catalog.repository().keys()).surroundings().members();
+      return new SegmentReader(object, catalog.repository().keys()).metadata().members();
     } catch (CorruptException | NotFoundException | RefusedException unread) {
       return List.of();
     }

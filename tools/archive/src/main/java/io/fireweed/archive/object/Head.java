@@ -166,7 +166,7 @@ public final class Head {
     return new Head(counts ? next.with("lag", Math.max(0, lagMillis)).with("lag-time", now) : next);
   }
 
-  public Head withSurroundings(Bytes digest) {
+  public Head withMetadata(Bytes digest) {
     return new Head(label.with("surroundings", digest));
   }
 
@@ -541,7 +541,7 @@ public final class Head {
 
   /// {@return whether the leases, members and etcd alarms that were saved last have the given
   /// digest}
-  public boolean hasSurroundings(Bytes digest) {
+  public boolean hasMetadata(Bytes digest) {
     return label.all("surroundings").contains(digest.toHex());
   }
 

@@ -14,12 +14,12 @@ import io.fireweed.archive.point.write.BuiltPoint;
 import io.fireweed.archive.rows.Ancestry;
 import io.fireweed.archive.rows.BaseRest;
 import io.fireweed.archive.rows.Chain;
+import io.fireweed.archive.rows.ClusterMetadata;
 import io.fireweed.archive.rows.DbRows;
 import io.fireweed.archive.rows.KeyLives;
 import io.fireweed.archive.rows.RowLedger;
 import io.fireweed.archive.rows.RowSource;
 import io.fireweed.archive.rows.SegmentReader;
-import io.fireweed.archive.rows.Surroundings;
 import io.fireweed.archive.rows.Users;
 import io.fireweed.format.bbolt.Bucket;
 import io.fireweed.format.bbolt.Cursor;
@@ -201,7 +201,7 @@ public final class Tail implements AutoCloseable {
   }
 
   public List<MemberRow> members() {
-    return Surroundings.of(tx).members();
+    return ClusterMetadata.of(tx).members();
   }
 
   /// {@return a short digest of the changes of each revision in a span that is not compacted}
@@ -289,8 +289,8 @@ public final class Tail implements AutoCloseable {
               scratch.disk(),
               folder));
     }
-    Surroundings around = Surroundings.of(tx);
-    if (revision == point.revision() && around.leases().equals(point.surroundings().leases())) {
+    ClusterMetadata around = ClusterMetadata.of(tx);
+    if (revision == point.revision() && around.leases().equals(point.metadata().leases())) {
       return Optional.empty();
     }
     Label before = repository.label(point.chain().folder().path(), last);

@@ -23,7 +23,7 @@ public record BaseRest(
     long member,
     String accounts,
     String version,
-    Surroundings surroundings,
+    ClusterMetadata metadata,
     SortedMap<Bytes, BucketContent> buckets) {
 
   /// Below this a base is read in less time than a recovery takes to look at a disk.
@@ -33,7 +33,7 @@ public record BaseRest(
   private static final int MAX_LABELLED_BYTES = 128 << 10;
 
   public static BaseRest of(ObjectName name, Label label, ReadTx tx) {
-    return of(name, label, Surroundings.of(tx), bucketsOf(tx));
+    return of(name, label, ClusterMetadata.of(tx), bucketsOf(tx));
   }
 
   /// {@return the label of a large base with the rest of its db, unless that is too much}
@@ -41,7 +41,7 @@ public record BaseRest(
     if (tx.sizeBytes() < LARGE_BYTES) {
       return label;
     }
-    Bytes around = Surroundings.of(tx).encode();
+    Bytes around = ClusterMetadata.of(tx).encode();
     SortedMap<Bytes, BucketContent> contents = bucketsOf(tx);
     if (!contents.values().stream().allMatch(BucketContent::hasRowsOnly)) {
       // Readers of a label know rows only.
@@ -62,21 +62,21 @@ public record BaseRest(
                 of(
                     name,
                     label,
-                    Surroundings.decode(label.bytes("surroundings"), name.text()),
+                    ClusterMetadata.decode(label.bytes("surroundings"), name.text()),
                     decode(label.bytes("buckets"), name.text())));
   }
 
   private static BaseRest of(
       ObjectName name,
       Label label,
-      Surroundings surroundings,
+      ClusterMetadata metadata,
       SortedMap<Bytes, BucketContent> buckets) {
     return new BaseRest(
         name,
         label.number("member"),
         label.text("accounts"),
         label.text("version"),
-        surroundings,
+        metadata,
         buckets);
   }
 

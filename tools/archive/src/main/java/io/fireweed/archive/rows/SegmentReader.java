@@ -23,7 +23,7 @@ public final class SegmentReader {
   private final OpenObject object;
   private final DataInputStream in;
   private final Chain chain;
-  private final Bytes surroundings;
+  private final Bytes metadata;
   private long leftBytes;
   private @Nullable Row ahead;
 
@@ -35,15 +35,15 @@ public final class SegmentReader {
     this.leftBytes = label.number("bytes");
     int length =
         ByteBuffer.wrap(Arrays.copyOf(in.readNBytes(Integer.BYTES), Integer.BYTES)).getInt();
-    this.surroundings = Bytes.of(in.readNBytes(Math.clamp(length, 0, Surroundings.MAX_BYTES)));
-    if (!Sha256Trailer.of(surroundings.segment()).equals(label.bytes("content"))) {
+    this.metadata = Bytes.of(in.readNBytes(Math.clamp(length, 0, ClusterMetadata.MAX_BYTES)));
+    if (!Sha256Trailer.of(metadata.segment()).equals(label.bytes("content"))) {
       throw damaged("the leases and members of its label", "others");
     }
   }
 
   /// {@return a body, as this class reads it}
-  public static InputStream body(Surroundings surroundings, InputStream rows) {
-    Bytes encoded = surroundings.encode();
+  public static InputStream body(ClusterMetadata metadata, InputStream rows) {
+    Bytes encoded = metadata.encode();
     return new SequenceInputStream(
         new ByteArrayInputStream(
             ByteBuffer.allocate(Integer.BYTES + encoded.length())
@@ -53,13 +53,13 @@ public final class SegmentReader {
         rows);
   }
 
-  public Surroundings surroundings() {
-    return Surroundings.decode(surroundings, object.where());
+  public ClusterMetadata metadata() {
+    return ClusterMetadata.decode(metadata, object.where());
   }
 
   /// {@return the compact revision of the surroundings, without decoding their leases}
   public long compactRevision() {
-    return Surroundings.compactRevisionIn(surroundings, object.where());
+    return ClusterMetadata.compactRevisionIn(metadata, object.where());
   }
 
   /// Hands over the rows up to a revision. {@return where the chain then stands}

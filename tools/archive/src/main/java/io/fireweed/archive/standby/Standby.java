@@ -338,7 +338,7 @@ public final class Standby implements AutoCloseable {
         throw failure;
       }
       reached = endsOf(plan);
-      compact(increment.metadata().surroundings().compactRevision());
+      compact(increment.metadata().metadata().compactRevision());
     }
 
     /// Compacts the ledger. It stays two compactions behind the cluster, for proofs and for the

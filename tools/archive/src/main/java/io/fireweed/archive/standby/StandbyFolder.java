@@ -8,7 +8,7 @@ import io.fireweed.archive.point.replay.Scratch;
 import io.fireweed.archive.point.write.Checkpoint;
 import io.fireweed.archive.rows.BaseRest;
 import io.fireweed.archive.rows.BucketContent;
-import io.fireweed.archive.rows.Surroundings;
+import io.fireweed.archive.rows.ClusterMetadata;
 import io.fireweed.format.bbolt.Cursor;
 import io.fireweed.format.bbolt.DbFile;
 import io.fireweed.format.bbolt.ReadTx;
@@ -61,7 +61,7 @@ public final class StandbyFolder {
   private static final Duration LOCK_PATIENCE = Duration.ofSeconds(20);
   private static final Duration LOCK_PAUSE = Duration.ofMillis(20);
   private static final int MAX_MARK_BYTES = 1 << 20;
-  private static final int MAX_SURROUNDINGS_BYTES = 32 << 20;
+  private static final int MAX_METADATA_BYTES = 32 << 20;
 
   private final Disk disk = LocalDisk.allowingShares();
   private final Path path;
@@ -96,7 +96,7 @@ public final class StandbyFolder {
   /// copy.
   void noteAhead() throws IOException {
     if (!wasAhead()) {
-      for (Path file : List.of(db(), surroundings(), mark())) {
+      for (Path file : List.of(db(), metadata(), mark())) {
         try (FileChannel channel = FileChannel.open(file)) {
           channel.force(true);
         }
@@ -107,7 +107,7 @@ public final class StandbyFolder {
     }
   }
 
-  private Path surroundings() {
+  private Path metadata() {
     return path.resolve("surroundings");
   }
 
@@ -196,7 +196,7 @@ public final class StandbyFolder {
   void mark(Checkpoint point, Bytes rest, Keys keys) throws IOException {
     BaseRest base = point.base();
     FileOwner.inherit(db());
-    write(surroundings(), base.surroundings().encode());
+    write(metadata(), base.metadata().encode());
     Label label =
         point
             .end()
@@ -206,7 +206,7 @@ public final class StandbyFolder {
             .with("member", base.member())
             .with("accounts", base.accounts())
             .with("version", base.version())
-            .with("surroundings", base.surroundings().digest())
+            .with("surroundings", base.metadata().digest())
             .with("rest", rest)
             .with("hash", Integer.toUnsignedLong(point.hash()))
             .with("proven", point.provenRevision())
@@ -285,10 +285,10 @@ public final class StandbyFolder {
 
   /// {@return the checkpoint that a mark describes, with the given buckets of the db}
   private Checkpoint read(Label label, SortedMap<Bytes, BucketContent> buckets) throws IOException {
-    Bytes encoded = read(surroundings(), MAX_SURROUNDINGS_BYTES);
+    Bytes encoded = read(metadata(), MAX_METADATA_BYTES);
     if (!Sha256Trailer.of(encoded.segment()).equals(label.bytes("surroundings"))) {
       throw new CorruptException(
-          surroundings() + ": the file does not match the digest in the standby's mark");
+          metadata() + ": the file does not match the digest in the standby's mark");
     }
     return new Checkpoint(
         label.text("history"),
@@ -297,7 +297,7 @@ public final class StandbyFolder {
             label.number("member"),
             label.text("accounts"),
             label.text("version"),
-            Surroundings.decode(encoded, surroundings().toString()),
+            ClusterMetadata.decode(encoded, metadata().toString()),
             buckets),
         Position.of(label),
         Set.copyOf(label.all("evidence")),

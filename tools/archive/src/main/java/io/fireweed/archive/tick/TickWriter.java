@@ -7,9 +7,9 @@ import io.fireweed.archive.object.Position;
 import io.fireweed.archive.object.Repository;
 import io.fireweed.archive.object.SmallObject;
 import io.fireweed.archive.rows.Chain;
+import io.fireweed.archive.rows.ClusterMetadata;
 import io.fireweed.archive.rows.RowSource;
 import io.fireweed.archive.rows.SegmentReader;
-import io.fireweed.archive.rows.Surroundings;
 import io.fireweed.format.schema.KeyValueView;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -23,7 +23,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
-/// Stores the revisions after an [Anchor] as ticks. For one thread at a time.
+/// Stores the revisions after an [TickStart] as ticks. For one thread at a time.
 public final class TickWriter {
   /// A tick is held in memory, and ends at the next revision after so much.
   private static final int TICK_BYTES = 4 << 20;
@@ -35,7 +35,7 @@ public final class TickWriter {
   /// Where the ticks end.
   ///
   /// @param rows reads on from there
-  private record Place(Anchor anchor, Position position, RowSource rows) {}
+  private record Place(TickStart tickStart, Position position, RowSource rows) {}
 
   /// @param scratch a directory that nothing else empties
   public TickWriter(Path scratch) {
@@ -43,40 +43,44 @@ public final class TickWriter {
   }
 
   /// {@return where segments and ticks end, from an anchor on}
-  public Position reached(Anchor anchor) {
-    return from(anchor).position();
+  public Position reached(TickStart tickStart) {
+    return from(tickStart).position();
   }
 
   /// Stores all that the journal has now.
   ///
   /// @throws Journal.Gone if it has dropped some of that
-  public void write(Anchor anchor) throws IOException {
-    long goal = anchor.journal().newest();
-    for (Place at = from(anchor); at.position().revision() < goal; at = place.orElseThrow()) {
+  public void write(TickStart tickStart) throws IOException {
+    long goal = tickStart.buffer().newest();
+    for (Place at = from(tickStart); at.position().revision() < goal; at = place.orElseThrow()) {
       // After a failure the rows are read again.
-      place = Optional.of(new Place(anchor, at.position(), anchor.journal().reader(Duration.ZERO)));
-      place = Optional.of(new Place(anchor, write(anchor, at, goal), at.rows()));
+      place =
+          Optional.of(
+              new Place(tickStart, at.position(), tickStart.buffer().reader(Duration.ZERO)));
+      place = Optional.of(new Place(tickStart, write(tickStart, at, goal), at.rows()));
     }
   }
 
   /// Ticks go on past a new segment, since links do not depend on where files are cut. A base may
   /// begin a chain of its own.
-  private Place from(Anchor anchor) {
+  private Place from(TickStart tickStart) {
     return place
         .filter(
             last ->
-                last.anchor().ticks().equals(anchor.ticks())
-                    && last.anchor().journal().equals(anchor.journal())
-                    && last.anchor().head().base().equals(anchor.head().base())
-                    && last.position().revision() >= anchor.head().revision())
+                last.tickStart().ticks().equals(tickStart.ticks())
+                    && last.tickStart().buffer().equals(tickStart.buffer())
+                    && last.tickStart().head().base().equals(tickStart.head().base())
+                    && last.position().revision() >= tickStart.head().revision())
         .orElseGet(
             () ->
                 new Place(
-                    anchor, anchor.head().position(), anchor.journal().reader(Duration.ZERO)));
+                    tickStart,
+                    tickStart.head().position(),
+                    tickStart.buffer().reader(Duration.ZERO)));
   }
 
-  private Position write(Anchor anchor, Place at, long goal) throws IOException {
-    Repository repository = anchor.ticks().repository();
+  private Position write(TickStart tickStart, Place at, long goal) throws IOException {
+    Repository repository = tickStart.ticks().repository();
     Position before = at.position();
     Chain chain = new Chain(repository.keys(), before.revision(), before.link());
     ByteArrayOutputStream rows = new ByteArrayOutputStream();
@@ -88,12 +92,13 @@ public final class TickWriter {
             row.writeTo(rows);
             leases.add(row.lease(view));
           })) {
-        throw new Journal.Gone(chain.revision() + 1);
+        throw new WatchBuffer.Gone(chain.revision() + 1);
       }
     }
     leases.remove(0L);
-    Surroundings around =
-        new Surroundings(anchor.leases().of(leases), List.of(), List.of(), new TreeMap<>(), 0);
+    ClusterMetadata around =
+        new ClusterMetadata(
+            tickStart.leases().of(leases), List.of(), List.of(), new TreeMap<>(), 0);
     Position after = chain.position();
     Label label =
         after
@@ -103,25 +108,25 @@ public final class TickWriter {
                     before.revision(),
                     after.revision(),
                     0,
-                    anchor
-                        .journal()
+                    tickStart
+                        .buffer()
                         .findTime(after.revision())
-                        .orElseThrow(() -> new Journal.Gone(after.revision()))))
-            .with("history", anchor.head().history())
+                        .orElseThrow(() -> new WatchBuffer.Gone(after.revision()))))
+            .with("history", tickStart.head().history())
             .with("link-before", before.link())
             .with("tip-before", before.tip())
             .with("tip-puts-before", before.tipPuts())
-            .with("member", anchor.member())
+            .with("member", tickStart.member())
             .with("content", around.digest())
             .with("bytes", rows.size());
-    String history = anchor.head().history();
+    String history = tickStart.head().history();
     try (InputStream body =
         SegmentReader.body(around, new ByteArrayInputStream(rows.toByteArray()))) {
       if (rows.size() <= SmallObject.MAX_BODY_BYTES) {
-        anchor.ticks().put(history, SmallObject.of(label, body, repository.keys()));
+        tickStart.ticks().put(history, SmallObject.of(label, body, repository.keys()));
       } else {
         try (PackedObject packed = PackedObject.of(label, body, repository.keys(), scratch)) {
-          anchor.ticks().put(history, packed);
+          tickStart.ticks().put(history, packed);
         }
       }
     }

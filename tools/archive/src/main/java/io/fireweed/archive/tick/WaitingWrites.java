@@ -33,10 +33,10 @@ public final class WaitingWrites {
   /// {@return whether everything that a journal has after a revision may wait}
   ///
   /// @throws Journal.Gone if it has dropped some of that
-  public boolean areAllAfter(long stored, Journal journal) throws IOException {
+  public boolean areAllAfter(long stored, WatchBuffer buffer) throws IOException {
     Scan current =
-        scan.filter(last -> last.journal.equals(journal) && last.after <= stored)
-            .orElseGet(() -> new Scan(journal));
+        scan.filter(last -> last.buffer.equals(buffer) && last.after <= stored)
+            .orElseGet(() -> new Scan(buffer));
     // After a failure the rows are read again.
     scan = Optional.empty();
     current.advance(stored);
@@ -46,21 +46,21 @@ public final class WaitingWrites {
 
   /// Reads each revision at most once, and none while an urgent one is unsaved.
   private final class Scan {
-    final Journal journal;
+    final WatchBuffer buffer;
     final RowSource rows;
     long after;
     long read;
     long urgent;
 
-    Scan(Journal journal) {
-      this.journal = journal;
-      this.rows = journal.reader(Duration.ZERO);
+    Scan(WatchBuffer buffer) {
+      this.buffer = buffer;
+      this.rows = buffer.reader(Duration.ZERO);
     }
 
     void advance(long stored) throws IOException {
       after = stored;
       read = Math.max(read, stored);
-      long newest = journal.newest();
+      long newest = buffer.newest();
       while (urgent <= stored && read < newest) {
         read++;
         rows.read(read, this::examine);

@@ -1,8 +1,8 @@
 /// The revisions between two segments; `docs/internals/repository.md` has the format.
 ///
-/// A [Journal] holds what one lasting watch has told. From an [Anchor], where the saved history
-/// ends, a [TickWriter] stores the rest as ticks, if the [TickClaim] is this machine's. [OwnTicks]
-/// deletes them when segments have taken their place.
+/// A [WatchBuffer] holds what one lasting watch has told. From an [TickStart], where the saved
+/// history ends, a [TickWriter] stores the rest as ticks, if the [TickClaim] is this machine's.
+/// [OwnTicks] deletes them when segments have taken their place.
 ///
 /// Callers: `backup`, which talks to the cluster. Invariant: no segment, head or record
 /// depends on a tick.
@@ -12,9 +12,9 @@
 /// `agent` gives each cluster and repository a `ContinuousCapture`, and threads to drive it.
 ///
 /// 1. A step opens a `ChangeFeed` at the member that it saves from: one watch, and one linearizable
-///    read a second. The repositories of a cluster share it. Its rows go into a `Journal` in
+///    read a second. The repositories of a cluster share it. Its rows go into a `WatchBuffer` in
 ///    `archive.tick`.
-/// 2. When the step has found that member to go on from the head, the head becomes the `Anchor`.
+/// 2. When the step has found that member to go on from the head, the head becomes the `TickStart`.
 ///    Later steps take their rows from the journal, and ask the member only for what a watch does
 ///    not tell.
 /// 3. Twice a second, the agent that has the `TickClaim` stores the rows after the anchor as a

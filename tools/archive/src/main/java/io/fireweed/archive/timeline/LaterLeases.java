@@ -1,6 +1,6 @@
 package io.fireweed.archive.timeline;
 
-import io.fireweed.archive.rows.Surroundings;
+import io.fireweed.archive.rows.ClusterMetadata;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -20,8 +20,8 @@ public final class LaterLeases {
     return new LaterLeases(Map::of);
   }
 
-  static LaterLeases in(Supplier<Surroundings> surroundings) {
-    return new LaterLeases(() -> surroundings.get().leases());
+  static LaterLeases in(Supplier<ClusterMetadata> metadata) {
+    return new LaterLeases(() -> metadata.get().leases());
   }
 
   /// @param id 0 for a key without a lease

@@ -170,7 +170,7 @@ final class TimelineReader implements AutoCloseable {
       // The base is opened again, since a gap before it may have needed another base.
       BaseRows rows = open(source);
       RowSource.Sink sink = dating(section, source, RevisionTimes.NONE, after, upTo);
-      listener.leases(LaterLeases.in(rows::surroundings));
+      listener.leases(LaterLeases.in(rows::metadata));
       rows.read(after, upTo, sink);
       arrive(source, upTo, rows.position());
       return upTo;
@@ -218,8 +218,7 @@ final class TimelineReader implements AutoCloseable {
       return () -> {
         RowSource.Sink sink = dating(section, source, RevisionTimes.of(label), after, upTo);
         // A tick has only cached TTLs, and those leases may have ended since.
-        listener.leases(
-            source.isTick() ? LaterLeases.none() : LaterLeases.in(reader::surroundings));
+        listener.leases(source.isTick() ? LaterLeases.none() : LaterLeases.in(reader::metadata));
         if (isHeld) {
           for (Row row : held) {
             sink.take(row);

@@ -16,8 +16,8 @@ import io.fireweed.archive.object.RestoreRecord;
 import io.fireweed.archive.object.RevisionTimes;
 import io.fireweed.archive.retention.Renewal;
 import io.fireweed.archive.rows.Chain;
+import io.fireweed.archive.rows.ClusterMetadata;
 import io.fireweed.archive.rows.SegmentReader;
-import io.fireweed.archive.rows.Surroundings;
 import io.fireweed.format.wire.Bytes;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -38,8 +38,8 @@ import java.util.stream.Collectors;
 /// and no db.
 final class ModelMachine {
   private static final Duration EVERY = Duration.ofSeconds(30);
-  private static final Surroundings NOTHING =
-      new Surroundings(new TreeMap<>(), List.of(), List.of(), new TreeMap<>(), 0);
+  private static final ClusterMetadata NOTHING =
+      new ClusterMetadata(new TreeMap<>(), List.of(), List.of(), new TreeMap<>(), 0);
 
   /// What a run does beyond saving new revisions.
   enum Run {

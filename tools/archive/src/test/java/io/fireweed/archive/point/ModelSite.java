@@ -23,7 +23,7 @@ import io.fireweed.archive.point.replay.Scratch;
 import io.fireweed.archive.point.replay.TickRows;
 import io.fireweed.archive.retention.Expiry;
 import io.fireweed.archive.retention.Keep;
-import io.fireweed.archive.tick.Journal;
+import io.fireweed.archive.tick.WatchBuffer;
 import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.NotFoundException;
@@ -95,7 +95,7 @@ final class ModelSite implements AutoCloseable {
   /// By folder, when its agent saw revisions.
   final Map<String, List<Map.Entry<Long, Instant>>> sightings = new HashMap<>();
 
-  final List<Journal> journals = new ArrayList<>();
+  final List<WatchBuffer> buffers = new ArrayList<>();
 
   private final Repository reading;
   private long counter = 1;
@@ -328,8 +328,8 @@ final class ModelSite implements AutoCloseable {
 
   @Override
   public void close() throws IOException {
-    for (Journal journal : journals) {
-      journal.discard();
+    for (WatchBuffer buffer : buffers) {
+      buffer.discard();
     }
   }
 }

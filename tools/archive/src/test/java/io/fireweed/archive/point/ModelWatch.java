@@ -4,10 +4,10 @@ import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.ObjectKind;
 import io.fireweed.archive.object.RevisionTimes;
 import io.fireweed.archive.rows.Row;
-import io.fireweed.archive.tick.Anchor;
-import io.fireweed.archive.tick.Journal;
 import io.fireweed.archive.tick.OwnTicks;
+import io.fireweed.archive.tick.TickStart;
 import io.fireweed.archive.tick.TickWriter;
+import io.fireweed.archive.tick.WatchBuffer;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -21,7 +21,7 @@ final class ModelWatch {
   final ModelCluster cluster;
   private final ModelSite site;
   private final String machinePath;
-  private final Journal journal;
+  private final WatchBuffer buffer;
   private final TickWriter writer;
   private final OwnTicks ticks;
 
@@ -30,32 +30,32 @@ final class ModelWatch {
     this.site = site;
     this.cluster = cluster;
     this.machinePath = "prod/" + machine + "/";
-    this.journal = new Journal(site.scratch, after);
+    this.buffer = new WatchBuffer(site.scratch, after);
     this.writer = new TickWriter(site.scratch);
     this.ticks = new OwnTicks(site.writing, machinePath);
-    site.journals.add(journal);
+    site.buffers.add(buffer);
   }
 
   /// {@return when it has seen revisions} That is when they were written, by its machine's clock.
   RevisionTimes catchUp(Head head, Duration clockError) throws IOException {
-    while (journal.newest() < cluster.revision) {
-      long next = journal.newest() + 1;
+    while (buffer.newest() < cluster.revision) {
+      long next = buffer.newest() + 1;
       List<Row> rows = new ArrayList<>();
       cluster.read(next, rows::add);
       Instant seen = cluster.at(next).time().plus(clockError);
-      journal.append(rows, seen);
+      buffer.append(rows, seen);
       site.sightings
           .computeIfAbsent(machinePath + head.history() + "/", _ -> new ArrayList<>())
           .add(Map.entry(next, seen));
     }
-    return journal.times();
+    return buffer.times();
   }
 
   /// Stores what follows a head and its last tick. {@return the paths of the new ticks}
   List<String> tick(Head head, Duration clockError) throws IOException {
     catchUp(head, clockError);
     ticks.turnTo(head.history());
-    writer.write(new Anchor(ticks, head, journal, 1, _ -> new TreeMap<>()));
+    writer.write(new TickStart(ticks, head, buffer, 1, _ -> new TreeMap<>()));
     return site.store.names(machinePath + head.history() + "/tick-").stream()
         .filter(path -> site.tickSources.putIfAbsent(path, cluster) == null)
         .toList();

@@ -23,35 +23,35 @@ import org.junit.jupiter.params.provider.CsvSource;
 class WaitingWritesTest {
   private static final List<String> PREFIXES = List.of("/leases/", "compact");
   private final WaitingWrites waiting = new WaitingWrites(PREFIXES);
-  private Journal journal;
+  private WatchBuffer buffer;
 
   @BeforeEach
   void begin(@TempDir Path folder) {
-    journal = new Journal(folder, 10);
+    buffer = new WatchBuffer(folder, 10);
   }
 
   @AfterEach
   void discard() throws IOException {
-    journal.discard();
+    buffer.discard();
   }
 
   @Test
   void oneOtherKeyInATransactionEndsTheWaitUntilItIsStored() throws IOException {
     delete("/leases/a", "compact");
-    assertThat(waiting.areAllAfter(10, journal)).isTrue();
+    assertThat(waiting.areAllAfter(10, buffer)).isTrue();
     delete("/leases/a", "/leases", "/leases/b");
     delete("/leases/a");
-    assertThat(waiting.areAllAfter(10, journal)).isFalse();
-    assertThat(waiting.areAllAfter(11, journal)).isFalse();
-    assertThat(waiting.areAllAfter(12, journal)).isTrue();
+    assertThat(waiting.areAllAfter(10, buffer)).isFalse();
+    assertThat(waiting.areAllAfter(11, buffer)).isFalse();
+    assertThat(waiting.areAllAfter(12, buffer)).isTrue();
   }
 
   @Test
   void revisionsThatMustBeStoredAgainAreExaminedAgain() throws IOException {
     delete("/pods/a");
     delete("/leases/a");
-    assertThat(waiting.areAllAfter(11, journal)).isTrue();
-    assertThat(waiting.areAllAfter(10, journal)).isFalse();
+    assertThat(waiting.areAllAfter(11, buffer)).isTrue();
+    assertThat(waiting.areAllAfter(10, buffer)).isFalse();
   }
 
   @ParameterizedTest
@@ -68,9 +68,9 @@ class WaitingWritesTest {
     for (String key : keys) {
       rows.add(
           Row.of(
-              RevisionKey.tombstone(new Revision(journal.newest() + 1, rows.size())),
+              RevisionKey.tombstone(new Revision(buffer.newest() + 1, rows.size())),
               KeyValue.tombstone(Bytes.ofUtf8(key)).encode().toArray()));
     }
-    journal.append(rows, Instant.EPOCH);
+    buffer.append(rows, Instant.EPOCH);
   }
 }

@@ -11,7 +11,7 @@ import io.fireweed.api.rpc.AuthenticateRequest;
 import io.fireweed.api.rpc.AuthenticateResponse;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.Keys;
-import io.fireweed.archive.rows.Surroundings;
+import io.fireweed.archive.rows.ClusterMetadata;
 import io.fireweed.client.CallWords;
 import io.fireweed.client.ClientOptions;
 import io.fireweed.client.ClusterVersion;
@@ -51,7 +51,7 @@ public final class AuthState {
   /// can be in a cluster of version 3.5. A restored cluster has no version until all members have
   /// answered, and the backups from before the restore then decide.
   public static boolean mayAskStatus(
-      LiveCluster cluster, AnsweringMember member, Surroundings around, LastHead last)
+      LiveCluster cluster, AnsweringMember member, ClusterMetadata around, LastHead last)
       throws IOException {
     Collection<String> versions = around.versions().values();
     if (!versions.stream().allMatch(AuthState::hasAuthStatus)) {

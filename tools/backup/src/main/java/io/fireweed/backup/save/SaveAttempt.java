@@ -48,7 +48,7 @@ public final class SaveAttempt {
     }
     observed.joinWatch();
     verifier.fingerprint();
-    observed.keepSurroundings();
+    observed.keepMetadata();
     writer.confirmHead();
   }
 

@@ -205,7 +205,7 @@ final class SnapshotSaver {
                 + " differs from that of the others");
       }
       if (snapshotReason.isPresent()) {
-        observed.leases().learn(taken.surroundings().leases());
+        observed.leases().learn(taken.metadata().leases());
         observed.takeLeases();
       }
       if (observed.continuesHead() && lacksUsers(taken.users())) {
@@ -297,7 +297,7 @@ final class SnapshotSaver {
                 now,
                 now.revision(),
                 now.answered(),
-                _ -> observed.surroundings(),
+                _ -> observed.metadata(),
                 taken::compactRevision,
                 observed.notes()));
       }
@@ -308,7 +308,7 @@ final class SnapshotSaver {
                 now,
                 taken.revision(),
                 Instant.EPOCH,
-                _ -> taken.surroundings(),
+                _ -> taken.metadata(),
                 taken::compactRevision,
                 observed.notes()));
       }
@@ -364,7 +364,7 @@ final class SnapshotSaver {
         begun.map(ConflictingHistories::of).orElseGet(() -> writer.head().rivals());
     Position position = isLinked ? writer.head().position() : taken.start(run.keys());
 
-    observed.takeSurroundings(taken.surroundings());
+    observed.takeMetadata(taken.metadata());
     LastWrites written = LastWrites.of(run.keys(), taken.ledger(), 0, taken.revision());
     FailedBases failed = new FailedBases(run.workspace());
     failed.tried(run.clock().instant());
@@ -380,7 +380,7 @@ final class SnapshotSaver {
             head ->
                 observed
                     .notedIn(needsLastWrites(head) ? written.into(head) : head)
-                    .withSurroundings(observed.surroundings().digest())
+                    .withMetadata(observed.metadata().digest())
                     .withRivals(rivals)),
         slow);
     failed.stored();

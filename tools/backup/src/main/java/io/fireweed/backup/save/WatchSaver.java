@@ -2,10 +2,10 @@ package io.fireweed.backup.save;
 
 import io.fireweed.archive.compare.Agreement;
 import io.fireweed.archive.compare.Budget;
+import io.fireweed.archive.rows.ClusterMetadata;
 import io.fireweed.archive.rows.RowSource;
-import io.fireweed.archive.rows.Surroundings;
-import io.fireweed.archive.tick.Anchor;
-import io.fireweed.archive.tick.Journal;
+import io.fireweed.archive.tick.TickStart;
+import io.fireweed.archive.tick.WatchBuffer;
 import io.fireweed.backup.check.split.SplitCheck;
 import io.fireweed.backup.connect.AnsweringMember;
 import io.fireweed.backup.connect.LinearizableRead;
@@ -72,7 +72,7 @@ public final class WatchSaver {
   Optional<String> catchUp() throws IOException {
     boolean hasRoom = observed.hasRoomForSnapshot();
     mayPreferSnapshot = hasRoom && new FailedBases(run.workspace()).areFew();
-    if (!hasRoom && observed.findJournal().isEmpty()) {
+    if (!hasRoom && observed.findBuffer().isEmpty()) {
       observed
           .backlog()
           .findSnapshotReason(writer.head(), observed.leases())
@@ -88,9 +88,9 @@ public final class WatchSaver {
   private Optional<String> watch() throws IOException {
     long saved = writer.head().revision();
     try {
-      Optional<Journal> journal = observed.findJournal();
-      if (journal.isPresent()) {
-        saveFromJournal(journal.get());
+      Optional<WatchBuffer> buffer = observed.findBuffer();
+      if (buffer.isPresent()) {
+        saveFromBuffer(buffer.get());
         return Optional.empty();
       }
       if (now.compactRevision() > saved) {
@@ -127,9 +127,9 @@ public final class WatchSaver {
   /// member was compacted and then defragmented. The current member is compared with these rows
   /// afterwards.
   private void saveFromEndedWatch() throws IOException {
-    Optional<Anchor> ended =
+    Optional<TickStart> ended =
         run.findAgentState().flatMap(agentState -> agentState.findBeyond(writer.head()));
-    long revision = ended.map(anchor -> anchor.journal().newest()).orElse(Long.MAX_VALUE);
+    long revision = ended.map(tickStart -> tickStart.buffer().newest()).orElse(Long.MAX_VALUE);
     if (revision > now.revision()) {
       return;
     }
@@ -137,10 +137,10 @@ public final class WatchSaver {
     writer.change(head -> head.withSource(ended.orElseThrow().member()));
     try {
       writer.saveSegments(
-          ended.orElseThrow().journal().reader(Duration.ZERO),
+          ended.orElseThrow().buffer().reader(Duration.ZERO),
           new HistoryWriter.Goal(
-              now, revision, Instant.EPOCH, this::surroundingsWith, () -> 0, observed.notes()));
-    } catch (Journal.Gone dropped) {
+              now, revision, Instant.EPOCH, this::metadataWith, () -> 0, observed.notes()));
+    } catch (WatchBuffer.Gone dropped) {
       // The ended watch's revisions are no longer buffered. A snapshot follows, and the revisions
       // that it has compacted are recorded as a gap.
     }
@@ -148,7 +148,7 @@ public final class WatchSaver {
 
   /// Saves the revisions that the agent's open watch has buffered. They are already on this
   /// machine, so a compaction cannot remove them.
-  private void saveFromJournal(Journal journal) throws IOException {
+  private void saveFromBuffer(WatchBuffer buffer) throws IOException {
     if (mayPreferSnapshot) {
       preferSnapshot(observed.backlog().findSnapshotReason(observed.leases()));
     }
@@ -156,8 +156,8 @@ public final class WatchSaver {
     observed.takeLeases();
     noteObserved();
     try {
-      save(observed.lastRow().noting(journal.reader(AnsweringMember.CALL_LIMIT)), () -> 0);
-    } catch (Journal.Gone gone) {
+      save(observed.lastRow().noting(buffer.reader(AnsweringMember.CALL_LIMIT)), () -> 0);
+    } catch (WatchBuffer.Gone gone) {
       run.findAgentState().orElseThrow().leave();
       throw new MemberFailure(now.member() + ": " + FailureText.of(gone));
     }
@@ -203,7 +203,7 @@ public final class WatchSaver {
               now,
               now.revision(),
               now.answered(),
-              this::surroundingsWith,
+              this::metadataWith,
               compactRevision,
               observed.notes()));
     }
@@ -217,10 +217,10 @@ public final class WatchSaver {
         .anyMatch(member -> AdvertisedUrls.of(member).contains(now.member().endpoint().toString()));
   }
 
-  private Surroundings surroundingsWith(Set<Long> usedLeases) throws IOException {
+  private ClusterMetadata metadataWith(Set<Long> usedLeases) throws IOException {
     observed.leases().ask(usedLeases);
     observed.takeLeases();
-    return observed.surroundings();
+    return observed.metadata();
   }
 
   private void noteObserved() {

@@ -46,7 +46,7 @@ record OtherPlaces(
 
   private boolean hasPoint(Repository repository, long clusterId, Instant now) throws IOException {
     for (Plan plan : new Plans(repository, cluster.name()).all()) {
-      if (plan.opening().oldClusters().contains(clusterId)
+      if (plan.definition().oldClusters().contains(clusterId)
           && (plan.hasReplaced()
               || (plan.has(Step.POINT, "") && plan.state(now) == Plan.State.OPEN))) {
         return true;

@@ -15,8 +15,8 @@ import io.fireweed.format.fault.Code;
 import io.fireweed.format.schema.SnapshotImage;
 import io.fireweed.format.schema.hash.HashKv;
 import io.fireweed.format.wal.WalMetadata;
+import io.fireweed.recovery.context.CommandContext;
 import io.fireweed.recovery.context.DbOperations;
-import io.fireweed.recovery.context.Node;
 import io.fireweed.recovery.directory.Directories;
 import io.fireweed.recovery.directory.NearbyDirectories;
 import io.fireweed.recovery.evidence.PreRestoreDirectory;
@@ -25,7 +25,7 @@ import io.fireweed.recovery.saved.Backups;
 import io.fireweed.recovery.saved.FormerAddresses;
 import io.fireweed.restore.compare.RestoreGraph;
 import io.fireweed.restore.plan.Plan;
-import io.fireweed.restore.plan.Verdict;
+import io.fireweed.restore.plan.RecoveryPoint;
 import io.fireweed.restore.salvage.Inquest;
 import io.fireweed.restore.salvage.UncommittedTail;
 import java.io.IOException;
@@ -71,7 +71,7 @@ abstract sealed class DiskComparison implements DbOperations.Later {
   /// Compares a directory with the restore point of a plan.
   static final class WithPoint extends DiskComparison {
     private final Plan plan;
-    private final Verdict verdict;
+    private final RecoveryPoint recoveryPoint;
     private final Optional<ClusterSnapshot> standIn;
 
     /// @param standIn a snapshot of the recovered cluster, which is read instead of the restore
@@ -79,11 +79,11 @@ abstract sealed class DiskComparison implements DbOperations.Later {
     WithPoint(
         LocalDbOperations dbOperations,
         Plan plan,
-        Verdict verdict,
+        RecoveryPoint recoveryPoint,
         Optional<ClusterSnapshot> standIn) {
       super(dbOperations);
       this.plan = plan;
-      this.verdict = verdict;
+      this.recoveryPoint = recoveryPoint;
       this.standIn = standIn;
     }
 
@@ -94,16 +94,16 @@ abstract sealed class DiskComparison implements DbOperations.Later {
       }
       return dbOperations
           .planDb()
-          .read(plan, verdict, (_, rows) -> compare(place, tail, rows, judgementOf(place)));
+          .read(plan, recoveryPoint, (_, rows) -> compare(place, tail, rows, judgementOf(place)));
     }
 
     private Judgement judgementOf(MemberDir place) throws IOException {
-      long pointRevision = verdict.offer().revision();
-      ClusterGeneration saved = dbOperations.node().generationOf(plan);
-      Node node = dbOperations.node();
+      long pointRevision = recoveryPoint.candidate().revision();
+      ClusterGeneration saved = dbOperations.context().generationOf(plan);
+      CommandContext context = dbOperations.context();
       long start =
-          node.startOf(
-              node.directories().findIdentity(place).map(WalMetadata::clusterId).orElse(0L));
+          context.startOf(
+              context.directories().findIdentity(place).map(WalMetadata::clusterId).orElse(0L));
       return (tx, later, passwords) -> {
         long revision = HashKv.currentRevision(tx);
         // A restored directory without later writes is ahead only by its revision bump, so only its
@@ -118,7 +118,7 @@ abstract sealed class DiskComparison implements DbOperations.Later {
           if (hasNoOwnWrites || isSetAsideByJoin(place)) {
             return Ancestry.CONTAINED;
           }
-          return new PreRestoreDirectory(backups.catalog(), node.plans().all()).of(tx, later);
+          return new PreRestoreDirectory(backups.catalog(), context.plans().all()).of(tx, later);
         }
         return revision > pointRevision
             ? Ancestry.AHEAD
@@ -182,7 +182,7 @@ abstract sealed class DiskComparison implements DbOperations.Later {
         // snapshot must not keep the member from starting.
         if (backups.catalog().folders().isEmpty() && !snapshot.fits()) {
           dbOperations
-              .node()
+              .context()
               .waiter()
               .warn(
                   Code.CHECK_SKIPPED,
@@ -226,7 +226,7 @@ abstract sealed class DiskComparison implements DbOperations.Later {
       boolean isEnough = !snapshot.fits() && mayAskForAuthStatus() && hasReachedAuthRevisionOf(tx);
       if (isEnough) {
         dbOperations
-            .node()
+            .context()
             .waiter()
             .warn(
                 Code.CHECK_SKIPPED,

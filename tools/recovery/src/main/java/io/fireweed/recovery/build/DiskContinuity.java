@@ -10,7 +10,7 @@ import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.text.ShellWord;
 import io.fireweed.format.wire.Bytes;
-import io.fireweed.recovery.context.Node;
+import io.fireweed.recovery.context.CommandContext;
 import io.fireweed.recovery.context.NodeOptions;
 import io.fireweed.recovery.evidence.BackupLineage;
 import io.fireweed.recovery.machine.Waiter;
@@ -71,11 +71,15 @@ final class DiskContinuity {
   /// @param point the restore point that the backups yield without any member's disk
   /// @param doubts receives a sentence for each possible loss that the disk report must mention
   DiskContinuity(
-      Node node, Backups backups, BuiltPoint point, Examined examined, Consumer<String> doubts) {
+      CommandContext context,
+      Backups backups,
+      BuiltPoint point,
+      Examined examined,
+      Consumer<String> doubts) {
     this.backups = backups;
     this.point = point;
-    this.trust = node.options().directory();
-    this.waiter = node.waiter();
+    this.trust = context.options().directory();
+    this.waiter = context.waiter();
     this.examined = examined;
     this.doubts = doubts;
   }
@@ -157,14 +161,13 @@ final class DiskContinuity {
   }
 
   private boolean haveOthersGoneOnAfter(long forcedIndex) {
-    return forcedIndex <= indexOfPoint() && point.surroundings().members().size() > 1;
+    return forcedIndex <= indexOfPoint() && point.metadata().members().size() > 1;
   }
 
   /// Returns whether a member has simply kept running since the last backup: the backups know the
   /// member, its log has reached all that they saw, and `--force-new-cluster` was not used since.
   private boolean hasRunNormally(LogPosition end, SalvagePlan how, List<Loss> losses) {
-    List<Long> known =
-        point.surroundings().members().stream().map(row -> row.id().value()).toList();
+    List<Long> known = point.metadata().members().stream().map(row -> row.id().value()).toList();
     long savedIndex = heads().mapToLong(Head::appliedIndex).max().orElse(Long.MAX_VALUE);
     if (!known.contains(member()) || end.index() < savedIndex) {
       return false;

@@ -22,13 +22,13 @@ import io.fireweed.format.schema.MemberRow;
 import io.fireweed.format.schema.SnapshotImage;
 import io.fireweed.format.schema.hash.HashKv;
 import io.fireweed.format.wal.WalMetadata;
+import io.fireweed.recovery.context.CommandContext;
 import io.fireweed.recovery.context.DbOperations;
-import io.fireweed.recovery.context.Node;
 import io.fireweed.recovery.context.NodeOptions;
 import io.fireweed.recovery.directory.Directories;
 import io.fireweed.recovery.machine.Waiter;
 import io.fireweed.recovery.saved.Backups;
-import io.fireweed.restore.plan.Offer;
+import io.fireweed.restore.plan.Candidate;
 import io.fireweed.restore.plan.Peer;
 import io.fireweed.restore.plan.Plan;
 import io.fireweed.restore.plan.Report;
@@ -86,9 +86,9 @@ final class DiskSalvage {
   private final LogBase bases;
   private final List<String> doubts = new ArrayList<>();
   private String summary = "no data directory";
-  private final Offer saved;
-  private Offer committed;
-  private Offer whole;
+  private final Candidate saved;
+  private Candidate committed;
+  private Candidate whole;
   private Optional<String> witness = Optional.empty();
   private long cluster;
   private long highestRevision;
@@ -104,26 +104,28 @@ final class DiskSalvage {
   private final Set<UsersDigest> users = new LinkedHashSet<>();
 
   /// @param point the restore point that the backups yield without any member's disk
-  DiskSalvage(Node node, Backups backups, Plan plan, BuiltPoint point) throws IOException {
+  DiskSalvage(CommandContext context, Backups backups, Plan plan, BuiltPoint point)
+      throws IOException {
     this.backups = backups;
-    this.directories = node.directories();
-    this.dbOperations = node.dbOperations();
+    this.directories = context.directories();
+    this.dbOperations = context.dbOperations();
     this.plan = plan;
     this.point = point;
-    this.trust = node.options().directory();
-    this.waiter = node.waiter();
-    Optional<Plan> back = node.findUnsaved().filter(earlier -> earlier.opening().at().isPresent());
+    this.trust = context.options().directory();
+    this.waiter = context.waiter();
+    Optional<Plan> back =
+        context.findUnsaved().filter(earlier -> earlier.definition().at().isPresent());
     this.rewound = back.isPresent() ? back.get().findClusterId() : Optional.empty();
     this.disk = backups.scratch().disk();
     this.salvage = salvage(backups);
-    this.bases = new LogBase(node, backups);
-    this.saved = Offer.of(point, point.storeTicks(plan.tailPrefix(), backups.scratch()));
+    this.bases = new LogBase(context, backups);
+    this.saved = Candidate.of(point, point.storeTicks(plan.tailPrefix(), backups.scratch()));
     this.committed = saved;
     this.whole = committed;
     // The new cluster must start above every revision that clients may have seen, including the
     // revisions of an ignored directory.
     if (trust == NodeOptions.Directory.IGNORE) {
-      for (UnusedReport earlier : UnusedReport.all(node.plans().all())) {
+      for (UnusedReport earlier : UnusedReport.all(context.plans().all())) {
         highestRevision = Math.max(highestRevision, earlier.report().whole().revision());
       }
     }
@@ -167,12 +169,12 @@ final class DiskSalvage {
 
   private void salvageIfWanted(MemberDir place, Optional<WalMetadata> identity, Instant now)
       throws IOException {
-    if (trust == NodeOptions.Directory.IGNORE || plan.opening().at().isPresent()) {
+    if (trust == NodeOptions.Directory.IGNORE || plan.definition().at().isPresent()) {
       summary = "its directory is not used, as asked";
       return;
     }
     boolean isOfOtherCluster =
-        identity.isPresent() && !plan.opening().oldClusters().contains(cluster);
+        identity.isPresent() && !plan.definition().oldClusters().contains(cluster);
     if (isOfOtherCluster && trust != NodeOptions.Directory.USE) {
       noteOtherCluster(place);
       return;
@@ -210,11 +212,11 @@ final class DiskSalvage {
     Inquest known = bases.of(place);
     known.requireKnownEncoding();
     isBaseExact =
-        known.snapshot().isPresent() && bases.node().plans().findMaker(cluster).isPresent();
+        known.snapshot().isPresent() && bases.context().plans().findMaker(cluster).isPresent();
     Inquest inquest = bases.orGuess(known, point);
     DiskContinuity continuity =
         new DiskContinuity(
-            bases.node(),
+            bases.context(),
             backups,
             point,
             new DiskContinuity.Examined(
@@ -240,7 +242,7 @@ final class DiskSalvage {
           "its directory, at revision " + sure.revision() + ", " + StoredSentences.CONTRADICTION);
       return;
     }
-    committed = sure.offer();
+    committed = sure.candidate();
     whole = committed;
     boolean hasUncommitted = all.limit() != certain.limit();
     boolean isTailSuperseded =
@@ -251,7 +253,7 @@ final class DiskSalvage {
     }
     // Uncommitted log entries that contradict the backups come from a leader that was replaced, and
     // are left out.
-    whole = most.offer().revision() >= committed.revision() ? most.offer() : committed;
+    whole = most.candidate().revision() >= committed.revision() ? most.candidate() : committed;
     traits =
         new Traits(
             DiskContinuity.findForce(most.losses(), all).isPresent(),
@@ -271,7 +273,7 @@ final class DiskSalvage {
     List<Loss> apart = most.losses().stream().filter(Loss.DbApart.class::isInstance).toList();
     if (isLogIntact(most, all, apart)) {
       witness =
-          plan.opening().oldVoters().stream()
+          plan.definition().oldVoters().stream()
               .filter(voter -> voter.id() == continuity.member())
               .map(Peer::name)
               .findFirst();
@@ -357,11 +359,15 @@ final class DiskSalvage {
 
   /// The state of a member's db after its log was replayed.
   ///
-  /// @param offer the restore point that this machine proposes; the point of the backups if the
+  /// @param candidate the restore point that this machine proposes; the point of the backups if the
   ///     directory adds nothing
   /// @param authRevision 0 unless the state continues the backups, or has later users
   private record Replayed(
-      Tail.Relation relation, long revision, long authRevision, Offer offer, List<Loss> losses) {}
+      Tail.Relation relation,
+      long revision,
+      long authRevision,
+      Candidate candidate,
+      List<Loss> losses) {}
 
   /// Replays a member's log, and uploads the writes that the backups lack.
   ///
@@ -398,7 +404,7 @@ final class DiskSalvage {
                 backups.scratch(),
                 now);
       }
-      Offer offer = offerOf(tail, stored, DiskContinuity.logEnd(inquest, how), isNewer);
+      Candidate candidate = candidateOf(tail, stored, DiskContinuity.logEnd(inquest, how), isNewer);
       noteDigests(tail, listedAfter);
       long authRevision = 0;
       if (isNewer) {
@@ -412,13 +418,14 @@ final class DiskSalvage {
       if (tail.revision() > listedAfter) {
         listUnconfirmed(tail, listedAfter);
       }
-      return new Replayed(relation, tail.revision(), authRevision, offer, losses);
+      return new Replayed(relation, tail.revision(), authRevision, candidate, losses);
     }
   }
 
-  private Offer offerOf(Tail tail, Optional<ObjectName> stored, LogPosition end, boolean isNewer) {
+  private Candidate candidateOf(
+      Tail tail, Optional<ObjectName> stored, LogPosition end, boolean isNewer) {
     boolean coversAllBackups = isNewer && tail.revision() >= point.generation().lastRevision();
-    return new Offer(
+    return new Candidate(
         tail.revision(),
         saved.base(),
         saved.last(),

@@ -31,7 +31,7 @@ import io.fireweed.recovery.saved.Backups;
 import io.fireweed.restore.cluster.KubernetesRestarts;
 import io.fireweed.restore.files.MachineFiles;
 import io.fireweed.restore.plan.Plan;
-import io.fireweed.restore.plan.Verdict;
+import io.fireweed.restore.plan.RecoveryPoint;
 import io.fireweed.restore.salvage.LogPosition;
 import io.fireweed.restore.salvage.UncommittedTail;
 import java.io.IOException;
@@ -44,20 +44,20 @@ import java.util.Optional;
 /// Examines a restore point as Kubernetes will see it: whether its tokens are still accepted, and
 /// which changes of objects it lacks.
 record KubernetesReview(
-    LocalDbOperations dbOperations, KubeadmFolder folder, Plan plan, Verdict verdict) {
+    LocalDbOperations dbOperations, KubeadmFolder folder, Plan plan, RecoveryPoint recoveryPoint) {
   ClientNotes carryOut(Optional<MemberDir> late) throws IOException {
     Backups backups = dbOperations.backups();
-    long revision = verdict.offer().revision();
+    long revision = recoveryPoint.candidate().revision();
     ClusterGenerations generations = new ClusterGenerations(backups.catalog());
     ClusterGeneration generation =
         generations.choose(
-            new Moment.AtRevision(revision), plan.opening().findHistoryToName(generations));
+            new Moment.AtRevision(revision), plan.definition().findHistoryToName(generations));
     List<Advice> warnings =
         new ArrayList<>(
             new SigningKeys(folder, MachineFiles.all(backups.catalog(), generation), revision)
                 .check());
     List<String> lost = new ArrayList<>();
-    if (plan.opening().at().isPresent()) {
+    if (plan.definition().at().isPresent()) {
       undone(warnings).forEach(text -> lost.add("undone: " + text));
     } else if (late.isPresent()) {
       dbOperations
@@ -69,10 +69,10 @@ record KubernetesReview(
       lost.add(
           "whatever was written after revision "
               + revision
-              + (verdict.offer().end().equals(LogPosition.START)
+              + (recoveryPoint.candidate().end().equals(LogPosition.START)
                   ? ", which the backups had at "
-                      + verdict
-                          .offer()
+                      + recoveryPoint
+                          .candidate()
                           .savedUntil(generation.reached())
                           .truncatedTo(ChronoUnit.SECONDS)
                   : "")
@@ -82,7 +82,8 @@ record KubernetesReview(
   }
 
   private boolean hasQuorumOfLogs() throws IOException {
-    return Verdict.hasQuorumOfLogs(plan.reports().values(), plan.opening().oldVoters().size());
+    return RecoveryPoint.hasQuorumOfLogs(
+        plan.reports().values(), plan.definition().oldVoters().size());
   }
 
   private List<String> next() {
@@ -90,7 +91,7 @@ record KubernetesReview(
     next.add(
         "restart the pods that watch the API, such as operators and the network plugin, if they show old objects");
     new Units(folder).findAgentAdvice().ifPresent(next::add);
-    if (!plan.opening().moved().isEmpty()) {
+    if (!plan.definition().moved().isEmpty()) {
       next.add(
           "put the new addresses into the load balancer; without one, into the kubeconfigs of the other nodes and the ConfigMaps cluster-info and kube-proxy");
     }
@@ -104,9 +105,9 @@ record KubernetesReview(
     NetChanges changes = new NetChanges();
     Period period =
         new Period(
-            new Period.Start.After(new Moment.AtRevision(verdict.offer().revision())),
+            new Period.Start.After(new Moment.AtRevision(recoveryPoint.candidate().revision())),
             new Moment.Latest(),
-            Optional.of(plan.opening().history()));
+            Optional.of(plan.definition().history()));
     try (Timeline timeline =
         Timeline.open(backups.catalog(), period, backups.scratch(), backups.progress())) {
       timeline.read(

@@ -7,7 +7,7 @@ import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.point.write.BuiltPoint;
 import io.fireweed.archive.point.write.QuotaCheck;
 import io.fireweed.archive.rows.Ancestry;
-import io.fireweed.archive.rows.Surroundings;
+import io.fireweed.archive.rows.ClusterMetadata;
 import io.fireweed.archive.rows.Users;
 import io.fireweed.backup.workdir.Spool;
 import io.fireweed.format.bbolt.Checker;
@@ -39,8 +39,8 @@ import io.fireweed.format.wal.WalMetadata;
 import io.fireweed.format.wal.WalWriter;
 import io.fireweed.kubernetes.kubeadm.KubeadmFolder;
 import io.fireweed.recovery.context.ClientNotes;
+import io.fireweed.recovery.context.CommandContext;
 import io.fireweed.recovery.context.DbOperations;
-import io.fireweed.recovery.context.Node;
 import io.fireweed.recovery.directory.DiskDirectories;
 import io.fireweed.recovery.directory.Revisions;
 import io.fireweed.recovery.machine.Machine;
@@ -53,8 +53,8 @@ import io.fireweed.restore.cluster.RestorePlan;
 import io.fireweed.restore.cluster.RestoreReport;
 import io.fireweed.restore.locks.StaleLocks;
 import io.fireweed.restore.plan.Plan;
+import io.fireweed.restore.plan.RecoveryPoint;
 import io.fireweed.restore.plan.Report;
-import io.fireweed.restore.plan.Verdict;
 import io.fireweed.restore.point.RepositoryRestore;
 import io.fireweed.restore.salvage.DbEvidence;
 import io.fireweed.restore.salvage.Inquest;
@@ -73,7 +73,7 @@ import java.util.OptionalLong;
 
 /// Performs a recovery's work on dbs and logs, using the real files of this machine.
 public record LocalDbOperations(
-    Node node, Backups backups, Disk disk, DiskDirectories directories, PlanDb planDb)
+    CommandContext context, Backups backups, Disk disk, DiskDirectories directories, PlanDb planDb)
     implements DbOperations {
 
   @Override
@@ -83,23 +83,23 @@ public record LocalDbOperations(
 
   @Override
   public void uploadSpool(Plan plan) throws IOException {
-    Machine machine = node.machine();
+    Machine machine = context.machine();
     int count =
         Spool.copyAll(
             machine.workDir(),
             machine.cluster().name(),
             machine.id(),
             backups.repository(),
-            node.generationOf(plan).folders());
+            context.generationOf(plan).folders());
     if (count > 0) {
-      node.waiter().say("stored " + count + " objects that waited in this machine's spool");
+      context.waiter().say("stored " + count + " objects that waited in this machine's spool");
     }
   }
 
   @Override
   public void warnOfStaleLocks(Plan plan) throws IOException {
-    StaleLocks stale = backups.recentStaleLocks(plan.opening());
-    plan.opening()
+    StaleLocks stale = backups.recentStaleLocks(plan.definition());
+    plan.definition()
         .findDroppedLocks()
         .map(stale::beyond)
         .orElse(stale)
@@ -108,7 +108,8 @@ public record LocalDbOperations(
                 "keep the former holders stopped until those leases have expired; to leave such keys out, a plan needs --drop-stale-locks"))
         .ifPresent(
             found ->
-                node.waiter()
+                context
+                    .waiter()
                     .warn(
                         found.code(),
                         Advice.of(found.message())
@@ -121,22 +122,23 @@ public record LocalDbOperations(
   @Override
   public Report report(Plan plan, Optional<MemberDir> place, Optional<String> stopped)
       throws IOException {
-    BuiltPoint point = backups.build(plan.opening());
-    return new DiskSalvage(node, backups, plan, point)
-        .report(place, directories.logEnd(), stopped, release(point), node.now());
+    BuiltPoint point = backups.build(plan.definition());
+    return new DiskSalvage(context, backups, plan, point)
+        .report(place, directories.logEnd(), stopped, release(point), context.now());
   }
 
   /// Returns the etcd release for which the new member is built: the configured release, or else
   /// the release that the backups recorded.
   private EtcdRelease release(BuiltPoint point) {
-    Surroundings around = point.surroundings();
+    ClusterMetadata around = point.metadata();
     String seen =
         around.members().stream()
-            .filter(row -> row.name().equals(node.machine().name()))
+            .filter(row -> row.name().equals(context.machine().name()))
             .findFirst()
             .map(row -> around.versions().get(row.id().value()))
             .orElse(point.version());
-    return node.machine()
+    return context
+        .machine()
         .member()
         .release()
         .or(() -> EtcdRelease.find(seen))
@@ -154,8 +156,8 @@ public record LocalDbOperations(
   }
 
   @Override
-  public Users users(Plan plan, Verdict verdict) throws IOException {
-    return planDb.read(plan, verdict, (_, rows) -> Users.of(rows));
+  public Users users(Plan plan, RecoveryPoint recoveryPoint) throws IOException {
+    return planDb.read(plan, recoveryPoint, (_, rows) -> Users.of(rows));
   }
 
   @Override
@@ -206,7 +208,8 @@ public record LocalDbOperations(
   }
 
   private void warnUnreadable(MemberDir place, Fault cause) {
-    node.waiter()
+    context
+        .waiter()
         .warn(
             Code.CHECK_SKIPPED,
             "what " + place.dataDir() + " holds is not known: " + FailureText.of(cause));
@@ -244,7 +247,7 @@ public record LocalDbOperations(
         }
       }
       Salvage salvage = DiskSalvage.salvage(backups);
-      Inquest inquest = new LogBase(node, backups).of(place);
+      Inquest inquest = new LogBase(context, backups).of(place);
       try (Salvage.Trial trial = salvage.trial(inquest, file)) {
         List<Loss> _ = trial.replay(SalvagePlan.decide(inquest.evidence(), tail));
         try (ReadTx tx = trial.read()) {
@@ -260,14 +263,14 @@ public record LocalDbOperations(
   }
 
   @Override
-  public Later later(Plan plan, Verdict verdict) {
-    return new DiskComparison.WithPoint(this, plan, verdict, Optional.empty());
+  public Later later(Plan plan, RecoveryPoint recoveryPoint) {
+    return new DiskComparison.WithPoint(this, plan, recoveryPoint, Optional.empty());
   }
 
   @Override
-  public Later later(Plan plan, Verdict verdict, ClientProbe.Responder serving) {
+  public Later later(Plan plan, RecoveryPoint recoveryPoint, ClientProbe.Responder serving) {
     return new DiskComparison.WithPoint(
-        this, plan, verdict, Optional.of(new ClusterSnapshot(backups, serving)));
+        this, plan, recoveryPoint, Optional.of(new ClusterSnapshot(backups, serving)));
   }
 
   @Override
@@ -318,14 +321,16 @@ public record LocalDbOperations(
   }
 
   @Override
-  public boolean hasLaterUsers(MemberDir built, Plan plan, Verdict verdict) throws IOException {
+  public boolean hasLaterUsers(MemberDir built, Plan plan, RecoveryPoint recoveryPoint)
+      throws IOException {
     if (findIn(built, UncommittedTail.KEEP, Ancestry::authRevisionOf).orElse(0L) <= 1) {
       return false;
     }
-    try (Later point = later(plan, verdict)) {
+    try (Later point = later(plan, recoveryPoint)) {
       return point.of(built, UncommittedTail.KEEP).equals(Optional.of(Ancestry.HAS_OTHER_USERS));
     } catch (CorruptException | NotFoundException | RefusedException unbuilt) {
-      node.waiter()
+      context
+          .waiter()
           .warn(
               Code.CHECK_SKIPPED,
               "the users in %s were not compared with those that plan %s gave it: %s"
@@ -340,17 +345,18 @@ public record LocalDbOperations(
   }
 
   @Override
-  public long prepare(Plan plan, Verdict verdict) throws IOException {
-    return backups.build(plan, verdict.offer()).contents().status().sizeBytes();
+  public long prepare(Plan plan, RecoveryPoint recoveryPoint) throws IOException {
+    return backups.build(plan, recoveryPoint.candidate()).contents().status().sizeBytes();
   }
 
   @Override
-  public Staged stage(Plan plan, Verdict verdict, NewCluster cluster, NewMember member)
+  public Staged stage(Plan plan, RecoveryPoint recoveryPoint, NewCluster cluster, NewMember member)
       throws IOException {
-    Machine machine = node.machine();
-    BuiltPoint point = backups.build(plan, verdict.offer());
-    point.warnings().forEach(text -> node.waiter().say("warning: " + text));
-    node.waiter()
+    Machine machine = context.machine();
+    BuiltPoint point = backups.build(plan, recoveryPoint.candidate());
+    point.warnings().forEach(text -> context.waiter().say("warning: " + text));
+    context
+        .waiter()
         .say(
             "building "
                 + machine.name()
@@ -360,13 +366,13 @@ public record LocalDbOperations(
                     ? " (proven up to " + point.provenRevision() + ")"
                     : "")
                 + ", moved up to "
-                + verdict.startRevision()
+                + recoveryPoint.startRevision()
                 + ", for etcd "
-                + verdict.release().label());
+                + recoveryPoint.release().label());
     if (QuotaCheck.wasFull(point)) {
-      node.waiter().say("the NOSPACE alarm of the old cluster is not restored");
+      context.waiter().say("the NOSPACE alarm of the old cluster is not restored");
     }
-    QuotaCheck.of(backups.catalog()).findWarning(point).ifPresent(node.waiter()::warn);
+    QuotaCheck.of(backups.catalog()).findWarning(point).ifPresent(context.waiter()::warn);
     MemberDir stage = directories.clearStage();
     RestorePlan restore =
         new RestorePlan(
@@ -374,20 +380,20 @@ public record LocalDbOperations(
                 cluster,
                 List.of(new Placement(member, stage)),
                 Proof.DIGEST,
-                new Bump.To(verdict.startRevision()),
-                verdict.release(),
-                Optional.of(verdict.release()))
-            .leavingOut(backups.droppedRows(plan.opening(), point));
+                new Bump.To(recoveryPoint.startRevision()),
+                recoveryPoint.release(),
+                Optional.of(recoveryPoint.release()))
+            .leavingOut(backups.droppedRows(plan.definition(), point));
     RestoreReport _ =
         restoreOf(point).execute(disk, restore, backups.scratch(), backups.progress());
     planDb.noteStaged(plan, point, stage);
     // The sample is taken now, because it is tried when etcd already runs on the point's file.
-    PointSecrets _ = planDb.secrets(plan, verdict);
+    PointSecrets _ = planDb.secrets(plan, recoveryPoint);
     new RecoveryMark(plan.id(), machine.name(), machine.id(), plan.expected()).write(disk, stage);
     return new Staged(
         stage,
         point.contents().status().unsignedHash(),
-        hashAtStart(point, restore, verdict.startRevision(), stage),
+        hashAtStart(point, restore, recoveryPoint.startRevision(), stage),
         usersAndLeasesIn(stage.db()));
   }
 
@@ -418,15 +424,15 @@ public record LocalDbOperations(
   }
 
   @Override
-  public void requireUnchanged(Verdict verdict, long hash, OptionalLong usersAndLeases)
+  public void requireUnchanged(RecoveryPoint recoveryPoint, long hash, OptionalLong usersAndLeases)
       throws IOException {
     Path db = directories.place().db();
-    if (!disk.exists(db) || hasRun(verdict)) {
+    if (!disk.exists(db) || hasRun(recoveryPoint)) {
       return;
     }
     // A service manager may have started the member while its db was being checked, and a changed
     // db is no damage then.
-    if (!isIntact(db, hash, usersAndLeases) && !hasRun(verdict)) {
+    if (!isIntact(db, hash, usersAndLeases) && !hasRun(recoveryPoint)) {
       throw new CorruptException(
           Code.DATA_DIR_DAMAGED,
           db
@@ -450,8 +456,8 @@ public record LocalDbOperations(
 
   /// Returns whether a newly built member has been started. Until its first start, its log has
   /// exactly one entry for each voter.
-  private boolean hasRun(Verdict verdict) throws IOException {
-    return directories.isInUse() || directories.logEnd() != verdict.voters().size();
+  private boolean hasRun(RecoveryPoint recoveryPoint) throws IOException {
+    return directories.isInUse() || directories.logEnd() != recoveryPoint.voters().size();
   }
 
   @Override
@@ -463,39 +469,41 @@ public record LocalDbOperations(
   }
 
   @Override
-  public void recordRestore(Plan plan, Verdict verdict, ClusterId made) throws IOException {
+  public void recordRestore(Plan plan, RecoveryPoint recoveryPoint, ClusterId made)
+      throws IOException {
     // A restore point does not know of later backups, so the last revision that a plan with `--at`
     // undoes is looked up in the repository.
-    long undoneUpTo = plan.opening().at().isEmpty() ? 0 : node.generationOf(plan).lastRevision();
+    long undoneUpTo =
+        plan.definition().at().isEmpty() ? 0 : context.generationOf(plan).lastRevision();
     BuiltPoint _ =
         planDb.read(
             plan,
-            verdict,
+            recoveryPoint,
             (point, rows) -> {
               restoreOf(point)
                   .recordOnce(
                       rows,
                       made,
-                      verdict.startRevision(),
+                      recoveryPoint.startRevision(),
                       undoneUpTo,
-                      plan.opening().findDroppedLocks(),
-                      plan.opening().time());
+                      plan.definition().findDroppedLocks(),
+                      plan.definition().time());
               return point;
             });
   }
 
   @Override
-  public Optional<Finding> checkSecrets(Plan plan, Verdict verdict) throws IOException {
-    return new SecretsReview(node, backups, planDb).carryOut(plan, verdict);
+  public Optional<Finding> checkSecrets(Plan plan, RecoveryPoint recoveryPoint) throws IOException {
+    return new SecretsReview(context, backups, planDb).carryOut(plan, recoveryPoint);
   }
 
   @Override
-  public ClientNotes review(Plan plan, Verdict verdict, Optional<MemberDir> late)
+  public ClientNotes review(Plan plan, RecoveryPoint recoveryPoint, Optional<MemberDir> late)
       throws IOException {
-    Optional<KubeadmFolder> folder = node.machine().findKubeadm();
+    Optional<KubeadmFolder> folder = context.machine().findKubeadm();
     return folder.isEmpty()
         ? ClientNotes.NONE
-        : new KubernetesReview(this, folder.get(), plan, verdict).carryOut(late);
+        : new KubernetesReview(this, folder.get(), plan, recoveryPoint).carryOut(late);
   }
 
   private RepositoryRestore restoreOf(BuiltPoint point) {

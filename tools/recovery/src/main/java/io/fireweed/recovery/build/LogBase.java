@@ -12,12 +12,12 @@ import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.schema.Revision;
-import io.fireweed.recovery.context.Node;
+import io.fireweed.recovery.context.CommandContext;
 import io.fireweed.recovery.evidence.BackupLineage;
 import io.fireweed.recovery.saved.Backups;
 import io.fireweed.restore.locks.DroppedLocks;
 import io.fireweed.restore.plan.Plan;
-import io.fireweed.restore.plan.Verdict;
+import io.fireweed.restore.plan.RecoveryPoint;
 import io.fireweed.restore.salvage.BaseCandidate;
 import io.fireweed.restore.salvage.DbEvidence;
 import io.fireweed.restore.salvage.Inquest;
@@ -41,7 +41,7 @@ import java.util.Set;
 /// a restored cluster is replayed on the point from which the cluster was restored. Only a recovery
 /// plan names that point exactly: after `fireweed restore`, or if the point has expired, the
 /// recovery reports that writes may be missing.
-record LogBase(Node node, Backups backups) {
+record LogBase(CommandContext context, Backups backups) {
   /// Writes a db snapshot on which a log may be replayed, if the backups hold a suitable snapshot.
   private interface Maker {
     Optional<Path> find() throws IOException;
@@ -127,19 +127,20 @@ record LogBase(Node node, Backups backups) {
     if (restore.isEmpty()) {
       return Optional.empty();
     }
-    Optional<Plan> plan = node.plans().findMaker(cluster);
-    Optional<Verdict> verdict = plan.isPresent() ? plan.get().findVerdict() : Optional.empty();
-    if (plan.isPresent() && verdict.isEmpty()) {
+    Optional<Plan> plan = context.plans().findMaker(cluster);
+    Optional<RecoveryPoint> recoveryPoint =
+        plan.isPresent() ? plan.get().findRecoveryPoint() : Optional.empty();
+    if (plan.isPresent() && recoveryPoint.isEmpty()) {
       return Optional.empty();
     }
     // The earlier restore point is built in a separate scratch folder, because the current
     // recovery's restore point is still in use.
     try (Scratch aside = new Scratch(Files.createDirectory(backups.scratch().fresh("start")))) {
       Backups earlier =
-          new Backups(backups.catalog(), node.plans().cluster(), aside, backups.progress());
+          new Backups(backups.catalog(), context.plans().cluster(), aside, backups.progress());
       BuiltPoint point =
-          verdict.isPresent()
-              ? earlier.build(plan.orElseThrow(), verdict.get().offer())
+          recoveryPoint.isPresent()
+              ? earlier.build(plan.orElseThrow(), recoveryPoint.get().candidate())
               : earlier.build(
                   backups.catalog(),
                   new Moment.AtRevision(restore.get().revision()),
@@ -147,7 +148,7 @@ record LogBase(Node node, Backups backups) {
       // The keys that `--drop-stale-locks` left out are read from the plan first, because a restore
       // record that release 0.2.0 has copied from the other repository does not list them.
       Optional<DroppedLocks> dropped =
-          plan.flatMap(maker -> maker.opening().findDroppedLocks())
+          plan.flatMap(maker -> maker.definition().findDroppedLocks())
               .or(() -> DroppedLocks.find(restore.get()));
       Set<Revision> leftOut =
           dropped.isPresent() ? dropped.get().rowsIn(aside.disk(), point) : Set.of();

@@ -24,9 +24,9 @@ import io.fireweed.recovery.probe.SocketNetwork;
 import io.fireweed.restore.files.FileRestore;
 import io.fireweed.restore.files.MachineFiles;
 import io.fireweed.restore.plan.Address;
-import io.fireweed.restore.plan.Opening;
 import io.fireweed.restore.plan.Peer;
 import io.fireweed.restore.plan.Plan;
+import io.fireweed.restore.plan.PlanDefinition;
 import io.fireweed.restore.plan.Plans;
 import io.fireweed.settings.Settings;
 import io.fireweed.settings.SettingsFile;
@@ -89,7 +89,7 @@ public record NewMachine(
   /// has backed up such files.
   public boolean restoreFiles(Instant now) throws IOException {
     Plans plans = new Plans(catalog.repository(), catalog.clusters().getFirst());
-    Optional<Opening> open = plans.findOpen(now).map(Plan::opening);
+    Optional<PlanDefinition> open = plans.findOpen(now).map(Plan::definition);
     ClusterGenerations generations = new ClusterGenerations(catalog);
     ClusterGeneration generation =
         generations.choose(
@@ -122,17 +122,17 @@ public record NewMachine(
     return true;
   }
 
-  private Peer identify(Plans plans, Optional<Opening> open, Map<String, FileSet> byMember)
+  private Peer identify(Plans plans, Optional<PlanDefinition> open, Map<String, FileSet> byMember)
       throws IOException {
-    Optional<Opening> planned = open;
+    Optional<PlanDefinition> planned = open;
     if (open.isEmpty() && !plans.all().isEmpty() && plans.all().getLast().hasReplaced()) {
-      planned = Optional.of(plans.all().getLast().opening());
+      planned = Optional.of(plans.all().getLast().definition());
     }
     List<Peer> saved =
         byMember.entrySet().stream()
             .map(one -> new Peer(one.getKey(), 0, one.getValue().source().peerUrls(), List.of()))
             .toList();
-    List<Peer> members = planned.map(Opening::members).orElse(List.of());
+    List<Peer> members = planned.map(PlanDefinition::members).orElse(List.of());
     List<List<Peer>> byPriority =
         open.isPresent() ? List.of(members, saved) : List.of(saved, members);
     for (List<Peer> peers : byPriority) {

@@ -8,7 +8,7 @@ import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.recovery.directory.Directories;
 import io.fireweed.recovery.saved.Backups;
 import io.fireweed.restore.plan.Plan;
-import io.fireweed.restore.plan.Verdict;
+import io.fireweed.restore.plan.RecoveryPoint;
 import io.fireweed.restore.secrets.PointSecrets;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -55,7 +55,7 @@ public final class PlanDb {
             : findFileKey(stage.db()).map(key -> new Moved(plan.id(), point, stage, key));
   }
 
-  <T> T read(Plan plan, Verdict verdict, Reading<T> reading) throws IOException {
+  <T> T read(Plan plan, RecoveryPoint recoveryPoint, Reading<T> reading) throws IOException {
     if (moved.isPresent() && moved.get().plan().equals(plan.id())) {
       for (MemberDir place : List.of(moved.get().stage(), directories.place())) {
         Optional<T> value = readIn(place, moved.get(), reading);
@@ -64,7 +64,7 @@ public final class PlanDb {
         }
       }
     }
-    BuiltPoint point = backups.build(plan, verdict.offer());
+    BuiltPoint point = backups.build(plan, recoveryPoint.candidate());
     try (DbFile db = DbFile.open(backups.scratch().disk(), point.file());
         ReadTx rows = db.read()) {
       return reading.of(point, rows);
@@ -73,10 +73,10 @@ public final class PlanDb {
 
   /// Returns a sample of the values that Kubernetes has encrypted in a restore point. The answer is
   /// cached for each plan.
-  PointSecrets secrets(Plan plan, Verdict verdict) throws IOException {
+  PointSecrets secrets(Plan plan, RecoveryPoint recoveryPoint) throws IOException {
     PointSecrets secrets = secretsByPlan.get(plan.id());
     if (secrets == null) {
-      secrets = read(plan, verdict, (_, rows) -> PointSecrets.of(rows));
+      secrets = read(plan, recoveryPoint, (_, rows) -> PointSecrets.of(rows));
       secretsByPlan.put(plan.id(), secrets);
     }
     return secrets;

@@ -8,11 +8,11 @@ import io.fireweed.format.fault.Finding;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.text.Printable;
 import io.fireweed.kubernetes.cipher.EncryptedValue;
-import io.fireweed.recovery.context.Node;
+import io.fireweed.recovery.context.CommandContext;
 import io.fireweed.recovery.machine.Machine;
 import io.fireweed.recovery.saved.Backups;
 import io.fireweed.restore.plan.Plan;
-import io.fireweed.restore.plan.Verdict;
+import io.fireweed.restore.plan.RecoveryPoint;
 import io.fireweed.restore.secrets.KeyFile;
 import io.fireweed.restore.secrets.LocalKeys;
 import io.fireweed.restore.secrets.PointSecrets;
@@ -26,7 +26,7 @@ import java.util.Optional;
 
 /// Tries the saved keys, and those of this machine's API server, on the point that a recovery has
 /// restored. It runs when etcd is back, so no finding keeps etcd away.
-record SecretsReview(Node node, Backups backups, PlanDb planDb) {
+record SecretsReview(CommandContext context, Backups backups, PlanDb planDb) {
   /// What the keys have shown.
   private record Trial(
       SecretsReport report,
@@ -41,14 +41,15 @@ record SecretsReview(Node node, Backups backups, PlanDb planDb) {
     }
   }
 
-  Optional<Finding> carryOut(Plan plan, Verdict verdict) throws IOException {
+  Optional<Finding> carryOut(Plan plan, RecoveryPoint recoveryPoint) throws IOException {
     Optional<Trial> trial;
     try {
-      trial = tryKeys(planDb.secrets(plan, verdict));
+      trial = tryKeys(planDb.secrets(plan, recoveryPoint));
     } catch (InterruptedIOException interrupted) {
       throw interrupted;
     } catch (Fault | IOException unread) {
-      node.waiter()
+      context
+          .waiter()
           .warn(
               Code.CHECK_SKIPPED,
               "Kubernetes' Secrets, if there are any, were not checked: " + FailureText.of(unread));
@@ -61,9 +62,9 @@ record SecretsReview(Node node, Backups backups, PlanDb planDb) {
     if (secrets.isEmpty()) {
       return Optional.empty();
     }
-    Machine machine = node.machine();
+    Machine machine = context.machine();
     SavedKeys saved = SavedKeys.of(backups.catalog(), machine.cluster().apiServerKeys());
-    Optional<LocalKeys> local = LocalKeys.find(machine.findKubeadm(), node.client());
+    Optional<LocalKeys> local = LocalKeys.find(machine.findKubeadm(), context.client());
     return Optional.of(
         new Trial(
             SecretsCheck.ofSample(secrets, saved),
@@ -73,7 +74,7 @@ record SecretsReview(Node node, Backups backups, PlanDb planDb) {
   }
 
   private Optional<Finding> judge(Trial trial) {
-    trial.report().unchecked().forEach(text -> node.waiter().say("note: " + text));
+    trial.report().unchecked().forEach(text -> context.waiter().say("note: " + text));
     if (!trial.lost().isEmpty()) {
       return Optional.of(
           new Finding(
@@ -84,7 +85,7 @@ record SecretsReview(Node node, Backups backups, PlanDb planDb) {
                   + Printable.text(trial.lost().getFirst().key()),
               "give each API server the file of --encryption-provider-config from wherever it has survived, and list that file under files:. If the API servers still have it, they can read the Secrets"));
     }
-    trial.report().findLack().ifPresent(node.waiter()::warn);
+    trial.report().findLack().ifPresent(context.waiter()::warn);
     if (trial.local().isEmpty()) {
       if (trial.report().outdated().isPresent()) {
         return trial.report().findOutdated();
@@ -96,7 +97,7 @@ record SecretsReview(Node node, Backups backups, PlanDb planDb) {
 
   private Finding judge(LocalKeys.Misfit misfit) {
     Finding finding = new Finding(Code.CLIENTS_NEED_ATTENTION, misfit.statement(), misfit.remedy());
-    if (misfit.source().isPresent() && node.machine().findKubeadm().isPresent()) {
+    if (misfit.source().isPresent() && context.machine().findKubeadm().isPresent()) {
       throw new RefusedException(
           finding.code(),
           finding.message() + ". etcd runs, and the API server was not started",
@@ -106,7 +107,8 @@ record SecretsReview(Node node, Backups backups, PlanDb planDb) {
   }
 
   private void sayWhere(KeyFile file) {
-    node.waiter()
+    context
+        .waiter()
         .say(
             Advice.of(
                     "note: the Secrets need a key in "

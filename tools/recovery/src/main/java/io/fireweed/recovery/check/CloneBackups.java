@@ -8,7 +8,7 @@ import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Finding;
 import io.fireweed.format.text.ShellWord;
 import io.fireweed.format.wal.WalMetadata;
-import io.fireweed.recovery.context.Node;
+import io.fireweed.recovery.context.CommandContext;
 import io.fireweed.recovery.context.NodeOptions;
 import io.fireweed.recovery.saved.BackupView;
 import io.fireweed.restore.plan.Address;
@@ -25,27 +25,28 @@ import java.util.function.Predicate;
 ///
 /// A clone with all saved writes looks like production until production writes again. A cluster
 /// that was moved looks the same, so only the operator can decide.
-public record CloneBackups(Node node) {
+public record CloneBackups(CommandContext context) {
   /// Refuses to replace the data directory with backups that may come from a clone, unless the
   /// operator has decided with `--directory` or `--history`.
   public void requireNone() throws IOException {
-    Optional<WalMetadata> own = node.directories().findWholeIdentity();
+    Optional<WalMetadata> own = context.directories().findWholeIdentity();
     boolean hasOperatorDecided =
-        node.options().directory() != NodeOptions.Directory.ASK
-            || node.options().history().isPresent();
+        context.options().directory() != NodeOptions.Directory.ASK
+            || context.options().history().isPresent();
     if (own.isEmpty() || hasOperatorDecided) {
       return;
     }
-    List<Peer> voters = node.directories().findVoters(node.machine().place());
+    List<Peer> voters = context.directories().findVoters(context.machine().place());
     // An operator who names this member in `--lost` already knows that the backups saw it at
     // another address, so the recovery is not refused for that.
     if (voters.stream()
         .anyMatch(
-            one -> one.id() == own.get().nodeId() && node.options().decisions().callsLost(one))) {
+            one ->
+                one.id() == own.get().nodeId() && context.options().decisions().callsLost(one))) {
       return;
     }
     for (ClusterGeneration generation :
-        new ClusterGenerations(node.backups().catalog()).current()) {
+        new ClusterGenerations(context.backups().catalog()).current()) {
       if (BackupView.isOf(generation, own.get().clusterId())) {
         requireNone(generation, voters);
       }
@@ -60,7 +61,7 @@ public record CloneBackups(Node node) {
     Optional<Folder> here = findFurthest(generation, isHere);
     Optional<Folder> there =
         findFurthest(generation, head -> !isHere.test(head) && listsAnyOf(voters, head))
-            .filter(folder -> !folder.machine().equals(node.machine().id()));
+            .filter(folder -> !folder.machine().equals(context.machine().id()));
     if (here.isEmpty() || there.isEmpty()) {
       return;
     }
@@ -69,7 +70,7 @@ public record CloneBackups(Node node) {
               Code.BACKUPS_MAY_BE_OF_CLONE,
               "the newest backups do not come from the members that %s lists; those after revision %d are from %s, by the machine %s: that is a clone, or the cluster has moved there"
                   .formatted(
-                      node.machine().place().dataDir(),
+                      context.machine().place().dataDir(),
                       here.get().lastRevision(),
                       String.join(", ", there.get().head().orElseThrow().listedAddresses()),
                       there.get().machine()),

@@ -13,7 +13,7 @@ import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Finding;
 import io.fireweed.format.schema.ClusterId;
 import io.fireweed.format.schema.MemberRow;
-import io.fireweed.recovery.context.Node;
+import io.fireweed.recovery.context.CommandContext;
 import io.fireweed.recovery.evidence.BackupLineage;
 import io.fireweed.recovery.evidence.StandbyCheck;
 import io.fireweed.recovery.evidence.UnsavedClusters;
@@ -188,7 +188,7 @@ public record ClusterCheck(
   /// after that restore.
   private boolean isRehearsal(UnsavedClusters.Found restored, long serving) throws IOException {
     Optional<Plan> maker = plans.findMaker(serving);
-    if (maker.isPresent() && maker.get().opening().time().isAfter(restored.made())) {
+    if (maker.isPresent() && maker.get().definition().time().isAfter(restored.made())) {
       return true;
     }
     return lineage.allHeads().stream()
@@ -449,14 +449,14 @@ public record ClusterCheck(
     return new OtherClusters(former(), lineage.catalog(), plans, lineage.other(), now, unchecked);
   }
 
-  public static ClusterCheck of(Node node) {
+  public static ClusterCheck of(CommandContext context) {
     return new ClusterCheck(
-        node.machine(),
-        node.network(),
-        node.plans(),
-        BackupLineage.of(node),
-        new OtherClusterNames(node.backups()::allClusters),
-        node.now(),
-        node.waiter()::warnSkipped);
+        context.machine(),
+        context.network(),
+        context.plans(),
+        BackupLineage.of(context),
+        new OtherClusterNames(context.backups()::allClusters),
+        context.now(),
+        context.waiter()::warnSkipped);
   }
 }

@@ -10,12 +10,12 @@ import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.schema.ClusterId;
 import io.fireweed.format.wire.Bytes;
-import io.fireweed.recovery.context.Node;
+import io.fireweed.recovery.context.CommandContext;
 import io.fireweed.recovery.context.OperatorDecisions;
 import io.fireweed.recovery.evidence.BackupLineage;
 import io.fireweed.recovery.probe.ClientProbe;
-import io.fireweed.restore.plan.Opening;
 import io.fireweed.restore.plan.Plan;
+import io.fireweed.restore.plan.PlanDefinition;
 import io.fireweed.restore.plan.Step;
 import java.io.IOException;
 import java.time.Duration;
@@ -38,21 +38,21 @@ import java.util.stream.Stream;
 ///   after the plan was written.
 /// - It replaces a recovered cluster whose first backup came after the plan, or up to a minute
 ///   before it, and neither `--at` nor `--history` is given.
-public record ForgottenPlan(Node node, Plan plan) {
+public record ForgottenPlan(CommandContext context, Plan plan) {
 
   private static final String AHEAD = "it was dated by a clock that is ahead of this machine's";
 
   /// Refuses a recovery plan that seems to be left from an earlier outage, because backups were
   /// made after the plan was written.
   public void requireNone() throws IOException {
-    if (node.options().plan().isPresent() || !plan.having(Step.IN).isEmpty()) {
+    if (context.options().plan().isPresent() || !plan.having(Step.IN).isEmpty()) {
       return;
     }
     requireNoLaterHistory();
     requireNoFirstBackup();
     if (plan.having(Step.REPORT).isEmpty()) {
-      if (plan.opening().at().isPresent()) {
-        requireRecent(plan.opening().at().get());
+      if (plan.definition().at().isPresent()) {
+        requireRecent(plan.definition().at().get());
       } else {
         requireLeftOutStillGone();
       }
@@ -63,16 +63,19 @@ public record ForgottenPlan(Node node, Plan plan) {
   /// begun to serve in its place.
   public void requireNoOtherServing() throws IOException {
     Optional<Long> made = plan.findClusterId();
-    long point = plan.findVerdict().map(verdict -> verdict.offer().revision()).orElse(0L);
+    long point =
+        plan.findRecoveryPoint()
+            .map(recoveryPoint -> recoveryPoint.candidate().revision())
+            .orElse(0L);
     if (made.isEmpty()) {
       return;
     }
-    try (ClientProbe probe = node.probeClients(List.of(), ClientProbe.Wait.BRIEFLY)) {
+    try (ClientProbe probe = context.probeClients(List.of(), ClientProbe.Wait.BRIEFLY)) {
       // A member that has started empty during the recovery is no reason to refuse, so only a
       // cluster that has reached the restore point's revision counts.
       Optional<ClientProbe.Responder> other =
           probe
-              .findServing(id -> id != made.get() && !plan.opening().oldClusters().contains(id))
+              .findServing(id -> id != made.get() && !plan.definition().oldClusters().contains(id))
               .filter(
                   responder -> responder.status().getHeader().getRevision() >= Math.max(2, point));
       if (other.isPresent() && probe.findServing(id -> id == made.get()).isEmpty()) {
@@ -89,18 +92,18 @@ public record ForgottenPlan(Node node, Plan plan) {
   }
 
   private boolean isBackedUpAfter(Folder folder, Duration time) {
-    return folder.reached().isAfter(plan.opening().time().plus(time));
+    return folder.reached().isAfter(plan.definition().time().plus(time));
   }
 
   private List<Folder> folders() {
-    return node.backups().catalog().folders();
+    return context.backups().catalog().folders();
   }
 
   /// Refuses a recovery plan whose backup history is gone, or has been overtaken by another
   /// cluster's backups. A backup of a member that merely started empty during the recovery is no
   /// reason to refuse.
   private void requireNoLaterHistory() throws IOException {
-    String history = plan.opening().history();
+    String history = plan.definition().history();
     if (folders().stream().noneMatch(folder -> history.startsWith(folder.id()))) {
       throw new RefusedException(
           Code.PLAN_OUTDATED,
@@ -109,8 +112,8 @@ public record ForgottenPlan(Node node, Plan plan) {
           Advice.of("for the backups that there are now, first: ")
               .runAnywhere("fireweed recover cancel REPO"));
     }
-    ClusterGeneration own = node.generationOf(plan);
-    ClusterGenerations generations = new ClusterGenerations(node.backups().catalog());
+    ClusterGeneration own = context.generationOf(plan);
+    ClusterGenerations generations = new ClusterGenerations(context.backups().catalog());
     Optional<Long> made = plan.findClusterId();
     for (Folder folder : folders()) {
       if (isOfPlan(folder, own, made)) {
@@ -140,7 +143,7 @@ public record ForgottenPlan(Node node, Plan plan) {
       return false;
     }
     // A backup of a replaced cluster that is dated in the future shows only that a clock was wrong.
-    boolean isInFuture = folder.reached().isAfter(node.now().plus(GracePeriods.CLOCK_SKEW));
+    boolean isInFuture = folder.reached().isAfter(context.now().plus(GracePeriods.CLOCK_SKEW));
     return !isInFuture || !generations.isReplaced(folder);
   }
 
@@ -148,13 +151,13 @@ public record ForgottenPlan(Node node, Plan plan) {
   /// replaces, because it would restore the older backups of that cluster's predecessor. `--plan`,
   /// `--history` and `--at` turn this check off.
   public void requireNoFirstBackup() throws IOException {
-    Opening opening = plan.opening();
-    if (node.options().plan().isPresent()
-        || node.options().history().isPresent()
-        || opening.at().isPresent()) {
+    PlanDefinition definition = plan.definition();
+    if (context.options().plan().isPresent()
+        || context.options().history().isPresent()
+        || definition.at().isPresent()) {
       return;
     }
-    for (long cluster : opening.oldClusters()) {
+    for (long cluster : definition.oldClusters()) {
       List<Folder> saved =
           folders().stream()
               .filter(
@@ -164,14 +167,14 @@ public record ForgottenPlan(Node node, Plan plan) {
         continue;
       }
       if (saved.stream().allMatch(this::wasUnknownAtOpening)
-          && saved.getFirst().lastRevision() > node.generationOf(plan).lastRevision()) {
+          && saved.getFirst().lastRevision() > context.generationOf(plan).lastRevision()) {
         throw overtakenBy(saved.getFirst());
       }
     }
   }
 
   private boolean isRecoveredAndKept(long cluster) throws IOException {
-    Optional<Plan> maker = node.plans().findMaker(cluster);
+    Optional<Plan> maker = context.plans().findMaker(cluster);
     return maker.isPresent() && !maker.get().has(Step.ABANDONED, "");
   }
 
@@ -183,7 +186,7 @@ public record ForgottenPlan(Node node, Plan plan) {
     return folder
         .record()
         .filter(
-            record -> record.time().plus(GracePeriods.CLOCK_SKEW).isAfter(plan.opening().time()))
+            record -> record.time().plus(GracePeriods.CLOCK_SKEW).isAfter(plan.definition().time()))
         .isPresent();
   }
 
@@ -203,12 +206,12 @@ public record ForgottenPlan(Node node, Plan plan) {
     if (record.restore().isPresent()) {
       return false;
     }
-    return record.time().isAfter(plan.opening().time())
-        || !plan.opening().oldClusters().contains(record.clusterId());
+    return record.time().isAfter(plan.definition().time())
+        || !plan.definition().oldClusters().contains(record.clusterId());
   }
 
   private void requireRecent(long revision) {
-    boolean isAhead = plan.opening().time().isAfter(node.now().plus(GracePeriods.SWITCHOVER));
+    boolean isAhead = plan.definition().time().isAfter(context.now().plus(GracePeriods.SWITCHOVER));
     if (isAhead || hasBackupAfter(GracePeriods.SWITCHOVER)) {
       throw new RefusedException(
           Code.PLAN_OUTDATED,
@@ -231,17 +234,17 @@ public record ForgottenPlan(Node node, Plan plan) {
   /// Refuses a plan that leaves machines out, if the cluster was backed up after the plan was
   /// written. Those machines may have come back with the cluster, and may have its newest writes.
   private void requireLeftOutStillGone() {
-    OperatorDecisions now = node.options().decisions();
+    OperatorDecisions now = context.options().decisions();
     List<String> leftOut =
         Stream.concat(
                 plan.having(Step.WITHOUT).stream().filter(name -> !now.without().contains(name)),
-                plan.opening().names().stream()
+                plan.definition().names().stream()
                     .filter(name -> plan.isLost(name) && !now.lost().contains(name))
                     .filter(
-                        name -> plan.opening().findVoter(name).filter(now::callsLost).isEmpty()))
+                        name -> plan.definition().findVoter(name).filter(now::callsLost).isEmpty()))
             .distinct()
             .toList();
-    boolean isAhead = plan.opening().time().isAfter(node.now().plus(GracePeriods.CLOCK_SKEW));
+    boolean isAhead = plan.definition().time().isAfter(context.now().plus(GracePeriods.CLOCK_SKEW));
     if (leftOut.isEmpty()) {
       return;
     }

@@ -12,8 +12,8 @@ import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.schema.ClusterId;
 import io.fireweed.format.text.ShellWord;
 import io.fireweed.format.wal.WalMetadata;
+import io.fireweed.recovery.context.CommandContext;
 import io.fireweed.recovery.context.DbOperations;
-import io.fireweed.recovery.context.Node;
 import io.fireweed.recovery.context.NodeOptions;
 import io.fireweed.recovery.directory.Directories;
 import io.fireweed.recovery.directory.NearbyDirectories;
@@ -39,9 +39,9 @@ import java.util.stream.Stream;
 /// lose writes that only this machine has.
 ///
 /// @param serving a member of the cluster that is to be joined
-public record JoinCheck(Node node, ClientProbe.Responder serving) {
+public record JoinCheck(CommandContext context, ClientProbe.Responder serving) {
   public void require() throws IOException {
-    if (node.options().directory() == NodeOptions.Directory.IGNORE) {
+    if (context.options().directory() == NodeOptions.Directory.IGNORE) {
       return;
     }
     if (isRunningInCluster()) {
@@ -50,32 +50,32 @@ public record JoinCheck(Node node, ClientProbe.Responder serving) {
     }
     requireOfDataDirectory();
     requireNothingSpooled();
-    requireOfOthers(node.nearbyDirectories());
+    requireOfOthers(context.nearbyDirectories());
   }
 
   private boolean isRunningInCluster() throws IOException {
-    Optional<WalMetadata> own = node.directories().findIdentity();
+    Optional<WalMetadata> own = context.directories().findIdentity();
     if (own.isEmpty() || own.get().clusterId() != serving.clusterId()) {
       return false;
     }
-    return isListed(own.get().nodeId()) && node.directories().isInUse();
+    return isListed(own.get().nodeId()) && context.directories().isInUse();
   }
 
   /// Refuses if a directory that the operator has moved aside has writes that the running cluster
   /// lacks. This is for a member that keeps its id, so directories that an earlier `node join` has
   /// replaced are not compared again.
   void requireOfNeighbours() throws IOException {
-    Optional<WalMetadata> own = node.directories().findIdentity();
+    Optional<WalMetadata> own = context.directories().findIdentity();
     List<MemberDir> others = new ArrayList<>();
-    for (MemberDir other : node.nearbyDirectories()) {
-      Optional<WalMetadata> identity = node.directories().findIdentity(other);
+    for (MemberDir other : context.nearbyDirectories()) {
+      Optional<WalMetadata> identity = context.directories().findIdentity(other);
       if (identity.equals(own)
           || identity.filter(one -> one.clusterId() == serving.clusterId()).isEmpty()) {
         others.add(other);
-      } else if (isOfTheBackups() && new MovedAside(node).isReplacedByHand(other)) {
+      } else if (isOfTheBackups() && new MovedAside(context).isReplacedByHand(other)) {
         // A cluster whose members were replaced one by one looks as if it came from
         // `--force-new-cluster`, so only writes that are provably missing count here.
-        requireNoLack(new LeftoverDirectory(node, other), serving.clusterId(), false, false);
+        requireNoLack(new LeftoverDirectory(context, other), serving.clusterId(), false, false);
       }
     }
     requireOfOthers(others);
@@ -94,9 +94,10 @@ public record JoinCheck(Node node, ClientProbe.Responder serving) {
         requireEndKnown(other);
       } else {
         Optional<String> unsaved =
-            new MovedAside(node).findOfOtherCluster(other, serving.clusterId(), serving.voters());
+            new MovedAside(context)
+                .findOfOtherCluster(other, serving.clusterId(), serving.voters());
         if (unsaved.isPresent()) {
-          throw refusal(new LeftoverDirectory(node, other), "the directory " + unsaved.get());
+          throw refusal(new LeftoverDirectory(context, other), "the directory " + unsaved.get());
         }
       }
     }
@@ -105,9 +106,9 @@ public record JoinCheck(Node node, ClientProbe.Responder serving) {
   /// Refuses if the data directory has writes that the running cluster lacks. The spool is not
   /// checked here, because merely starting a member does not endanger the spool.
   void requireOfDataDirectory() throws IOException {
-    Directories directories = node.directories();
+    Directories directories = context.directories();
     Optional<WalMetadata> own = directories.findIdentity();
-    Optional<Plan> maker = node.plans().findMaker(serving.clusterId());
+    Optional<Plan> maker = context.plans().findMaker(serving.clusterId());
     if (own.isPresent()) {
       requireOfIdentifiedDirectory(own.get());
     } else if (maker.isPresent() && hasDbOfUnlistedMembers()) {
@@ -120,16 +121,16 @@ public record JoinCheck(Node node, ClientProbe.Responder serving) {
   }
 
   private boolean hasDbOfUnlistedMembers() throws IOException {
-    return node.directories().findRemains().isPresent()
-        && !hasListedVoter(node.directories().place());
+    return context.directories().findRemains().isPresent()
+        && !hasListedVoter(context.directories().place());
   }
 
   private boolean hasListedVoter(MemberDir place) throws IOException {
-    return node.directories().findVoters(place).stream().anyMatch(voter -> isListed(voter.id()));
+    return context.directories().findVoters(place).stream().anyMatch(voter -> isListed(voter.id()));
   }
 
   private void requireOfIdentifiedDirectory(WalMetadata own) throws IOException {
-    Directories directories = node.directories();
+    Directories directories = context.directories();
     if (own.clusterId() != serving.clusterId()) {
       requireNothingOwn(own.clusterId());
     } else if (isListed(own.nodeId())) {
@@ -147,7 +148,7 @@ public record JoinCheck(Node node, ClientProbe.Responder serving) {
   /// Refuses if this machine's spool has writes that the restored cluster lacks. `fireweed restore`
   /// sees only the spool of the machine on which it runs.
   private void requireNothingSpooled() throws IOException {
-    for (KeptHead kept : node.files().keptHeads()) {
+    for (KeptHead kept : context.files().keptHeads()) {
       Optional<String> found = kept.spooled().isEmpty() ? Optional.empty() : findLack(kept);
       if (found.isPresent()) {
         throw new Finding(
@@ -156,7 +157,7 @@ public record JoinCheck(Node node, ClientProbe.Responder serving) {
                     .formatted(found.get(), kept.revision()),
                 Advice.of(
                         "to read them, copy the content of the spool in %s over a copy of the repository. To join, and lose them, add --directory ignore to: "
-                            .formatted(node.machine().workDir().resolve(kept.job())))
+                            .formatted(context.machine().workDir().resolve(kept.job())))
                     .run("fireweed node join"))
             .refusal();
       }
@@ -174,7 +175,7 @@ public record JoinCheck(Node node, ClientProbe.Responder serving) {
     }
     // A machine that has missed only the last recovery plan is not refused here. Its missing writes
     // are reported after the join.
-    Plan replacing = node.plans().replaced().get(kept.head().clusterId());
+    Plan replacing = context.plans().replaced().get(kept.head().clusterId());
     boolean isToldLater =
         replacing != null && replacing.findClusterId().equals(Optional.of(serving.clusterId()));
     if (isToldLater || !isOfTheBackups() || !isBeyondAll(kept.revision())) {
@@ -193,7 +194,7 @@ public record JoinCheck(Node node, ClientProbe.Responder serving) {
   }
 
   private PreRestoreDirectory preRestore() {
-    return new PreRestoreDirectory(node.backups().catalog(), node.plans().all());
+    return new PreRestoreDirectory(context.backups().catalog(), context.plans().all());
   }
 
   private long servingRevision() {
@@ -201,7 +202,7 @@ public record JoinCheck(Node node, ClientProbe.Responder serving) {
   }
 
   private boolean isOfTheBackups() {
-    return node.options().clusterChoice() == NodeOptions.ClusterChoice.OF_THE_BACKUPS;
+    return context.options().clusterChoice() == NodeOptions.ClusterChoice.OF_THE_BACKUPS;
   }
 
   private boolean isListed(long member) {
@@ -211,7 +212,7 @@ public record JoinCheck(Node node, ClientProbe.Responder serving) {
   /// Returns whether the operator has moved a directory aside whose writes the running cluster
   /// should have.
   private boolean isMovedAside(MemberDir other) throws IOException {
-    Directories directories = node.directories();
+    Directories directories = context.directories();
     Optional<WalMetadata> identity = directories.findIdentity(other);
     if (!isRecentlyMovedByHand(other)) {
       return false;
@@ -222,7 +223,7 @@ public record JoinCheck(Node node, ClientProbe.Responder serving) {
   /// Returns whether the operator has moved a directory aside, and its last write was at most a
   /// week before the last backup. A Fireweed command that moves a directory compares it itself.
   private boolean isRecentlyMovedByHand(MemberDir other) throws IOException {
-    return NearbyDirectories.findTag(other).isEmpty() && node.isRecent(other);
+    return NearbyDirectories.findTag(other).isEmpty() && context.isRecent(other);
   }
 
   private boolean leadsToServingCluster(MemberDir other, Optional<WalMetadata> identity)
@@ -250,7 +251,7 @@ public record JoinCheck(Node node, ClientProbe.Responder serving) {
     if (servingRevision() < start) {
       return false;
     }
-    Optional<Long> revision = node.dbOperations().findRevision(other, UncommittedTail.KEEP);
+    Optional<Long> revision = context.dbOperations().findRevision(other, UncommittedTail.KEEP);
     return revision.isPresent() && revision.get() < start;
   }
 
@@ -258,9 +259,9 @@ public record JoinCheck(Node node, ClientProbe.Responder serving) {
   /// that member. If so, no other member has been started with `--force-new-cluster` since the
   /// copy.
   private boolean isCopyOfListed(MemberDir other) throws IOException {
-    Optional<WalMetadata> own = node.directories().findIdentity();
-    if (other.equals(node.machine().place())
-        || !own.equals(node.directories().findIdentity(other))) {
+    Optional<WalMetadata> own = context.directories().findIdentity();
+    if (other.equals(context.machine().place())
+        || !own.equals(context.directories().findIdentity(other))) {
       return false;
     }
     return own.isPresent() && isListed(own.get().nodeId());
@@ -272,18 +273,18 @@ public record JoinCheck(Node node, ClientProbe.Responder serving) {
   /// The answer is false on a machine that has missed the last recovery plan, because such a
   /// machine reports its missing writes after the join.
   private boolean isOfFormerCluster(MemberDir other) throws IOException {
-    Directories directories = node.directories();
+    Directories directories = context.directories();
     if (!isRecentlyMovedByHand(other) || directories.isInUse(other) || hasMissedLastPlan()) {
       return false;
     }
     Optional<Long> cluster = directories.findIdentity(other).map(WalMetadata::clusterId);
     return cluster.isPresent()
-        && node.restores().from(cluster.get()).stream().anyMatch(RestoreRecord::isOfNewestPoint);
+        && context.restores().from(cluster.get()).stream().anyMatch(RestoreRecord::isOfNewestPoint);
   }
 
   private boolean hasMissedLastPlan() throws IOException {
-    Optional<Plan> maker = node.plans().findMaker(serving.clusterId());
-    return maker.isPresent() && !maker.get().has(Step.IN, node.machine().name());
+    Optional<Plan> maker = context.plans().findMaker(serving.clusterId());
+    return maker.isPresent() && !maker.get().has(Step.IN, context.machine().name());
   }
 
   /// Refuses a directory from before a restore if its revision or auth revision is higher than the
@@ -291,19 +292,20 @@ public record JoinCheck(Node node, ClientProbe.Responder serving) {
   /// revisions.
   private void requireEndKnown(MemberDir place) throws IOException {
     Revisions revisions =
-        node.dbOperations()
-            .findExtent(place, node.options().decisions().uncommitted())
+        context
+            .dbOperations()
+            .findExtent(place, context.options().decisions().uncommitted())
             .orElse(Revisions.EMPTY);
     long here = revisions.revision();
     if (RestoreGraph.isBumpBetween(here, servingRevision())
         && preRestore().hasUnknownUsers(revisions)) {
       throw refusal(
-          new LeftoverDirectory(node, place),
+          new LeftoverDirectory(context, place),
           "the cluster was restored without the directory's last changes of users or roles");
     }
     if (isBeyondAll(here)) {
       throw refusal(
-          new LeftoverDirectory(node, place),
+          new LeftoverDirectory(context, place),
           "the cluster was restored, and no backup or plan has the directory's revision " + here);
     }
   }
@@ -311,9 +313,9 @@ public record JoinCheck(Node node, ClientProbe.Responder serving) {
   /// Finds the `fireweed restore` that created the running cluster from the backups of the given
   /// cluster.
   private Optional<RestoreRecord> findRestore(long cluster) throws IOException {
-    return node.plans().replaced().containsKey(cluster)
+    return context.plans().replaced().containsKey(cluster)
         ? Optional.empty()
-        : node.restores().between(cluster, serving.clusterId()).stream().findFirst();
+        : context.restores().between(cluster, serving.clusterId()).stream().findFirst();
   }
 
   /// Refuses if the running cluster lacks writes of a directory. The cluster may stem from
@@ -323,17 +325,19 @@ public record JoinCheck(Node node, ClientProbe.Responder serving) {
     if (place.isEmpty()) {
       return;
     }
-    LeftoverDirectory old = new LeftoverDirectory(node, place.get());
+    LeftoverDirectory old = new LeftoverDirectory(context, place.get());
     long cluster =
-        node.directories()
+        context
+            .directories()
             .findIdentity(place.get())
             .map(WalMetadata::clusterId)
             .orElse(serving.clusterId());
     Optional<RestoreRecord> restore = findRestore(cluster);
     if (restore.isPresent()) {
       long here =
-          node.dbOperations()
-              .findRevision(place.get(), node.options().decisions().uncommitted())
+          context
+              .dbOperations()
+              .findRevision(place.get(), context.options().decisions().uncommitted())
               .orElse(0L);
       if (cluster == serving.clusterId() && !separatesFromCluster(restore.get(), here)) {
         restore = Optional.empty();
@@ -348,13 +352,13 @@ public record JoinCheck(Node node, ClientProbe.Responder serving) {
     }
     // A restore with `etcdutl` keeps the cluster id and leaves no record, so only the backups show
     // that several clusters have used the id.
-    if (isOfTheBackups() && node.backups().catalog().hasSeveralClusters(cluster)) {
+    if (isOfTheBackups() && context.backups().catalog().hasSeveralClusters(cluster)) {
       requireEndKnown(place.get());
     }
     boolean mayBeForced =
         restore.isEmpty()
             && !isCopyOfListed(place.get())
-            && LeftoverDirectory.mayBeForced(node.directories(), place.get(), serving.voters());
+            && LeftoverDirectory.mayBeForced(context.directories(), place.get(), serving.voters());
     requireNoLack(old, cluster, mayBeForced, restore.isPresent());
   }
 
@@ -369,9 +373,9 @@ public record JoinCheck(Node node, ClientProbe.Responder serving) {
       LeftoverDirectory old, long cluster, boolean mayBeForced, boolean isRestored)
       throws IOException {
     try (DbOperations.Later later =
-        node.dbOperations().later(serving, findSaved(cluster), mayBeForced || isRestored)) {
+        context.dbOperations().later(serving, findSaved(cluster), mayBeForced || isRestored)) {
       Optional<LeftoverDirectory.Difference> lack =
-          old.findLack(later, mayBeForced, node.options().decisions().uncommitted());
+          old.findLack(later, mayBeForced, context.options().decisions().uncommitted());
       if (lack.isPresent()) {
         throw refusal(old, describe(lack.get()));
       }
@@ -381,7 +385,7 @@ public record JoinCheck(Node node, ClientProbe.Responder serving) {
   /// Finds the backups of a directory's cluster, if the running cluster is known to continue those
   /// backups.
   private Optional<ClusterGeneration> findSaved(long cluster) throws IOException {
-    ClusterGenerations generations = new ClusterGenerations(node.backups().catalog());
+    ClusterGenerations generations = new ClusterGenerations(context.backups().catalog());
     List<ClusterGeneration> own =
         Stream.concat(generations.current().stream(), generations.replaced().stream())
             .filter(
@@ -417,15 +421,15 @@ public record JoinCheck(Node node, ClientProbe.Responder serving) {
   /// Refuses the join if the data directory belongs to another cluster, and has writes that the
   /// running cluster lacks. The directory of an abandoned cluster is accepted.
   private void requireNothingOwn(long cluster) throws IOException {
-    Plan replacing = node.plans().replaced().get(cluster);
+    Plan replacing = context.plans().replaced().get(cluster);
     if (replacing != null) {
       // No plan has created the running cluster if `fireweed restore` ran after the last plan. The
       // directory is then compared with the plan that replaced the directory's cluster.
-      requireNothingUnreported(node.plans().findMaker(serving.clusterId()).orElse(replacing));
+      requireNothingUnreported(context.plans().findMaker(serving.clusterId()).orElse(replacing));
       return;
     }
     boolean isRestored = findRestore(cluster).isPresent();
-    if (node.plans().findAbandoned(Optional.of(cluster)).isPresent()) {
+    if (context.plans().findAbandoned(Optional.of(cluster)).isPresent()) {
       return;
     }
     if (!isRestored && !isOfTheBackups()) {
@@ -433,20 +437,20 @@ public record JoinCheck(Node node, ClientProbe.Responder serving) {
     }
     Revisions here = requireExtent(cluster);
     if (isRestored) {
-      requireContained(node.directories().findRemains());
+      requireContained(context.directories().findRemains());
       return;
     }
-    if (here.isBeyond(Revisions.atStartOf(cluster, node.backups().catalog()))) {
+    if (here.isBeyond(Revisions.atStartOf(cluster, context.backups().catalog()))) {
       throw new RefusedException(
           Code.DATA_DIR_OF_OTHER_CLUSTER,
           "%s does not belong to the running cluster %s but to %s, and has writes of its own, up to revision %d"
               .formatted(
-                  node.machine().place().dataDir(),
+                  context.machine().place().dataDir(),
                   new ClusterId(serving.clusterId()),
                   new ClusterId(cluster),
                   here.revision()),
           Advice.of("look at them: ")
-              .run("fireweed ls " + ShellWord.of(node.machine().place().dataDir()))
+              .run("fireweed ls " + ShellWord.of(context.machine().place().dataDir()))
               .and(". To join, and leave them out: ")
               .run("fireweed node join --directory ignore"));
     }
@@ -459,7 +463,7 @@ public record JoinCheck(Node node, ClientProbe.Responder serving) {
     if (reportsLossesAfterJoin(plan)) {
       return;
     }
-    List<Advice> missing = MissingWrites.onReturn(node, plan);
+    List<Advice> missing = MissingWrites.onReturn(context, plan);
     if (!missing.isEmpty()) {
       throw new RefusedException(
           Code.DATA_DIR_HAS_MORE_WRITES,
@@ -477,23 +481,23 @@ public record JoinCheck(Node node, ClientProbe.Responder serving) {
   /// A machine that took no part in the recovery of the running cluster may join, and reports its
   /// missing writes afterwards.
   private boolean reportsLossesAfterJoin(Plan plan) throws IOException {
-    if (plan.has(Step.IN, node.machine().name()) || hasReplacedDirectoryFor(plan)) {
+    if (plan.has(Step.IN, context.machine().name()) || hasReplacedDirectoryFor(plan)) {
       return false;
     }
     return plan.findClusterId().equals(Optional.of(serving.clusterId()));
   }
 
   private boolean hasReplacedDirectoryFor(Plan plan) throws IOException {
-    return node.directories().findMovedAside(plan.id()).isPresent()
-        && node.directories().findNote().isEmpty();
+    return context.directories().findMovedAside(plan.id()).isPresent()
+        && context.directories().findNote().isEmpty();
   }
 
   /// Returns the revisions of a data directory that belongs to another cluster, and refuses the
   /// join if the directory cannot be read.
   private Revisions requireExtent(long cluster) throws IOException {
-    MemberDir place = node.machine().place();
+    MemberDir place = context.machine().place();
     Optional<Revisions> revisions =
-        node.dbOperations().findExtent(place, node.options().decisions().uncommitted());
+        context.dbOperations().findExtent(place, context.options().decisions().uncommitted());
     if (revisions.isEmpty() && !holdsOnlyIds(place)) {
       throw new RefusedException(
           Code.DATA_DIR_OF_OTHER_CLUSTER,
@@ -511,11 +515,11 @@ public record JoinCheck(Node node, ClientProbe.Responder serving) {
   /// A directory that `node join` has prepared has neither a db nor log entries until its member
   /// starts.
   private boolean holdsOnlyIds(MemberDir place) throws IOException {
-    return Files.notExists(place.db()) && node.directories().logEnd() == 0;
+    return Files.notExists(place.db()) && context.directories().logEnd() == 0;
   }
 
   private boolean isOnlyVoterInDirectory(long member) throws IOException {
-    Optional<Roster> roster = node.directories().findRoster();
+    Optional<Roster> roster = context.directories().findRoster();
     return roster.isPresent()
         && roster.get().voters().stream().map(Peer::id).toList().equals(List.of(member));
   }
@@ -526,7 +530,7 @@ public record JoinCheck(Node node, ClientProbe.Responder serving) {
     if (isOnlyVoterInDirectory(own.nodeId()) && serving.id() != own.nodeId()) {
       throw new RefusedException(
           Code.FORCED_MEMBER,
-          node.machine().place().dataDir()
+          context.machine().place().dataDir()
               + " cannot rejoin the cluster at "
               + serving.endpoint()
               + ": it would start as a cluster of one, as after --force-new-cluster or in an old copy",
@@ -539,13 +543,13 @@ public record JoinCheck(Node node, ClientProbe.Responder serving) {
 
   private RefusedException refusal(LeftoverDirectory old, String found) {
     return new Finding(
-            old.place().equals(node.machine().place())
+            old.place().equals(context.machine().place())
                 ? Code.DATA_DIR_HAS_MORE_WRITES
                 : Code.NEWER_DATA_DIR_NEARBY,
             old.place().dataDir() + " may have writes that the running cluster lacks: " + found,
             old.howToSalvage()
                 .and(
-                    old.place().equals(node.machine().place())
+                    old.place().equals(context.machine().place())
                         ? ""
                         : ". Then move it to another disk, and run the command again")
                 .and(". Or stop etcd on every machine, then on each: ")
@@ -553,7 +557,7 @@ public record JoinCheck(Node node, ClientProbe.Responder serving) {
                 .and(
                     ". To join, and lose what only this %s, add --directory ignore to: "
                         .formatted(
-                            old.place().equals(node.machine().place())
+                            old.place().equals(context.machine().place())
                                 ? "directory has"
                                 : "machine's directories have"))
                 .run("fireweed node join"))

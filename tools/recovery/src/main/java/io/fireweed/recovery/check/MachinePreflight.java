@@ -6,7 +6,7 @@ import io.fireweed.recovery.certificates.CertificateReport;
 import io.fireweed.recovery.certificates.CertificateUse;
 import io.fireweed.recovery.certificates.SavedCertificates;
 import io.fireweed.recovery.certificates.UsedCertificates;
-import io.fireweed.recovery.context.Node;
+import io.fireweed.recovery.context.CommandContext;
 import io.fireweed.recovery.control.MemberProcess;
 import io.fireweed.recovery.fence.ForcedStart;
 import io.fireweed.recovery.machine.Machine;
@@ -45,15 +45,15 @@ public record MachinePreflight(CertificateReport certificates, List<MachinePrefl
     flaws = List.copyOf(flaws);
   }
 
-  public static MachinePreflight of(Node node) throws IOException {
+  public static MachinePreflight of(CommandContext context) throws IOException {
     return run(
-        node.machine(),
-        node.process(),
+        context.machine(),
+        context.process(),
         List.of(),
         Optional.of(
             new SavedCertificates(
-                node.machine(), node.backups().catalog(), node.options().history())),
-        node.now());
+                context.machine(), context.backups().catalog(), context.options().history())),
+        context.now());
   }
 
   /// @param others the certificates of programs that a recovery does not start

@@ -11,8 +11,8 @@ import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.fault.UnavailableException;
 import io.fireweed.format.text.ShellWord;
 import io.fireweed.format.wal.WalMetadata;
+import io.fireweed.recovery.context.CommandContext;
 import io.fireweed.recovery.context.DbOperations;
-import io.fireweed.recovery.context.Node;
 import io.fireweed.recovery.context.NodeOptions;
 import io.fireweed.recovery.directory.NearbyDirectories;
 import io.fireweed.recovery.evidence.EarlierReports;
@@ -27,11 +27,11 @@ import io.fireweed.restore.compare.Policy;
 import io.fireweed.restore.compare.Source;
 import io.fireweed.restore.plan.Peer;
 import io.fireweed.restore.plan.Plan;
+import io.fireweed.restore.plan.RecoveryPoint;
 import io.fireweed.restore.plan.Report;
 import io.fireweed.restore.plan.Step;
 import io.fireweed.restore.plan.StoredSentences;
 import io.fireweed.restore.plan.Traits;
-import io.fireweed.restore.plan.Verdict;
 import io.fireweed.restore.salvage.LogPosition;
 import io.fireweed.restore.salvage.UncommittedTail;
 import java.io.IOException;
@@ -63,9 +63,9 @@ import java.util.stream.Stream;
 /// another cluster, in a backup that this machine remembers, or on a disk that is beyond the backup
 /// from which `fireweed restore` made the cluster.
 public final class MissingWrites {
-  private final Node node;
+  private final CommandContext context;
   private final Plan plan;
-  private final Verdict verdict;
+  private final RecoveryPoint recoveryPoint;
   private final String memberName;
   private final Arrival arrival;
   private final OldDirectory old;
@@ -78,46 +78,55 @@ public final class MissingWrites {
 
   /// Lists the writes that a recovered cluster lacks, on a machine that joins only after the
   /// recovery plan has finished.
-  public static List<Advice> ofLate(Node node, Plan plan, Optional<MemberDir> place)
+  public static List<Advice> ofLate(CommandContext context, Plan plan, Optional<MemberDir> place)
       throws IOException {
-    Optional<MissingWrites> late = findLate(node, plan);
-    return late.isPresent() ? late.get().all(place) : withoutPoint(node, plan, place);
+    Optional<MissingWrites> late = findLate(context, plan);
+    return late.isPresent() ? late.get().all(place) : withoutPoint(context, plan, place);
   }
 
   /// Lists the writes that a recovered cluster lacks, in a data directory that has reappeared after
   /// the recovery and in directories that the operator has moved aside.
-  static List<Advice> onReturn(Node node, Plan plan) throws IOException {
-    Optional<MissingWrites> late = findLate(node, plan);
-    Optional<MemberDir> place = Optional.of(node.machine().place());
+  static List<Advice> onReturn(CommandContext context, Plan plan) throws IOException {
+    Optional<MissingWrites> late = findLate(context, plan);
+    Optional<MemberDir> place = Optional.of(context.machine().place());
     return late.isPresent()
         ? late.get().onDisk(place, other -> NearbyDirectories.findTag(other).isEmpty())
-        : withoutPoint(node, plan, place);
+        : withoutPoint(context, plan, place);
   }
 
-  private static Optional<MissingWrites> findLate(Node node, Plan plan) throws IOException {
-    return plan.findVerdict()
+  private static Optional<MissingWrites> findLate(CommandContext context, Plan plan)
+      throws IOException {
+    return plan.findRecoveryPoint()
         .map(
-            verdict -> new MissingWrites(node, plan, verdict, node.machine().name(), Arrival.LATE));
+            recoveryPoint ->
+                new MissingWrites(
+                    context, plan, recoveryPoint, context.machine().name(), Arrival.LATE));
   }
 
-  private static List<Advice> withoutPoint(Node node, Plan plan, Optional<MemberDir> old) {
-    if (old.isEmpty() || node.options().directory() == NodeOptions.Directory.IGNORE) {
+  private static List<Advice> withoutPoint(
+      CommandContext context, Plan plan, Optional<MemberDir> old) {
+    if (old.isEmpty() || context.options().directory() == NodeOptions.Directory.IGNORE) {
       return List.of();
     }
     return List.of(
         Advice.of(
                 "the old directory may have other writes than the point of plan %s, which was deleted; "
                     .formatted(plan.id()))
-            .and(new LeftoverDirectory(node, old.get()).howToSalvage()));
+            .and(new LeftoverDirectory(context, old.get()).howToSalvage()));
   }
 
-  public MissingWrites(Node node, Plan plan, Verdict verdict, String memberName, Arrival arrival) {
-    this.node = node;
+  public MissingWrites(
+      CommandContext context,
+      Plan plan,
+      RecoveryPoint recoveryPoint,
+      String memberName,
+      Arrival arrival) {
+    this.context = context;
     this.plan = plan;
-    this.verdict = verdict;
+    this.recoveryPoint = recoveryPoint;
     this.memberName = memberName;
     this.arrival = arrival;
-    this.old = new OldDirectory(node, plan, memberName);
+    this.old = new OldDirectory(context, plan, memberName);
   }
 
   /// Describes all writes that the restore point lacks, in this machine's directories and in any
@@ -126,10 +135,11 @@ public final class MissingWrites {
   /// @param place the directory that was this machine's data directory before the recovery
   public List<Advice> all(Optional<MemberDir> place) throws IOException {
     List<Advice> missing = onDisk(place, _ -> true);
-    long reached = verdict.reachedRevision();
-    LocalBackups local = new LocalBackups(node, plan);
+    long reached = recoveryPoint.reachedRevision();
+    LocalBackups local = new LocalBackups(context, plan);
     Map<Source, Policy.Check> checks = new EnumMap<>(local.checksAt(reached));
-    checks.putAll(new RemoteBackups(node.backups(), node.plans()).checksOf(plan, verdict));
+    checks.putAll(
+        new RemoteBackups(context.backups(), context.plans()).checksOf(plan, recoveryPoint));
     // If an old directory already shows missing writes, this machine's local backups would only
     // report the same loss again.
     Policy policy = arrival == Arrival.LATE && missing.isEmpty() ? Policy.BUILD_LATE : Policy.BUILD;
@@ -137,13 +147,13 @@ public final class MissingWrites {
     boolean hasLocalLack =
         lacks.containsKey(Source.WORK_DIRECTORY) || lacks.containsKey(Source.STANDBY);
     if (missing.isEmpty() && !hasLocalLack) {
-      local.findUsers(verdict).map(Advice::of).ifPresent(missing::add);
+      local.findUsers(recoveryPoint).map(Advice::of).ifPresent(missing::add);
     }
-    local.findBeforeBump(verdict).map(Advice::of).ifPresent(missing::add);
+    local.findBeforeBump(recoveryPoint).map(Advice::of).ifPresent(missing::add);
     if (arrival == Arrival.LATE && place.isPresent()) {
       findUnknownToPlan(place.get()).ifPresent(missing::add);
     }
-    new RestartedMembers(node, plan)
+    new RestartedMembers(context, plan)
         .findSavedBeyondPoint()
         .map(
             saved ->
@@ -152,7 +162,7 @@ public final class MissingWrites {
                             .formatted(reached))
                     .run(
                         "fireweed diff REPO@rev:%d REPO@rev:%d --history %s"
-                            .formatted(reached, saved, ShellWord.of(plan.opening().history()))))
+                            .formatted(reached, saved, ShellWord.of(plan.definition().history()))))
         .ifPresent(missing::add);
     lacks.values().forEach(lack -> missing.add(lack.text()));
     return missing;
@@ -163,11 +173,12 @@ public final class MissingWrites {
   /// old copies elected that leader, which looks the same and does lose writes.
   public Optional<Advice> findReplacedEnd(Optional<MemberDir> place) throws IOException {
     Report own = plan.reports().get(memberName);
-    Report source = plan.reports().get(verdict.source());
+    Report source = plan.reports().get(recoveryPoint.source());
     if (place.isEmpty() || own == null || source == null) {
       return Optional.empty();
     }
-    boolean isPointComplete = verdict.offer().losses().isEmpty() && verdict.droppedRevision() == 0;
+    boolean isPointComplete =
+        recoveryPoint.candidate().losses().isEmpty() && recoveryPoint.droppedRevision() == 0;
     if (!own.hasEndBeyond(source) || !isPointComplete) {
       return Optional.empty();
     }
@@ -175,28 +186,28 @@ public final class MissingWrites {
     return Optional.of(
         Advice.of(
                 "this log ends with writes that a later leader did not have, and they are left out. They were not acknowledged, unless other members ran on old copies; if so, ")
-            .and(new LeftoverDirectory(node, kept).howToSalvage()));
+            .and(new LeftoverDirectory(context, kept).howToSalvage()));
   }
 
   /// Describes writes in an old directory that the operator could not know of when choosing `--at`.
   /// A member whose machine took no part in the plan may have accepted them since.
   private Optional<Advice> findUnknownToPlan(MemberDir place) throws IOException {
     Optional<Long> cluster =
-        old.findCluster(Optional.of(place)).filter(plan.opening().oldClusters()::contains);
-    if (plan.opening().at().isEmpty()
+        old.findCluster(Optional.of(place)).filter(plan.definition().oldClusters()::contains);
+    if (plan.definition().at().isEmpty()
         || cluster.isEmpty()
-        || node.options().directory() == NodeOptions.Directory.IGNORE) {
+        || context.options().directory() == NodeOptions.Directory.IGNORE) {
       return Optional.empty();
     }
     Optional<Long> made = plan.findClusterId();
     long known =
-        node.restores().all().stream()
+        context.restores().all().stream()
             .filter(record -> made.equals(Optional.of(record.clusterId())))
             .mapToLong(RestoreRecord::reached)
             .min()
-            .orElse(verdict.offer().revision());
-    long start = node.startOf(cluster.get());
-    List<Peer> voters = node.directories().findVoters(place);
+            .orElse(recoveryPoint.candidate().revision());
+    long start = context.startOf(cluster.get());
+    List<Peer> voters = context.directories().findVoters(place);
     Optional<Long> revision =
         old.findRevision(place).filter(found -> found > known && found != start);
     if (revision.isPresent()) {
@@ -206,7 +217,7 @@ public final class MissingWrites {
               "is at revision %d, and the backups reached %d when the plan went back; its cluster may have run since"
                   .formatted(revision.get(), known)));
     }
-    if (!voters.isEmpty() && LeftoverDirectory.mayBeForced(plan.opening().oldVoters(), voters)) {
+    if (!voters.isEmpty() && LeftoverDirectory.mayBeForced(plan.definition().oldVoters(), voters)) {
       return Optional.of(
           describeLoss(
               place,
@@ -217,7 +228,7 @@ public final class MissingWrites {
 
   private Advice describeLoss(MemberDir place, String text) {
     return Advice.of("the old directory " + text + "; ")
-        .and(new LeftoverDirectory(node, place).howToSalvage());
+        .and(new LeftoverDirectory(context, place).howToSalvage());
   }
 
   private List<Advice> onDisk(Optional<MemberDir> place, Predicate<MemberDir> counts)
@@ -236,10 +247,10 @@ public final class MissingWrites {
       findLossIn(own, needsComparison(own)).ifPresent(missing::add);
     }
     for (MemberDir other : others) {
-      findLossIn(other, node.isRecent(other)).ifPresent(missing::add);
+      findLossIn(other, context.isRecent(other)).ifPresent(missing::add);
     }
     if (old.isWanted()) {
-      for (MemberDir other : node.nearbyDirectories()) {
+      for (MemberDir other : context.nearbyDirectories()) {
         findOfOtherMember(other).ifPresent(missing::add);
       }
     }
@@ -254,28 +265,29 @@ public final class MissingWrites {
       return Optional.empty();
     }
     Optional<Peer> member = findOldVoterOf(other);
-    if (member.isEmpty() || member.get().name().equals(node.machine().name())) {
+    if (member.isEmpty() || member.get().name().equals(context.machine().name())) {
       return Optional.empty();
     }
-    if (node.directories().isInUse(other) || hasReportedIntactLog(member.get())) {
+    if (context.directories().isInUse(other) || hasReportedIntactLog(member.get())) {
       return Optional.empty();
     }
-    long reached = verdict.reachedRevision();
-    return findRevisionBetween(other, reached, verdict.startRevision())
+    long reached = recoveryPoint.reachedRevision();
+    return findRevisionBetween(other, reached, recoveryPoint.startRevision())
         .map(
             revision ->
                 Advice.of(
                         "a directory of %s lies here at revision %d, beyond the point %d; "
                             .formatted(member.get().name(), revision, reached))
-                    .and(new LeftoverDirectory(node, other).howToSalvage()));
+                    .and(new LeftoverDirectory(context, other).howToSalvage()));
   }
 
   private Optional<Peer> findOldVoterOf(MemberDir place) throws IOException {
-    Optional<WalMetadata> identity = node.directories().findIdentity(place);
-    if (identity.isEmpty() || !plan.opening().oldClusters().contains(identity.get().clusterId())) {
+    Optional<WalMetadata> identity = context.directories().findIdentity(place);
+    if (identity.isEmpty()
+        || !plan.definition().oldClusters().contains(identity.get().clusterId())) {
       return Optional.empty();
     }
-    return plan.opening().oldVoters().stream()
+    return plan.definition().oldVoters().stream()
         .filter(voter -> voter.id() == identity.get().nodeId())
         .findFirst();
   }
@@ -286,7 +298,8 @@ public final class MissingWrites {
   }
 
   private boolean hasQuorumOfLogs() throws IOException {
-    return Verdict.hasQuorumOfLogs(plan.reports().values(), plan.opening().oldVoters().size());
+    return RecoveryPoint.hasQuorumOfLogs(
+        plan.reports().values(), plan.definition().oldVoters().size());
   }
 
   private Optional<Long> findRevisionBetween(MemberDir place, long after, long before)
@@ -326,9 +339,9 @@ public final class MissingWrites {
   /// if no plan has.
   private Plan firstReplacingPlan(MemberDir place) throws IOException {
     Optional<Long> cluster = old.findCluster(Optional.of(place));
-    for (Plan earlier : node.plans().all()) {
+    for (Plan earlier : context.plans().all()) {
       if (earlier.hasReplaced()
-          && cluster.filter(earlier.opening().oldClusters()::contains).isPresent()) {
+          && cluster.filter(earlier.definition().oldClusters()::contains).isPresent()) {
         return earlier;
       }
     }
@@ -339,19 +352,19 @@ public final class MissingWrites {
   ///
   /// @param first the first recovery plan that has replaced the directory's cluster
   private Optional<String> findBeyond(MemberDir place, Plan first) throws IOException {
-    Optional<Verdict> then = first.findVerdict();
-    if (then.isEmpty() || first.opening().at().isPresent()) {
+    Optional<RecoveryPoint> then = first.findRecoveryPoint();
+    if (then.isEmpty() || first.definition().at().isPresent()) {
       return Optional.empty();
     }
     // A restore point above the first recovery's revision bump belongs to a later cluster, so its
     // revision cannot be compared with the old directory's revision.
     long reached =
-        Stream.of(then.get(), verdict)
-            .mapToLong(Verdict::reachedRevision)
+        Stream.of(then.get(), recoveryPoint)
+            .mapToLong(RecoveryPoint::reachedRevision)
             .filter(revision -> revision < then.get().startRevision())
             .max()
             .orElseThrow();
-    long start = node.startOf(old.findCluster(Optional.of(place)).orElse(0L));
+    long start = context.startOf(old.findCluster(Optional.of(place)).orElse(0L));
     return old.findRevision(place)
         .filter(revision -> revision > reached && revision != start)
         .map(
@@ -378,7 +391,7 @@ public final class MissingWrites {
   private Optional<String> findBeyondRestore(MemberDir place) throws IOException {
     long cluster = old.findCluster(Optional.of(place)).orElse(0L);
     Optional<RestoreRecord> restore =
-        node.restores().bumpsFrom(cluster, verdict.offer().revision()).stream()
+        context.restores().bumpsFrom(cluster, recoveryPoint.candidate().revision()).stream()
             .filter(RestoreRecord::isOfNewestPoint)
             .max(Comparator.comparingLong(RestoreRecord::revision));
     if (restore.isEmpty()) {
@@ -395,7 +408,7 @@ public final class MissingWrites {
   /// from a disk that was restored with a revision bump under the same cluster id. The bump has
   /// compacted the revisions by which the two disks could be compared.
   private Optional<String> findBelowBump(MemberDir place) throws IOException {
-    Report source = plan.reports().get(verdict.source());
+    Report source = plan.reports().get(recoveryPoint.source());
     if (source == null) {
       return Optional.empty();
     }
@@ -404,11 +417,11 @@ public final class MissingWrites {
         || !old.findCluster(Optional.of(place)).equals(Optional.of(source.trace().cluster()))) {
       return Optional.empty();
     }
-    return findRevisionBetween(place, verdict.offer().last().to(), bump)
+    return findRevisionBetween(place, recoveryPoint.candidate().last().to(), bump)
         .map(
             revision ->
                 "is at revision %d, and may have writes that the point lacks: that is from %s, which was restored with a bump to %d"
-                    .formatted(revision, verdict.source(), bump));
+                    .formatted(revision, recoveryPoint.source(), bump));
   }
 
   /// Returns whether a directory must be compared with the restore point itself, because the disk
@@ -416,14 +429,14 @@ public final class MissingWrites {
   /// revisions that are not compacted.
   private boolean needsComparison(MemberDir place) throws IOException {
     Report own = plan.reports().get(memberName);
-    Report source = plan.reports().get(verdict.source());
+    Report source = plan.reports().get(recoveryPoint.source());
     if (arrival == Arrival.LATE || own == null || source == null) {
       return true;
     }
     if (!isReportOf(place, own)) {
       return true;
     }
-    if (StoredSentences.hasLossOf(verdict, memberName)) {
+    if (StoredSentences.hasLossOf(recoveryPoint, memberName)) {
       return false;
     }
     // A db without its WAL, or a different WAL, may have appeared since this machine's disk report,
@@ -431,13 +444,13 @@ public final class MissingWrites {
     if (own.trace().cluster() == 0 || isBehindWithUsers(own)) {
       return true;
     }
-    if (node.directories().logEnd(place) != own.logEnd()) {
+    if (context.directories().logEnd(place) != own.logEnd()) {
       return true;
     }
     if (mayHaveOtherUsers(own.trace().traits(), source.trace().traits())) {
       return true;
     }
-    if (!memberName.equals(verdict.source()) && mayHaveDiverged(own, source)) {
+    if (!memberName.equals(recoveryPoint.source()) && mayHaveDiverged(own, source)) {
       return true;
     }
     return mayBeForced(place) || mayPredateRestore(place, own.trace().cluster());
@@ -481,24 +494,25 @@ public final class MissingWrites {
   /// compare the writes that lie before a restore's revision bump.
   private boolean mayPredateRestore(MemberDir place, long cluster) throws IOException {
     return !firstReplacingPlan(place).id().equals(plan.id())
-        || node.backups().catalog().hasSeveralClusters(cluster)
-        || !node.restores().bumpsFrom(cluster, verdict.offer().revision()).isEmpty();
+        || context.backups().catalog().hasSeveralClusters(cluster)
+        || !context.restores().bumpsFrom(cluster, recoveryPoint.candidate().revision()).isEmpty();
   }
 
   /// Returns whether the restore point may come from a member that left the directory's cluster
   /// through `--force-new-cluster`.
   private boolean mayBeForced(MemberDir place) throws IOException {
-    Report source = plan.reports().get(verdict.source());
+    Report source = plan.reports().get(recoveryPoint.source());
     List<Peer> reported = source == null ? List.of() : source.trace().voters();
-    List<Peer> voters = reported.isEmpty() ? plan.opening().oldVoters() : reported;
-    return LeftoverDirectory.mayBeForced(node.directories(), place, voters);
+    List<Peer> voters = reported.isEmpty() ? plan.definition().oldVoters() : reported;
+    return LeftoverDirectory.mayBeForced(context.directories(), place, voters);
   }
 
   private Optional<String> findOtherWrites(MemberDir place) throws IOException {
     try {
       return compareWithPoint(place).map(MissingWrites::describe);
     } catch (CorruptException | NotFoundException | RefusedException expired) {
-      node.waiter()
+      context
+          .waiter()
           .warnSkipped(
               place.dataDir()
                   + " could not be compared with the point: "
@@ -509,7 +523,7 @@ public final class MissingWrites {
 
   private Optional<LeftoverDirectory.Difference> compareWithPoint(MemberDir place)
       throws IOException {
-    try (DbOperations.Later point = node.dbOperations().later(plan, verdict)) {
+    try (DbOperations.Later point = context.dbOperations().later(plan, recoveryPoint)) {
       return compare(place, point);
     } catch (RefusedException refusal) {
       if (refusal.code().equals(Optional.of(Code.KEYS_NEEDED)) && plan.hasReplaced()) {
@@ -525,7 +539,7 @@ public final class MissingWrites {
   private Optional<LeftoverDirectory.Difference> compareWithCluster(
       MemberDir place, RefusedException encrypted) throws IOException {
     Optional<Long> made = plan.findClusterId();
-    try (ClientProbe probe = node.probeClients(List.of(), ClientProbe.Wait.FOR_ALL)) {
+    try (ClientProbe probe = context.probeClients(List.of(), ClientProbe.Wait.FOR_ALL)) {
       Optional<ClientProbe.Responder> serving =
           probe.findServing(id -> made.equals(Optional.of(id)));
       if (serving.isEmpty()) {
@@ -539,9 +553,11 @@ public final class MissingWrites {
                 .formatted(place.dataDir()),
             "run the command again once the cluster has a quorum, or name the recovery kit with --identity");
       }
-      try (DbOperations.Later cluster = node.dbOperations().later(plan, verdict, serving.get())) {
+      try (DbOperations.Later cluster =
+          context.dbOperations().later(plan, recoveryPoint, serving.get())) {
         Optional<LeftoverDirectory.Difference> difference = compare(place, cluster);
-        node.waiter()
+        context
+            .waiter()
             .warnSkipped(
                 "%s was compared with the running cluster, because the restore point cannot be read without the recovery kit; keys and users that have changed since the recovery were not fully checked"
                     .formatted(place.dataDir()));
@@ -552,7 +568,7 @@ public final class MissingWrites {
 
   private Optional<LeftoverDirectory.Difference> compare(MemberDir place, DbOperations.Later later)
       throws IOException {
-    return new LeftoverDirectory(node, place)
+    return new LeftoverDirectory(context, place)
         .findLack(
             later,
             mayBeForced(place),

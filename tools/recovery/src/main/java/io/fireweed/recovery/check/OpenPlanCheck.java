@@ -4,7 +4,7 @@ import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Finding;
 import io.fireweed.format.fault.RefusedException;
-import io.fireweed.recovery.context.Node;
+import io.fireweed.recovery.context.CommandContext;
 import io.fireweed.recovery.context.NodeOptions;
 import io.fireweed.recovery.evidence.BackupLineage;
 import io.fireweed.recovery.evidence.MovedAside;
@@ -22,21 +22,21 @@ import java.util.Optional;
 /// member that has run.
 ///
 /// @param cluster the id of the cluster that the plan creates
-public record OpenPlanCheck(Node node, long cluster) {
+public record OpenPlanCheck(CommandContext context, long cluster) {
 
   /// Refuses to restart a member that has already run in the recovered cluster, if the restart
   /// could lose writes.
   public void requireResumable() throws IOException {
-    try (ClientProbe probe = node.probeClients(List.of(), ClientProbe.Wait.BRIEFLY)) {
+    try (ClientProbe probe = context.probeClients(List.of(), ClientProbe.Wait.BRIEFLY)) {
       Optional<ClientProbe.Responder> serving = probe.findServing(one -> one == cluster);
       if (serving.isPresent()) {
-        new JoinCheck(node, serving.get()).require();
+        new JoinCheck(context, serving.get()).require();
         requireWhole(probe, serving.get());
         return;
       }
     }
-    if (node.options().directory() == NodeOptions.Directory.ASK) {
-      new MovedAside(node)
+    if (context.options().directory() == NodeOptions.Directory.ASK) {
+      new MovedAside(context)
           .requireNoneNewer(
               Advice.of(
                   "Or run the command again with --directory use, which loses the writes that only that holds"));
@@ -44,7 +44,7 @@ public record OpenPlanCheck(Node node, long cluster) {
   }
 
   public boolean isDown() throws IOException {
-    try (ClientProbe probe = node.probeClients(List.of(), ClientProbe.Wait.BRIEFLY)) {
+    try (ClientProbe probe = context.probeClients(List.of(), ClientProbe.Wait.BRIEFLY)) {
       return probe.findServing(one -> one == cluster).isEmpty();
     }
   }
@@ -56,7 +56,7 @@ public record OpenPlanCheck(Node node, long cluster) {
       return;
     }
     try {
-      new StartCheck(node).requireCurrent(cluster);
+      new StartCheck(context).requireCurrent(cluster);
     } catch (RefusedException refusal) {
       throw endThePlan(Finding.of(refusal, Code.DATA_DIR_OUTDATED, ""));
     }
@@ -71,7 +71,7 @@ public record OpenPlanCheck(Node node, long cluster) {
   /// Refuses to go on if the recovered cluster is serving, but contradicts its own backups.
   public void requireAsSaved() throws IOException {
     if (isSaved()) {
-      try (ClientProbe probe = node.probeClients(List.of(), ClientProbe.Wait.BRIEFLY)) {
+      try (ClientProbe probe = context.probeClients(List.of(), ClientProbe.Wait.BRIEFLY)) {
         Optional<ClientProbe.Responder> serving = probe.findServing(one -> one == cluster);
         if (serving.isPresent()) {
           requireAsSaved(serving.get());
@@ -82,7 +82,7 @@ public record OpenPlanCheck(Node node, long cluster) {
 
   private void requireAsSaved(ClientProbe.Responder serving) throws IOException {
     if (isSaved()
-        && BackupLineage.of(node).byCatalog(serving)
+        && BackupLineage.of(context).byCatalog(serving)
             instanceof BackupLineage.Result.Breaks(Finding finding)) {
       throw endThePlan(finding);
     }
@@ -90,7 +90,7 @@ public record OpenPlanCheck(Node node, long cluster) {
 
   /// Refuses to go on if the recovered cluster is serving, but is split or may lack writes.
   public void requireJoinable() throws IOException {
-    try (ClientProbe probe = node.probeClients(List.of(), ClientProbe.Wait.BRIEFLY)) {
+    try (ClientProbe probe = context.probeClients(List.of(), ClientProbe.Wait.BRIEFLY)) {
       Optional<ClientProbe.Responder> serving = probe.findServing(one -> one == cluster);
       if (serving.isPresent()) {
         requireJoinable(probe, serving.get());
@@ -99,10 +99,10 @@ public record OpenPlanCheck(Node node, long cluster) {
   }
 
   private void requireWhole(ClientProbe probe, ClientProbe.Responder serving) throws IOException {
-    ClusterCheck check = ClusterCheck.of(node);
+    ClusterCheck check = ClusterCheck.of(context);
     Optional<ClusterCheck.Objection> objection = check.findSplit(probe, cluster);
     boolean isAsked =
-        isOfTheBackups() && node.options().directory() != NodeOptions.Directory.IGNORE;
+        isOfTheBackups() && context.options().directory() != NodeOptions.Directory.IGNORE;
     if (objection.isEmpty() && isAsked) {
       objection = check.findLeftBehind(probe, serving);
     }
@@ -113,9 +113,9 @@ public record OpenPlanCheck(Node node, long cluster) {
         LoneVoter.find(
             cluster,
             serving.voters(),
-            node.plans().all(),
-            node.backups().catalog(),
-            node.waiter()::warnSkipped);
+            context.plans().all(),
+            context.backups().catalog(),
+            context.waiter()::warnSkipped);
     if (lone.isPresent() && isOfTheBackups()) {
       throw endThePlan(
           lone.get()
@@ -137,10 +137,10 @@ public record OpenPlanCheck(Node node, long cluster) {
   }
 
   public boolean isSaved() {
-    return isOfTheBackups() && BackupLineage.isSaved(node.backups().catalog(), cluster);
+    return isOfTheBackups() && BackupLineage.isSaved(context.backups().catalog(), cluster);
   }
 
   private boolean isOfTheBackups() {
-    return node.options().clusterChoice() == NodeOptions.ClusterChoice.OF_THE_BACKUPS;
+    return context.options().clusterChoice() == NodeOptions.ClusterChoice.OF_THE_BACKUPS;
   }
 }

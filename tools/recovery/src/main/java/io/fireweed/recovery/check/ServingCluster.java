@@ -3,13 +3,13 @@ package io.fireweed.recovery.check;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Finding;
 import io.fireweed.format.schema.ClusterId;
-import io.fireweed.recovery.context.Node;
+import io.fireweed.recovery.context.CommandContext;
 import io.fireweed.recovery.fence.OldQuorum;
 import io.fireweed.recovery.probe.ClientProbe;
 import java.io.IOException;
 
 /// Tells an operator who wants to recover what to do about a cluster that still serves.
-public record ServingCluster(Node node) implements OldQuorum.Advisor {
+public record ServingCluster(CommandContext context) implements OldQuorum.Advisor {
   /// The operator is advised to repair the running cluster, instead of recovering, only if that
   /// cluster continues the backups.
   @Override
@@ -25,7 +25,7 @@ public record ServingCluster(Node node) implements OldQuorum.Advisor {
                     serving.status().getHeader().getRevision()),
             OldQuorum.HEAL);
     return new OldQuorum.Status.Alive(
-        switch (ClusterCheck.of(node).check(probe, serving)) {
+        switch (ClusterCheck.of(context).check(probe, serving)) {
           case ClusterCheck.Counts _ -> healthy;
           case ClusterCheck.Unknown _ ->
               healthy.withHint("it has stopped answering since; run the command again");

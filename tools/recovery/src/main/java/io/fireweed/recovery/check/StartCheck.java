@@ -20,8 +20,8 @@ import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.Finding;
 import io.fireweed.format.schema.ClusterId;
 import io.fireweed.format.wal.WalMetadata;
+import io.fireweed.recovery.context.CommandContext;
 import io.fireweed.recovery.context.DbOperations;
-import io.fireweed.recovery.context.Node;
 import io.fireweed.recovery.context.NodeOptions;
 import io.fireweed.recovery.directory.Revisions;
 import io.fireweed.recovery.evidence.BackupLineage;
@@ -89,11 +89,11 @@ public final class StartCheck {
           .and(". To start it all the same, and maybe lose writes: ")
           .run("fireweed node start --accept-other-history");
 
-  private final Node node;
+  private final CommandContext context;
   private Optional<List<Peer>> knownVoters = Optional.empty();
 
-  public StartCheck(Node node) {
-    this.node = node;
+  public StartCheck(CommandContext context) {
+    this.context = context;
   }
 
   /// Runs all checks before a member's start, and fails if any check cannot read its evidence.
@@ -108,7 +108,7 @@ public final class StartCheck {
     try {
       checks.run("any problem with the data directory", () -> run(checks));
     } finally {
-      checks.report(node.waiter()::warnSkipped);
+      checks.report(context.waiter()::warnSkipped);
     }
   }
 
@@ -123,8 +123,8 @@ public final class StartCheck {
   /// The order of the start checks matters, because the operator sees only the hint of the first
   /// check that refuses.
   private void run(CheckRunner checks) throws IOException {
-    Optional<WalMetadata> own = node.directories().findWholeIdentity();
-    if (own.isEmpty() || node.directories().isInUse()) {
+    Optional<WalMetadata> own = context.directories().findWholeIdentity();
+    if (own.isEmpty() || context.directories().isInUse()) {
       return;
     }
     long cluster = own.get().clusterId();
@@ -143,7 +143,7 @@ public final class StartCheck {
     try (ClientProbe probe = probeAllKnownAddresses(cluster)) {
       Optional<ClientProbe.Responder> serving = probe.findServing(id -> id == cluster);
       if (serving.isPresent()) {
-        JoinCheck join = new JoinCheck(node, serving.get());
+        JoinCheck join = new JoinCheck(context, serving.get());
         checks.run(
             "this member running on another directory", () -> requireNotRunningElsewhere(probe));
         checks.run("writes that the cluster lacks", join::requireOfDataDirectory);
@@ -174,7 +174,8 @@ public final class StartCheck {
   private void checkForOldCopy(CheckRunner checks, long cluster) throws IOException {
     checks.run("the removal of this member", () -> requireNotRemoved(cluster, voters()));
     checks.run(
-        "a move of this member", () -> new MovedMember(node).requireStartable(cluster, voters()));
+        "a move of this member",
+        () -> new MovedMember(context).requireStartable(cluster, voters()));
     checks.run("an outdated db", () -> requireNoOldCopy(cluster));
     checks.run("an outdated log", () -> requireNoQuorumOfItsOwn(cluster, voters()));
   }
@@ -182,14 +183,14 @@ public final class StartCheck {
   /// The data directory must continue the backups unless the operator has passed
   /// `--accept-other-history`.
   private boolean mustMatchBackups() {
-    return node.options().clusterChoice() == NodeOptions.ClusterChoice.OF_THE_BACKUPS;
+    return context.options().clusterChoice() == NodeOptions.ClusterChoice.OF_THE_BACKUPS;
   }
 
   /// The directory's voters are read on first use, so that a failure to read them skips only the
   /// checks that need them.
   private List<Peer> voters() throws IOException {
     if (knownVoters.isEmpty()) {
-      knownVoters = Optional.of(node.directories().findVoters(node.machine().place()));
+      knownVoters = Optional.of(context.directories().findVoters(context.machine().place()));
     }
     return knownVoters.get();
   }
@@ -198,23 +199,24 @@ public final class StartCheck {
   /// directory from a snapshot that `fireweed extract` wrote. The backups do not know that cluster
   /// id yet.
   public void claimExtract() throws IOException {
-    Catalog catalog = node.backups().catalog();
-    Path db = node.machine().place().db();
+    Catalog catalog = context.backups().catalog();
+    Path db = context.machine().place().db();
     if (RestoreGraph.of(catalog).all().stream().noneMatch(RestoreRecord::isExtract)
         || !DISK.exists(db)) {
       return;
     }
-    Optional<Long> cluster = node.directories().findWholeIdentity().map(WalMetadata::clusterId);
-    if (cluster.isEmpty() || node.plans().replaced().containsKey(cluster.get())) {
+    Optional<Long> cluster = context.directories().findWholeIdentity().map(WalMetadata::clusterId);
+    if (cluster.isEmpty() || context.plans().replaced().containsKey(cluster.get())) {
       return;
     }
     try (DbFile file = DbFile.open(DISK, db);
         ReadTx tx = file.read()) {
       if (ExtractClaim.claim(catalog, cluster.get(), tx)) {
-        node.backups().refresh();
+        context.backups().refresh();
       }
     } catch (Fault | IOException failure) {
-      node.waiter()
+      context
+          .waiter()
           .warnSkipped(
               "the directory was not compared with the recorded extracts: "
                   + FailureText.of(failure));
@@ -228,7 +230,7 @@ public final class StartCheck {
   private void requireNoTlsMinority(ClientProbe probe, List<Peer> voters) {
     List<Endpoint> running =
         probe.tlsFailures().stream()
-            .filter(node.machine().cluster().client().endpoints()::contains)
+            .filter(context.machine().cluster().client().endpoints()::contains)
             .toList();
     if (!running.isEmpty() && running.size() < (voters.size() + 1) / 2) {
       throw new Finding(
@@ -246,10 +248,10 @@ public final class StartCheck {
   private void requireNoneLater(ClientProbe probe, long cluster) throws IOException {
     long reached =
         Math.max(
-            node.directories().findRoster().map(Roster::revision).orElse(1L),
-            Revisions.savedOf(cluster, node.backups().catalog()).revision());
+            context.directories().findRoster().map(Roster::revision).orElse(1L),
+            Revisions.savedOf(cluster, context.backups().catalog()).revision());
     Optional<ClusterCheck.Objection> later =
-        ClusterCheck.of(node).findLater(probe, cluster, reached);
+        ClusterCheck.of(context).findLater(probe, cluster, reached);
     if (later.isPresent()) {
       throw later.get().finding().refusal();
     }
@@ -263,11 +265,11 @@ public final class StartCheck {
   private void requireNotRestoredAgain(ClientProbe probe, List<Peer> voters) throws IOException {
     // After a power cut the other members are starting too, so their silence causes a warning only
     // if this directory was restored and has not run yet.
-    boolean isFresh = node.directories().logEnd() <= voters.size();
+    boolean isFresh = context.directories().logEnd() <= voters.size();
     PeerProbe peers =
-        probe.peers(isFresh ? node.waiter()::warnSkipped : _ -> {}).with(Peer.peerUrls(voters));
-    WalMetadata own = node.directories().findWholeIdentity().orElseThrow();
-    Optional<Long> here = node.directories().findRoster().map(Roster::revision);
+        probe.peers(isFresh ? context.waiter()::warnSkipped : _ -> {}).with(Peer.peerUrls(voters));
+    WalMetadata own = context.directories().findWholeIdentity().orElseThrow();
+    Optional<Long> here = context.directories().findRoster().map(Roster::revision);
     if (here.isEmpty() || !isFresh) {
       return;
     }
@@ -280,8 +282,8 @@ public final class StartCheck {
               Code.DATA_DIR_OUTDATED,
               "%s is not the directory on which %s has run, but a newly restored one at revision %d; it could outvote the member at %s, which is at %d"
                   .formatted(
-                      node.machine().place().dataDir(),
-                      node.machine().name(),
+                      context.machine().place().dataDir(),
+                      context.machine().name(),
                       here.get(),
                       survivor.get().endpoint(),
                       survivor.get().revision()),
@@ -320,9 +322,9 @@ public final class StartCheck {
   /// Refuses to start a member that already runs on another directory. `MemberSwitch` makes the
   /// same check, but only at the configured endpoints.
   private void requireNotRunningElsewhere(ClientProbe probe) throws IOException {
-    WalMetadata own = node.directories().findWholeIdentity().orElseThrow();
+    WalMetadata own = context.directories().findWholeIdentity().orElseThrow();
     if (mustMatchBackups()) {
-      DirectoryCheck.requireStopped(own, probe, node.directories());
+      DirectoryCheck.requireStopped(own, probe, context.directories());
     }
   }
 
@@ -330,14 +332,14 @@ public final class StartCheck {
   /// all start checks would then have examined the wrong directory.
   private void requireStartedHere() throws IOException {
     Optional<Finding> elsewhere =
-        new IdentityCheck(node)
-            .findStartedElsewhere(node.directories().findWholeIdentity().orElseThrow().nodeId());
+        new IdentityCheck(context)
+            .findStartedElsewhere(context.directories().findWholeIdentity().orElseThrow().nodeId());
     if (elsewhere.isPresent()) {
       throw new Finding(
               Code.WRONG_SETTING, elsewhere.get().message(), DirectoryCheck.NAME_THE_NEWER)
           .refusal();
     }
-    Optional<Finding> other = node.process().findOtherDirectory();
+    Optional<Finding> other = context.process().findOtherDirectory();
     if (other.isPresent()) {
       throw other.get().refusal();
     }
@@ -346,32 +348,32 @@ public final class StartCheck {
   /// Probes the members at their current and former addresses. A member started with
   /// `--force-new-cluster` makes the other members exit, so they must be found wherever they run.
   private ClientProbe probeAllKnownAddresses(long cluster) throws IOException {
-    FormerAddresses former = ClusterCheck.of(node).former();
+    FormerAddresses former = ClusterCheck.of(context).former();
     Stream<Head> heads =
         Stream.concat(
-            former.seen().stream(), node.files().keptHeads().stream().map(KeptHead::head));
+            former.seen().stream(), context.files().keptHeads().stream().map(KeptHead::head));
     return former.ask(
         heads.filter(head -> head.clusterId() == cluster).toList(),
-        urls -> node.probeClients(urls, ClientProbe.Wait.BRIEFLY));
+        urls -> context.probeClients(urls, ClientProbe.Wait.BRIEFLY));
   }
 
   /// Refuses to start a member of a cluster that a restored cluster has replaced. The guard misses
   /// this case, because it reads only recovery plans, and `fireweed restore` writes no plan.
   private void requireNotReplaced(long cluster) throws IOException {
-    Catalog catalog = node.backups().catalog();
-    OtherRepository other = node.backups().other();
+    Catalog catalog = context.backups().catalog();
+    OtherRepository other = context.backups().other();
     List<Folder> own = foldersOf(catalog, cluster);
-    if (Plans.isGivenBack(node.plans().all(), cluster) || isNamedByOperator(own)) {
+    if (Plans.isGivenBack(context.plans().all(), cluster) || isNamedByOperator(own)) {
       return;
     }
     List<Folder> replaced =
         other.listFromBoth(
-            catalog, node.plans().all(), (listed, plans) -> replaced(listed, plans, cluster));
+            catalog, context.plans().all(), (listed, plans) -> replaced(listed, plans, cluster));
     if (!replaced.isEmpty()) {
       throw new Finding(
               Code.DATA_DIR_OUTDATED,
               "%s belongs to cluster %s, whose place a restored cluster has taken"
-                  .formatted(node.machine().place().dataDir(), new ClusterId(cluster)),
+                  .formatted(context.machine().place().dataDir(), new ClusterId(cluster)),
               own.isEmpty()
                   ? Advice.of(
                       "only the other repository knows that; run the command " + other.switching())
@@ -388,7 +390,7 @@ public final class StartCheck {
 
   private boolean isNamedByOperator(List<Folder> folders) {
     Optional<String> named =
-        node.options().history().map(id -> id.strip().toLowerCase(Locale.ROOT));
+        context.options().history().map(id -> id.strip().toLowerCase(Locale.ROOT));
     return named.isPresent()
         && folders.stream().anyMatch(folder -> folder.id().startsWith(named.get()));
   }
@@ -414,15 +416,15 @@ public final class StartCheck {
   /// Refuses to start a cluster that does not continue the backups. The check after the start would
   /// reject the cluster too, but clients could write to it in the meantime.
   private void requireOfTheBackups(long cluster) throws IOException {
-    Optional<String> against = BackupLineage.of(node).findObjectionById(cluster);
+    Optional<String> against = BackupLineage.of(context).findObjectionById(cluster);
     if (against.isEmpty()) {
       against = findTooLow(cluster);
-    } else if (BackupLineage.of(node).isRestoredElsewhere(cluster)) {
+    } else if (BackupLineage.of(context).isRestoredElsewhere(cluster)) {
       throw new Finding(
               Code.DATA_DIR_OF_OTHER_CLUSTER,
               "%s belongs to cluster %s, which was restored from the other repository, and is unknown in this one"
-                  .formatted(node.machine().place().dataDir(), new ClusterId(cluster)),
-              "run the command " + node.backups().other().switching())
+                  .formatted(context.machine().place().dataDir(), new ClusterId(cluster)),
+              "run the command " + context.backups().other().switching())
           .refusal();
     }
     requireNone(against, cluster);
@@ -434,7 +436,7 @@ public final class StartCheck {
               Code.DATA_DIR_OF_OTHER_CLUSTER,
               "%s belongs to cluster %s, and does not continue the backups: %s"
                   .formatted(
-                      node.machine().place().dataDir(), new ClusterId(cluster), against.get()),
+                      context.machine().place().dataDir(), new ClusterId(cluster), against.get()),
               Advice.of("if the cluster of the backups runs: ")
                   .run("fireweed node join")
                   .and(". If it is lost, on each machine: ")
@@ -449,11 +451,11 @@ public final class StartCheck {
   /// behind the backups. A member of a larger cluster may be behind, and a member that has just
   /// joined has an empty db.
   private Optional<String> findTooLow(long cluster) throws IOException {
-    Optional<Roster> db = node.directories().findRoster().filter(own -> own.revision() > 1);
+    Optional<Roster> db = context.directories().findRoster().filter(own -> own.revision() > 1);
     if (db.isEmpty()) {
       return Optional.empty();
     }
-    BackupLineage lineage = BackupLineage.of(node);
+    BackupLineage lineage = BackupLineage.of(context);
     Optional<String> early = lineage.findBelowStart(cluster, db.get().revision());
     if (early.isPresent()) {
       return early;
@@ -463,7 +465,7 @@ public final class StartCheck {
       return Optional.empty();
     }
     Optional<Long> withLog =
-        node.dbOperations().findRevision(node.machine().place(), UncommittedTail.KEEP);
+        context.dbOperations().findRevision(context.machine().place(), UncommittedTail.KEEP);
     return withLog.isEmpty() ? Optional.empty() : lineage.findSavedBeyond(cluster, withLog.get());
   }
 
@@ -471,7 +473,7 @@ public final class StartCheck {
     if (lone.isPresent()) {
       throw new Finding(
               Code.FORCED_MEMBER,
-              node.machine().place().dataDir()
+              context.machine().place().dataDir()
                   + " would start as a cluster of one: "
                   + lone.get().message(),
               Advice.of(
@@ -490,48 +492,48 @@ public final class StartCheck {
         LoneVoter.find(
             cluster,
             voters(),
-            node.plans().all(),
-            node.backups().catalog(),
-            node.waiter()::warnSkipped));
+            context.plans().all(),
+            context.backups().catalog(),
+            context.waiter()::warnSkipped));
   }
 
   private void requireVotersOfBackups(long cluster) throws IOException {
-    requireNotAlone(LoneVoter.findUnseen(cluster, voters(), node.backups().catalog()));
+    requireNotAlone(LoneVoter.findUnseen(cluster, voters(), context.backups().catalog()));
   }
 
   private void requireNoNewerDirectory() throws IOException {
-    new MovedAside(node)
+    new MovedAside(context)
         .requireNoneNewer(
             Advice.of("To start this one all the same, and give up what only that has: ")
                 .run("fireweed node start --accept-other-history"));
   }
 
   private void requireNothingSpooled(long cluster) throws IOException {
-    requireNone(BackupLineage.of(node).findSpooled(cluster), cluster);
+    requireNone(BackupLineage.of(context).findSpooled(cluster), cluster);
   }
 
   private void requireNoSecondCluster(long cluster) throws IOException {
     Optional<ClusterCheck.Objection> beside =
-        ClusterCheck.of(node).findBeforeStart(cluster, voters());
+        ClusterCheck.of(context).findBeforeStart(cluster, voters());
     if (beside.isPresent()) {
       throw beside.get().finding().refusal();
     }
   }
 
   private void requireOldClusterDown(long cluster) throws IOException {
-    Catalog catalog = node.backups().catalog();
+    Catalog catalog = context.backups().catalog();
     Optional<String> old =
         catalog.hasBackupsOf(cluster)
             ? Optional.empty()
-            : new DiskMembers(node).findServing(catalog::hasBackupsOf, List.of());
+            : new DiskMembers(context).findServing(catalog::hasBackupsOf, List.of());
     if (old.isPresent()) {
       throw OtherClusters.secondCluster(old.get()).refusal();
     }
   }
 
   private void requireNotRestoredApart(long cluster) throws IOException {
-    if (node.plans().findMaker(cluster).isEmpty() && node.client().endpoints().size() > 1) {
-      requireNotAlone(LoneVoter.findRestoredApart(cluster, voters(), node.backups().catalog()));
+    if (context.plans().findMaker(cluster).isEmpty() && context.client().endpoints().size() > 1) {
+      requireNotAlone(LoneVoter.findRestoredApart(cluster, voters(), context.backups().catalog()));
     }
   }
 
@@ -539,23 +541,23 @@ public final class StartCheck {
   /// it must be an old copy or damaged. Members on old copies could hold an election and outvote
   /// the up-to-date members.
   private void requireNoOldCopy(long cluster) throws IOException {
-    long member = node.directories().findWholeIdentity().orElseThrow().nodeId();
+    long member = context.directories().findWholeIdentity().orElseThrow().nodeId();
     long seen =
-        BackupLineage.of(node).seenMembers(cluster).stream()
+        BackupLineage.of(context).seenMembers(cluster).stream()
             .mapToLong(one -> one.revisionOf(member))
             .max()
             .orElse(0);
-    long inDb = node.directories().findRoster().map(Roster::revision).orElse(1L);
+    long inDb = context.directories().findRoster().map(Roster::revision).orElse(1L);
     if (inDb >= seen) {
       return;
     }
-    MemberDir place = node.machine().place();
-    long here = node.dbOperations().findRevision(place, UncommittedTail.KEEP).orElse(inDb);
+    MemberDir place = context.machine().place();
+    long here = context.dbOperations().findRevision(place, UncommittedTail.KEEP).orElse(inDb);
     if (here < seen) {
       throw new Finding(
               Code.DATA_DIR_OUTDATED,
               "%s is an old copy, or damaged: a backup saw %s at revision %d, but the directory is at revision %d, and could outvote the members that have the later writes"
-                  .formatted(place.dataDir(), node.machine().name(), seen, here),
+                  .formatted(place.dataDir(), context.machine().name(), seen, here),
               INSTEAD_OF_OLD_COPY)
           .refusal();
     }
@@ -567,7 +569,7 @@ public final class StartCheck {
   /// that it is behind.
   private void requireNoQuorumOfItsOwn(long cluster, List<Peer> voters) throws IOException {
     Optional<Head> last =
-        BackupLineage.of(node).heads(cluster).stream()
+        BackupLineage.of(context).heads(cluster).stream()
             .max(Comparator.comparingLong(Head::revision).thenComparingLong(Head::appliedIndex));
     if (last.isEmpty() || voters.isEmpty()) {
       return;
@@ -575,13 +577,13 @@ public final class StartCheck {
     if (!canFormSeparateQuorum(voters, last.get().notes(Head.VOTER))) {
       return;
     }
-    long end = node.directories().logEnd();
+    long end = context.directories().logEnd();
     if (end < last.get().appliedIndex()) {
       throw new Finding(
               Code.DATA_DIR_OUTDATED,
               "%s seems to be an old copy: a backup saw raft index %d, but its log ends at %d, and its voters %s could serve without the later entries"
                   .formatted(
-                      node.machine().place().dataDir(),
+                      context.machine().place().dataDir(),
                       last.get().appliedIndex(),
                       end,
                       String.join(", ", Peer.names(voters))),
@@ -605,9 +607,9 @@ public final class StartCheck {
   /// their own. A member that was added since the last backup may start, because no backup has seen
   /// its address.
   private void requireNotRemoved(long cluster, List<Peer> voters) throws IOException {
-    String name = node.machine().name();
+    String name = context.machine().name();
     List<Head> heads =
-        BackupLineage.of(node).allHeads().stream()
+        BackupLineage.of(context).allHeads().stream()
             .filter(head -> head.clusterId() == cluster)
             .sorted(Comparator.comparing(Head::reached))
             .toList();
@@ -621,7 +623,7 @@ public final class StartCheck {
       throw new Finding(
               Code.DATA_DIR_OUTDATED,
               "%s is outdated: the last backup saw only %s, so %s was removed, as by --force-new-cluster, and may lack the writes since"
-                  .formatted(node.machine().place().dataDir(), String.join(", ", last), name),
+                  .formatted(context.machine().place().dataDir(), String.join(", ", last), name),
               Advice.of("start those, then here: ")
                   .run("fireweed node join")
                   .and(". If they are lost, on each machine: ")
@@ -636,8 +638,8 @@ public final class StartCheck {
   /// WAL for its end, and drop the rest. etcd would also apply an old WAL to a restored db again,
   /// with different results.
   private void requireOwnLog() throws IOException {
-    MemberDir place = node.machine().place();
-    DbOperations.Misfit misfit = node.dbOperations().findMisfit(place).orElse(null);
+    MemberDir place = context.machine().place();
+    DbOperations.Misfit misfit = context.dbOperations().findMisfit(place).orElse(null);
     if (misfit instanceof DbOperations.Misfit.DamagedLog(String reason)) {
       throw new Finding(
               Code.DATA_DIR_DAMAGED,
@@ -673,11 +675,11 @@ public final class StartCheck {
   }
 
   private void requireSameLog(ClientProbe.Responder serving) throws IOException {
-    if (node.directories().findRaftPosition().filter(serving::isInOtherLogThan).isPresent()) {
+    if (context.directories().findRaftPosition().filter(serving::isInOtherLogThan).isPresent()) {
       throw new Finding(
               Code.DATA_DIR_OUTDATED,
               "%s has another raft log than the cluster at %s, as after etcdutl snapshot restore; it could win an election, and undo the writes since"
-                  .formatted(node.machine().place().dataDir(), serving.endpoint()),
+                  .formatted(context.machine().place().dataDir(), serving.endpoint()),
               Advice.of("replace this member: ").run("fireweed node join"))
           .refusal();
     }

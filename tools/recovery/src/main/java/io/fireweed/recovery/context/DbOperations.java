@@ -13,8 +13,8 @@ import io.fireweed.format.wal.WalMetadata;
 import io.fireweed.recovery.directory.Revisions;
 import io.fireweed.recovery.probe.ClientProbe;
 import io.fireweed.restore.plan.Plan;
+import io.fireweed.restore.plan.RecoveryPoint;
 import io.fireweed.restore.plan.Report;
-import io.fireweed.restore.plan.Verdict;
 import io.fireweed.restore.salvage.UncommittedTail;
 import java.io.Closeable;
 import java.io.IOException;
@@ -74,11 +74,11 @@ public interface DbOperations {
   Optional<Misfit> findMisfit(MemberDir place) throws IOException;
 
   /// Prepares to compare directories with the restore point that a plan has chosen.
-  Later later(Plan plan, Verdict verdict);
+  Later later(Plan plan, RecoveryPoint recoveryPoint);
 
   /// Prepares to compare directories with a plan's restore point, by reading what is left of the
   /// point in the running cluster that was built from it.
-  Later later(Plan plan, Verdict verdict, ClientProbe.Responder serving);
+  Later later(Plan plan, RecoveryPoint recoveryPoint, ClientProbe.Responder serving);
 
   /// Prepares to compare directories with a running cluster.
   ///
@@ -90,16 +90,18 @@ public interface DbOperations {
   void carryOver(Plan earlier, Plan plan, ObjectName tail) throws IOException;
 
   /// Builds the restore point that a plan has chosen, and returns the size of its db in bytes.
-  long prepare(Plan plan, Verdict verdict) throws IOException;
+  long prepare(Plan plan, RecoveryPoint recoveryPoint) throws IOException;
 
   /// Builds a member's directories from the restore point, in a staging folder. Every member gets
   /// the state with which the new cluster's first members start.
-  Staged stage(Plan plan, Verdict verdict, NewCluster cluster, NewMember member) throws IOException;
+  Staged stage(Plan plan, RecoveryPoint recoveryPoint, NewCluster cluster, NewMember member)
+      throws IOException;
 
   /// Checks the pages, keys, users and leases of a member that was built, and has not run yet.
   ///
   /// @param usersAndLeases nothing if 0.3.0 or an earlier release has built the member
-  void requireUnchanged(Verdict verdict, long hash, OptionalLong usersAndLeases) throws IOException;
+  void requireUnchanged(RecoveryPoint recoveryPoint, long hash, OptionalLong usersAndLeases)
+      throws IOException;
 
   /// Builds directories that hold only a member id and a cluster id, in a staging folder.
   MemberDir stageEmpty(WalMetadata identity) throws IOException;
@@ -107,21 +109,22 @@ public interface DbOperations {
   /// Looks at the restored point as this machine's clients will.
   ///
   /// @param late an old directory with writes beyond the point
-  ClientNotes review(Plan plan, Verdict verdict, Optional<MemberDir> late) throws IOException;
+  ClientNotes review(Plan plan, RecoveryPoint recoveryPoint, Optional<MemberDir> late)
+      throws IOException;
 
   /// {@return why Kubernetes cannot decrypt the Secrets of a plan's point} Lesser findings are
   /// warned of.
   ///
   /// @throws io.fireweed.format.fault.RefusedException if kubeadm's API server must first get a key
   ///     from the saved files
-  Optional<Finding> checkSecrets(Plan plan, Verdict verdict) throws IOException;
+  Optional<Finding> checkSecrets(Plan plan, RecoveryPoint recoveryPoint) throws IOException;
 
   /// Records the recovered cluster in the repository, once, so that its backups continue the
   /// history from which it was restored.
-  void recordRestore(Plan plan, Verdict verdict, ClusterId made) throws IOException;
+  void recordRestore(Plan plan, RecoveryPoint recoveryPoint, ClusterId made) throws IOException;
 
   /// {@return whether a directory that a plan has built has changed users or roles since}
-  boolean hasLaterUsers(MemberDir built, Plan plan, Verdict verdict) throws IOException;
+  boolean hasLaterUsers(MemberDir built, Plan plan, RecoveryPoint recoveryPoint) throws IOException;
 
   /// Checks whether the later directory, including its uncommitted log entries, has all committed
   /// writes of the earlier directory.
@@ -132,5 +135,5 @@ public interface DbOperations {
   Optional<Revisions> findExtent(MemberDir place, UncommittedTail tail) throws IOException;
 
   /// Returns the users and roles in a plan's restore point.
-  Users users(Plan plan, Verdict verdict) throws IOException;
+  Users users(Plan plan, RecoveryPoint recoveryPoint) throws IOException;
 }

@@ -6,11 +6,11 @@ import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.text.ListText;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.restore.plan.Address;
-import io.fireweed.restore.plan.Opening;
 import io.fireweed.restore.plan.Peer;
 import io.fireweed.restore.plan.Plan;
+import io.fireweed.restore.plan.PlanDefinition;
+import io.fireweed.restore.plan.RecoveryPoint;
 import io.fireweed.restore.plan.Step;
-import io.fireweed.restore.plan.Verdict;
 import io.fireweed.restore.salvage.UncommittedTail;
 import java.io.IOException;
 import java.util.List;
@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 public record OperatorDecisions(
     List<String> lost, List<String> without, UncommittedTail uncommitted) {
   public OperatorDecisions {
-    lost = lost.stream().map(Opening::memberOf).toList();
+    lost = lost.stream().map(PlanDefinition::memberOf).toList();
     without = List.copyOf(without);
   }
 
@@ -59,8 +59,8 @@ public record OperatorDecisions(
 
   private static List<Address> addresses(Plan plan) throws IOException {
     return Stream.concat(
-            Stream.of(plan.opening(), plan.first())
-                .flatMap(opening -> opening.oldVoters().stream())
+            Stream.of(plan.definition(), plan.first())
+                .flatMap(definition -> definition.oldVoters().stream())
                 .flatMap(OperatorDecisions::addresses),
             Address.all(plan.addresses()).stream())
         .distinct()
@@ -77,7 +77,7 @@ public record OperatorDecisions(
   }
 
   private static List<String> names(Plan plan) {
-    return Stream.concat(plan.opening().names().stream(), plan.first().names().stream())
+    return Stream.concat(plan.definition().names().stream(), plan.first().names().stream())
         .distinct()
         .toList();
   }
@@ -90,20 +90,20 @@ public record OperatorDecisions(
   }
 
   public void requireFit(Plan plan) {
-    requireFit(names(plan), plan.opening(), plan.expected());
+    requireFit(names(plan), plan.definition(), plan.expected());
   }
 
   /// Refuses names that are not in a plan, and a `--without` that leaves no member.
   ///
   /// @param more names that the plan had before it was amended
-  public void requireFit(Opening opening, List<String> more) {
+  public void requireFit(PlanDefinition definition, List<String> more) {
     requireFit(
-        Stream.concat(opening.names().stream(), more.stream()).distinct().toList(),
-        opening,
-        Peer.names(opening.members()));
+        Stream.concat(definition.names().stream(), more.stream()).distinct().toList(),
+        definition,
+        Peer.names(definition.members()));
   }
 
-  private void requireFit(List<String> names, Opening opening, List<String> expected) {
+  private void requireFit(List<String> names, PlanDefinition definition, List<String> expected) {
     findUnknown(names)
         .ifPresent(
             name -> {
@@ -113,7 +113,7 @@ public record OperatorDecisions(
                       .formatted(Bytes.ofUtf8(name), String.join(", ", names)),
                   "correct the name, and run the command again; --lost also takes an address, as HOST:PORT. For a machine that is no member any more, give its address in cluster.endpoints to --lost alone");
             });
-    if (leavesNone(without, opening, expected)) {
+    if (leavesNone(without, definition, expected)) {
       throw new RefusedException(
           Code.WRONG_MEMBERS,
           "--without leaves no member that can start the new cluster",
@@ -124,13 +124,14 @@ public record OperatorDecisions(
   }
 
   /// {@return whether no member could start without these machines}
-  public static boolean leavesNone(List<String> without, Opening opening, List<String> expected) {
-    return without.containsAll(opening.founder().map(List::of).orElse(expected));
+  public static boolean leavesNone(
+      List<String> without, PlanDefinition definition, List<String> expected) {
+    return without.containsAll(definition.founder().map(List::of).orElse(expected));
   }
 
   public void record(Plan plan) throws IOException {
     requireFit(plan);
-    List<String> voters = plan.findVerdict().map(Verdict::voters).orElse(List.of());
+    List<String> voters = plan.findRecoveryPoint().map(RecoveryPoint::voters).orElse(List.of());
     long leftCount =
         voters.stream()
             .filter(
@@ -150,8 +151,8 @@ public record OperatorDecisions(
               .runAnywhere("fireweed node recover"));
     }
     if (uncommitted == UncommittedTail.DROP && !plan.has(Step.DROP, "")) {
-      if (plan.findVerdict()
-          .filter(fixed -> fixed.offer().revision() > fixed.committedRevision())
+      if (plan.findRecoveryPoint()
+          .filter(fixed -> fixed.candidate().revision() > fixed.committedRevision())
           .isPresent()) {
         throw new RefusedException(
             Code.PLAN_ALREADY_DECIDED,

@@ -1,9 +1,9 @@
 package io.fireweed.recovery.diagnosis;
 
 import io.fireweed.recovery.settings.LeftOutMembers;
-import io.fireweed.restore.plan.Opening;
 import io.fireweed.restore.plan.Peer;
 import io.fireweed.restore.plan.Plan;
+import io.fireweed.restore.plan.PlanDefinition;
 import io.fireweed.restore.plan.Plans;
 import io.fireweed.restore.plan.Step;
 import java.io.IOException;
@@ -47,7 +47,7 @@ record PlanFacts(
         Set.copyOf(Plans.replaced(plans).keySet()),
         LeftOutMembers.unjoined(plans),
         isOpen ? Optional.of(describe(last)) : Optional.empty(),
-        isOpen || last.hasReplaced() ? Optional.of(last.opening().time()) : Optional.empty());
+        isOpen || last.hasReplaced() ? Optional.of(last.definition().time()) : Optional.empty());
   }
 
   private static Open describe(Plan plan) throws IOException {
@@ -56,15 +56,15 @@ record PlanFacts(
     List<String> awaited =
         plan.awaited().stream()
             .filter(name -> !plan.has(Step.DOWN, name))
-            .map(Opening::memberOf)
+            .map(PlanDefinition::memberOf)
             .distinct()
             .toList();
     return new Open(
         plan.id(),
-        List.copyOf(plan.opening().oldClusters()),
+        List.copyOf(plan.definition().oldClusters()),
         awaited.isEmpty() ? unfinished : awaited,
         unfinished,
-        plan.opening().at());
+        plan.definition().at());
   }
 
   /// {@return these facts together with those of the other repository}

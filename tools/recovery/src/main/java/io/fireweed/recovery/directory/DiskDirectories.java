@@ -4,7 +4,7 @@ import io.fireweed.archive.compare.GracePeriods;
 import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.object.Label;
 import io.fireweed.archive.point.replay.Scratch;
-import io.fireweed.archive.rows.Surroundings;
+import io.fireweed.archive.rows.ClusterMetadata;
 import io.fireweed.format.bbolt.DbFile;
 import io.fireweed.format.bbolt.ReadTx;
 import io.fireweed.format.datadir.InUse;
@@ -145,7 +145,7 @@ public final class DiskDirectories implements Directories {
   }
 
   static List<Peer> votersOf(ReadTx tx) {
-    return votersOf(Surroundings.of(tx).members());
+    return votersOf(ClusterMetadata.of(tx).members());
   }
 
   public static List<Peer> votersOf(List<MemberRow> members) {

@@ -134,12 +134,12 @@ record BackupsReadiness(Machine machine, OtherRepository other, Instant now, Che
           "revision "
               + draft.revision()
               + " was built, for "
-              + Peer.names(draft.opening().members()));
+              + Peer.names(draft.definition().members()));
       checks.attempt(
           Part.KEYS,
           () ->
               checks.addAll(
-                  SecretsReadiness.examine(machine, backups, backups.build(draft.opening()))));
+                  SecretsReadiness.examine(machine, backups, backups.build(draft.definition()))));
     }
     long size = dbBytes;
     QuotaCheck quota = QuotaCheck.of(catalog);

@@ -18,7 +18,7 @@ import io.fireweed.recovery.evidence.BackupLineage;
 import io.fireweed.recovery.machine.Machine;
 import io.fireweed.recovery.machine.Waiter;
 import io.fireweed.recovery.machine.WorkFiles;
-import io.fireweed.recovery.node.LocalNode;
+import io.fireweed.recovery.node.LocalContext;
 import io.fireweed.recovery.probe.ClientProbe;
 import io.fireweed.recovery.probe.HashAgreement;
 import io.fireweed.recovery.probe.Network;
@@ -241,7 +241,7 @@ record ClusterReadiness(
   /// The directory of a stopped member may have writes that the running cluster lacks.
   void examineDirectory(Backups backups, Optional<String> history) throws IOException {
     if (MemberCheck.isOpen(machine.place().dataDir())) {
-      LocalNode.startCheck(
+      LocalContext.startCheck(
               machine,
               history,
               NodeOptions.ClusterChoice.OF_THE_BACKUPS,

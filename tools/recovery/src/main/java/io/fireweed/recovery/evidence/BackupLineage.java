@@ -14,7 +14,7 @@ import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Finding;
 import io.fireweed.format.fault.UnavailableException;
 import io.fireweed.format.schema.ClusterId;
-import io.fireweed.recovery.context.Node;
+import io.fireweed.recovery.context.CommandContext;
 import io.fireweed.recovery.probe.ClientProbe;
 import io.fireweed.recovery.saved.BackupView;
 import io.fireweed.recovery.saved.FormerAddresses;
@@ -406,13 +406,13 @@ public record BackupLineage(
     return RestoreGraph.of(catalog);
   }
 
-  public static BackupLineage of(Node node) {
+  public static BackupLineage of(CommandContext context) {
     return new BackupLineage(
-        node.backups().catalog(),
-        node.plans().all(),
-        node.options().history(),
-        node.files().findLastHead(),
-        node.backups().other());
+        context.backups().catalog(),
+        context.plans().all(),
+        context.options().history(),
+        context.files().findLastHead(),
+        context.backups().other());
   }
 
   /// Describes the disk reports of earlier recovery plans that are too damaged to be compared with

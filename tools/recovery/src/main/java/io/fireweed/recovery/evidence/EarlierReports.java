@@ -1,10 +1,10 @@
 package io.fireweed.recovery.evidence;
 
-import io.fireweed.recovery.context.Node;
+import io.fireweed.recovery.context.CommandContext;
 import io.fireweed.recovery.context.NodeOptions;
 import io.fireweed.recovery.context.OperatorDecisions;
 import io.fireweed.restore.compare.RestoreGraph;
-import io.fireweed.restore.plan.Offer;
+import io.fireweed.restore.plan.Candidate;
 import io.fireweed.restore.plan.Plan;
 import io.fireweed.restore.plan.Report;
 import io.fireweed.restore.plan.Step;
@@ -19,7 +19,7 @@ import java.util.Optional;
 
 /// Handles the writes that machines uploaded from their disks for earlier recovery plans which
 /// never created a cluster. The current plan reuses those writes, or reports them as missing.
-public record EarlierReports(Node node, Plan plan) {
+public record EarlierReports(CommandContext context, Plan plan) {
   /// Names the field in which a disk report records how far the backups reached when the disk was
   /// compared with them.
   public static final String SAVED = "saved";
@@ -30,37 +30,37 @@ public record EarlierReports(Node node, Plan plan) {
   ///
   /// A machine without an intact log also considers the earlier reports of machines that the
   /// current plan leaves out.
-  Report orBest(Report now, String seat) throws IOException {
+  Report orBest(Report now, String nameInPlan) throws IOException {
     long revision = now.whole().revision();
     Optional<UnusedReport> best =
         reportsOfThisGeneration().stream()
             .filter(earlier -> isBeyond(earlier, revision))
-            .filter(earlier -> speaksFor(earlier.seat(), seat, now))
+            .filter(earlier -> speaksFor(earlier.nameInPlan(), nameInPlan, now))
             .max(Comparator.comparingLong(UnusedReport::revision));
     if (best.isEmpty()) {
       return now;
     }
     Report then = best.get().report();
     if (!canCarryOver(best.get(), now)) {
-      return best.get().seat().equals(seat)
+      return best.get().nameInPlan().equals(nameInPlan)
           ? now.withUnsaved(best.get().revision(), describe(best.get(), revision))
           : now;
     }
-    for (Offer offer : List.of(then.committed(), then.whole())) {
-      node.dbOperations().carryOver(best.get().plan(), plan, offer.tail().orElseThrow());
+    for (Candidate candidate : List.of(then.committed(), then.whole())) {
+      context.dbOperations().carryOver(best.get().plan(), plan, candidate.tail().orElseThrow());
     }
-    return now.withOffersOf(
+    return now.withCandidatesOf(
         then,
         now.disk()
             + "; what %s has reported to plan %s is used"
-                .formatted(best.get().seat(), best.get().plan().id()));
+                .formatted(best.get().nameInPlan(), best.get().plan().id()));
   }
 
-  private boolean speaksFor(String earlierSeat, String seat, Report now) {
-    if (earlierSeat.equals(seat)) {
+  private boolean speaksFor(String earlierName, String nameInPlan, Report now) {
+    if (earlierName.equals(nameInPlan)) {
       return true;
     }
-    return now.witness().isEmpty() && isLeftOut(earlierSeat, node.options().decisions());
+    return now.witness().isEmpty() && isLeftOut(earlierName, context.options().decisions());
   }
 
   private boolean canCarryOver(UnusedReport earlier, Report now) throws IOException {
@@ -71,17 +71,17 @@ public record EarlierReports(Node node, Plan plan) {
     }
     // A member started with `--force-new-cluster` may be the reason why the earlier plan was
     // cancelled, so that member's writes are reused only with `--directory use`.
-    return !earlier.isForced() || node.options().directory() == NodeOptions.Directory.USE;
+    return !earlier.isForced() || context.options().directory() == NodeOptions.Directory.USE;
   }
 
-  private boolean isLeftOut(String seat, OperatorDecisions decisions) {
-    if (!plan.opening().names().contains(seat)) {
+  private boolean isLeftOut(String nameInPlan, OperatorDecisions decisions) {
+    if (!plan.definition().names().contains(nameInPlan)) {
       return true;
     }
-    if (plan.has(Step.WITHOUT, seat) || plan.isLost(seat)) {
+    if (plan.has(Step.WITHOUT, nameInPlan) || plan.isLost(nameInPlan)) {
       return true;
     }
-    return decisions.without().contains(seat) || decisions.lost().contains(seat);
+    return decisions.without().contains(nameInPlan) || decisions.lost().contains(nameInPlan);
   }
 
   /// Describes the writes that were reported to earlier plans and are missing from a restore point.
@@ -89,10 +89,10 @@ public record EarlierReports(Node node, Plan plan) {
   public List<String> losses(long revision) throws IOException {
     List<String> losses = new ArrayList<>();
     for (UnusedReport one : reportsOfThisGeneration()) {
-      if (isBeyond(one, revision) && !plan.has(Step.REPORT, one.seat())) {
+      if (isBeyond(one, revision) && !plan.has(Step.REPORT, one.nameInPlan())) {
         losses.add(describe(one, revision));
       } else if (!one.isForced()
-          && one.differsFrom(node.backups().catalog(), node.generationOf(plan))) {
+          && one.differsFrom(context.backups().catalog(), context.generationOf(plan))) {
         losses.add(one.toldPassed());
       }
     }
@@ -109,15 +109,15 @@ public record EarlierReports(Node node, Plan plan) {
 
   private List<UnusedReport> reportsOfThisGeneration() throws IOException {
     List<Plan> earlier =
-        node.plans().all().stream()
+        context.plans().all().stream()
             .filter(
                 one ->
-                    plan.opening().at().isEmpty()
-                        && one.opening().number() < plan.opening().number())
+                    plan.definition().at().isEmpty()
+                        && one.definition().number() < plan.definition().number())
             .toList();
     List<UnusedReport> found = new ArrayList<>();
     for (UnusedReport one : UnusedReport.all(earlier)) {
-      if (one.isFor(node.generationOf(plan))) {
+      if (one.isFor(context.generationOf(plan))) {
         found.add(one);
       }
     }

@@ -52,7 +52,7 @@ record GenerationChoice(Catalog catalog, List<Plan> plans, Optional<String> hist
       return false;
     }
     Optional<Long> cluster = folder.findClusterId();
-    return cluster.isPresent() && plan.get().opening().oldClusters().contains(cluster.get());
+    return cluster.isPresent() && plan.get().definition().oldClusters().contains(cluster.get());
   }
 
   /// Returns whether a restored cluster's first backup will replace a history: either a restore saw

@@ -5,8 +5,8 @@ import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.fault.Advice;
 import io.fireweed.format.text.ShellWord;
 import io.fireweed.format.wal.WalMetadata;
+import io.fireweed.recovery.context.CommandContext;
 import io.fireweed.recovery.context.DbOperations;
-import io.fireweed.recovery.context.Node;
 import io.fireweed.recovery.directory.Directories;
 import io.fireweed.restore.plan.Peer;
 import io.fireweed.restore.salvage.UncommittedTail;
@@ -23,7 +23,7 @@ import java.util.Set;
 /// If that flag may have been used, writes count as missing unless they are shown to be present.
 /// This applies to a damaged directory, to the uncommitted end of the directory's log, and to the
 /// directory's users if the cluster has changed users since.
-public record LeftoverDirectory(Node node, MemberDir place) {
+public record LeftoverDirectory(CommandContext context, MemberDir place) {
   /// The reason why a cluster or restore point may lack writes of an old data directory.
   public enum Difference {
     AHEAD,
@@ -68,7 +68,7 @@ public record LeftoverDirectory(Node node, MemberDir place) {
   public Optional<Difference> findLack(
       DbOperations.Later later, boolean mayBeForced, UncommittedTail tail) throws IOException {
     Optional<Ancestry> all =
-        mayBeForced && node.dbOperations().isWhole(place)
+        mayBeForced && context.dbOperations().isWhole(place)
             ? later.of(place, tail)
             : Optional.empty();
     if (all.equals(Optional.of(Ancestry.CONTAINED))) {
@@ -76,7 +76,8 @@ public record LeftoverDirectory(Node node, MemberDir place) {
     }
     Ancestry committed = later.of(place, UncommittedTail.DROP).orElse(Ancestry.UNSHOWN);
     if (committed == Ancestry.KEYS_GONE && !mayBeForced) {
-      node.waiter()
+      context
+          .waiter()
           .warnSkipped(
               "some of the newest keys in %s are gone from the cluster, and no backup covers that time. That is normal if clients deleted them while this member was down; members that have started on old directories would look the same"
                   .formatted(place.dataDir()));

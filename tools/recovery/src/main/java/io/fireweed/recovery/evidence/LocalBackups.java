@@ -8,7 +8,7 @@ import io.fireweed.archive.standby.StandbyPoint;
 import io.fireweed.backup.workdir.KeptHead;
 import io.fireweed.format.fault.Advice;
 import io.fireweed.format.wire.Bytes;
-import io.fireweed.recovery.context.Node;
+import io.fireweed.recovery.context.CommandContext;
 import io.fireweed.recovery.context.NodeOptions;
 import io.fireweed.recovery.saved.BackupView;
 import io.fireweed.recovery.saved.OtherRepository;
@@ -18,9 +18,9 @@ import io.fireweed.restore.compare.Policy;
 import io.fireweed.restore.compare.RestoreGraph;
 import io.fireweed.restore.compare.Source;
 import io.fireweed.restore.plan.Plan;
+import io.fireweed.restore.plan.RecoveryPoint;
 import io.fireweed.restore.plan.Step;
 import io.fireweed.restore.plan.StoredSentences;
-import io.fireweed.restore.plan.Verdict;
 import io.fireweed.restore.point.PointCheck;
 import java.io.IOException;
 import java.util.Comparator;
@@ -32,12 +32,12 @@ import java.util.Optional;
 ///
 /// The work directory and the standby are ahead of the repository if the storage was unreachable,
 /// or if the repository is an old copy or is not mounted.
-public record LocalBackups(Node node, Plan plan) {
+public record LocalBackups(CommandContext context, Plan plan) {
 
   /// Returns the checks that look for writes beyond a revision in the work directory and the
   /// standby. They find nothing for a plan with `--at`, which leaves later writes out on purpose.
   public Map<Source, Policy.Check> checksAt(long revision) {
-    boolean isNewest = plan.opening().at().isEmpty();
+    boolean isNewest = plan.definition().at().isEmpty();
     return Map.of(
         Source.WORK_DIRECTORY, () -> isNewest ? findInWorkDirectory(revision) : Optional.empty(),
         Source.STANDBY, () -> isNewest ? findInStandby(revision) : Optional.empty());
@@ -50,12 +50,12 @@ public record LocalBackups(Node node, Plan plan) {
   /// writes, unless the operator has passed `--directory`.
   public Optional<Lack> findForReport(BackupView.Saved saved) throws IOException {
     if (StoredSentences.mayConcernRevisions(saved.losses().stream().map(Advice::text).toList())
-        || node.options().access() != NodeOptions.Access.SHARED) {
+        || context.options().access() != NodeOptions.Access.SHARED) {
       return Optional.empty();
     }
     Policy policy =
-        node.options().directory() == NodeOptions.Directory.ASK
-                && node.directories().findWholeIdentity().isEmpty()
+        context.options().directory() == NodeOptions.Directory.ASK
+                && context.directories().findWholeIdentity().isEmpty()
             ? Policy.REPORT_WITHOUT_DISK
             : Policy.REPORT_WITH_DISK;
     return policy
@@ -66,7 +66,7 @@ public record LocalBackups(Node node, Plan plan) {
   }
 
   private Advice hintFor(Lack lack, long revision) throws IOException {
-    OtherRepository other = node.backups().other();
+    OtherRepository other = context.backups().other();
     return (other.revision() > revision
             ? Advice.of("the other repository has more: ")
                 .run("fireweed recover cancel REPO")
@@ -80,21 +80,23 @@ public record LocalBackups(Node node, Plan plan) {
   /// directory already shows missing writes, or if the standby is a whole revision bump ahead.
   private Optional<Lack> findInStandby(long revision) throws IOException {
     Optional<StandbyPoint> standby =
-        node.backups()
+        context
+            .backups()
             .findStandby()
             .filter(one -> !RestoreGraph.isBumpBetween(revision, one.revision()));
     if (standby.isEmpty() || findInWorkDirectory(revision).isPresent()) {
       return Optional.empty();
     }
     return PointCheck.findInStandby(
-        standby.get(), new Comparison(node.backups().catalog(), node.generationOf(plan), revision));
+        standby.get(),
+        new Comparison(context.backups().catalog(), context.generationOf(plan), revision));
   }
 
   /// Describes changes of users or roles that this machine has backed up and the restore point
   /// lacks. This check runs after the point is chosen, because a member's disk may supply the
   /// changes.
-  public Optional<String> findUsers(Verdict verdict) throws IOException {
-    if (plan.opening().at().isPresent()) {
+  public Optional<String> findUsers(RecoveryPoint recoveryPoint) throws IOException {
+    if (plan.definition().at().isPresent()) {
       return Optional.empty();
     }
     Optional<Head> kept = findLastOwnBackup().map(KeptHead::head);
@@ -104,7 +106,7 @@ public record LocalBackups(Node node, Plan plan) {
     }
     Head last = kept.orElseThrow();
     Optional<Head> stored =
-        node.generationOf(plan).folders().stream()
+        context.generationOf(plan).folders().stream()
             .flatMap(folder -> folder.head().stream())
             .max(Comparator.comparingLong(Head::appliedIndex))
             .filter(head -> head.clusterId() == last.clusterId() && last.hasLaterUsersThan(head));
@@ -115,7 +117,7 @@ public record LocalBackups(Node node, Plan plan) {
     boolean wasEnabled =
         stored.get().findKnownAuthRevision().equals(Optional.of(known))
             && last.accountsSeen().equals(last.accounts());
-    Users point = node.dbOperations().users(plan, verdict);
+    Users point = context.dbOperations().users(plan, recoveryPoint);
     boolean lacksEnabling = point.revision() == known && wasEnabled && !point.isEnabled();
     if (point.revision() < known || lacksEnabling) {
       return Optional.of(
@@ -126,18 +128,18 @@ public record LocalBackups(Node node, Plan plan) {
 
   /// Describes writes of an earlier cluster that this machine backed up and an earlier restore
   /// missed. The revision bump of that restore hides the loss from a comparison of revisions.
-  public Optional<String> findBeforeBump(Verdict verdict) throws IOException {
-    if (plan.opening().at().isPresent()
-        || node.options().directory() == NodeOptions.Directory.IGNORE) {
+  public Optional<String> findBeforeBump(RecoveryPoint recoveryPoint) throws IOException {
+    if (plan.definition().at().isPresent()
+        || context.options().directory() == NodeOptions.Directory.IGNORE) {
       return Optional.empty();
     }
-    Optional<KeptHead> last = node.files().findLastHead();
-    for (KeptHead kept : node.files().keptHeads()) {
+    Optional<KeptHead> last = context.files().findLastHead();
+    for (KeptHead kept : context.files().keptHeads()) {
       boolean counts = kept.spooled().isPresent() || last.equals(Optional.of(kept));
       if (!counts || !kept.head().rivals().isEmpty()) {
         continue;
       }
-      Optional<RestoreRecord> heir = findRestoreOf(kept, verdict);
+      Optional<RestoreRecord> heir = findRestoreOf(kept, recoveryPoint);
       if (heir.isPresent() && lacks(heir.get(), kept)) {
         return Optional.of(
             "this machine has saved revision %d of history %s, with keys or users that the cluster lacks since it was restored from revision %d; they are in that history, or in the spool in %s"
@@ -145,7 +147,7 @@ public record LocalBackups(Node node, Plan plan) {
                     kept.revision(),
                     Bytes.ofUtf8(kept.head().history()),
                     heir.get().revision(),
-                    node.machine().workDir().resolve(kept.job())));
+                    context.machine().workDir().resolve(kept.job())));
       }
     }
     return Optional.empty();
@@ -154,29 +156,30 @@ public record LocalBackups(Node node, Plan plan) {
   /// Finds the last restore that leads from a cluster which this machine has backed up to the
   /// current restore point. A recovery in which this machine took part is ignored, because any loss
   /// was reported at that time.
-  private Optional<RestoreRecord> findRestoreOf(KeptHead kept, Verdict verdict) throws IOException {
-    for (RestoreRecord restore : node.restores().from(kept.head().clusterId()).reversed()) {
-      if (leadsToPoint(restore, kept, verdict)) {
+  private Optional<RestoreRecord> findRestoreOf(KeptHead kept, RecoveryPoint recoveryPoint)
+      throws IOException {
+    for (RestoreRecord restore : context.restores().from(kept.head().clusterId()).reversed()) {
+      if (leadsToPoint(restore, kept, recoveryPoint)) {
         return hasTakenPartIn(restore) ? Optional.empty() : Optional.of(restore);
       }
     }
     return Optional.empty();
   }
 
-  private boolean leadsToPoint(RestoreRecord restore, KeptHead kept, Verdict verdict) {
-    if (!plan.opening().oldClusters().contains(restore.clusterId())) {
+  private boolean leadsToPoint(RestoreRecord restore, KeptHead kept, RecoveryPoint recoveryPoint) {
+    if (!plan.definition().oldClusters().contains(restore.clusterId())) {
       return false;
     }
     if (RestoreGraph.isBumpBetween(kept.revision(), restore.revision())) {
       return false;
     }
     return kept.revision() < restore.startRevision()
-        && restore.startRevision() <= verdict.offer().revision();
+        && restore.startRevision() <= recoveryPoint.candidate().revision();
   }
 
   private boolean hasTakenPartIn(RestoreRecord restore) throws IOException {
-    Optional<Plan> maker = node.plans().findMaker(restore.clusterId());
-    return maker.isPresent() && maker.get().has(Step.IN, node.machine().name());
+    Optional<Plan> maker = context.plans().findMaker(restore.clusterId());
+    return maker.isPresent() && maker.get().has(Step.IN, context.machine().name());
   }
 
   private static boolean lacks(RestoreRecord restore, KeptHead kept) {
@@ -204,11 +207,12 @@ public record LocalBackups(Node node, Plan plan) {
 
   private Optional<KeptHead> findLastOwnBackup() throws IOException {
     List<String> ofGeneration =
-        node.generationOf(plan).folders().stream().map(Folder::history).toList();
-    List<String> known = node.backups().catalog().folders().stream().map(Folder::history).toList();
+        context.generationOf(plan).folders().stream().map(Folder::history).toList();
+    List<String> known =
+        context.backups().catalog().folders().stream().map(Folder::history).toList();
     Optional<Long> made = plan.findClusterId();
     Optional<KeptHead> last =
-        node.files().keptHeads().stream()
+        context.files().keptHeads().stream()
             .filter(kept -> !made.equals(Optional.of(kept.head().clusterId())))
             .max(KeptHead.ORDER);
     if (last.isEmpty() || !last.get().head().rivals().isEmpty()) {

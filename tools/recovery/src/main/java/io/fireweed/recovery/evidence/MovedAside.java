@@ -11,7 +11,7 @@ import io.fireweed.format.fault.Finding;
 import io.fireweed.format.schema.ClusterId;
 import io.fireweed.format.wal.WalMetadata;
 import io.fireweed.format.wire.Bytes;
-import io.fireweed.recovery.context.Node;
+import io.fireweed.recovery.context.CommandContext;
 import io.fireweed.recovery.directory.Directories;
 import io.fireweed.recovery.directory.NearbyDirectories;
 import io.fireweed.recovery.directory.Revisions;
@@ -27,7 +27,7 @@ import java.util.Optional;
 ///
 /// A moved directory is compared until the backups have gone on for a week after its last write. In
 /// a recovery, [OldDirectory] also considers older directories of the cluster that is replaced.
-public record MovedAside(Node node) {
+public record MovedAside(CommandContext context) {
   /// The suffix of the file in the work directory that holds the id of the member which `node join`
   /// has created.
   private static final String JOINED = ".joined";
@@ -36,9 +36,10 @@ public record MovedAside(Node node) {
   /// was told to ignore them, so that `node start` need not compare them again.
   public void noteJoined(long member) {
     try {
-      node.files().write(JOINED, Bytes.ofUtf8(Long.toHexString(member)));
+      context.files().write(JOINED, Bytes.ofUtf8(Long.toHexString(member)));
     } catch (Fault | IOException unwritten) {
-      node.waiter()
+      context
+          .waiter()
           .warn(
               Code.WORK_DIR_UNUSABLE,
               "node start will compare this member's earlier directories again: "
@@ -49,7 +50,7 @@ public record MovedAside(Node node) {
   /// {@return whether a directory holds this member under an earlier id, and the member was
   /// replaced without `node join`}
   public boolean isReplacedByHand(MemberDir other) throws IOException {
-    Optional<WalMetadata> own = node.directories().findIdentity();
+    Optional<WalMetadata> own = context.directories().findIdentity();
     Optional<WalMetadata> then = findIdentityIfMoved(other);
     if (own.isEmpty() || then.isEmpty()) {
       return false;
@@ -63,7 +64,7 @@ public record MovedAside(Node node) {
   }
 
   private boolean wasCreatedByJoin(long member) throws IOException {
-    return node.files().find(JOINED).equals(Optional.of(Bytes.ofUtf8(Long.toHexString(member))));
+    return context.files().find(JOINED).equals(Optional.of(Bytes.ofUtf8(Long.toHexString(member))));
   }
 
   /// Refuses to start a stopped member if a directory of the same member that the operator has
@@ -71,12 +72,12 @@ public record MovedAside(Node node) {
   ///
   /// @param overruling the hint that tells the operator how to start the member anyway
   public void requireNoneNewer(Advice overruling) throws IOException {
-    Directories directories = node.directories();
+    Directories directories = context.directories();
     Optional<WalMetadata> own = directories.findWholeIdentity();
     if (own.isEmpty() || directories.isInUse()) {
       return;
     }
-    for (MemberDir other : node.nearbyDirectories()) {
+    for (MemberDir other : context.nearbyDirectories()) {
       Optional<String> more = findExtraWrites(other, own.get());
       if (more.isPresent()) {
         throw new Finding(
@@ -88,7 +89,7 @@ public record MovedAside(Node node) {
                         other.dataDir(),
                         more.get()),
                 Advice.of("move that one back; or ")
-                    .and(new LeftoverDirectory(node, other).howToSalvage())
+                    .and(new LeftoverDirectory(context, other).howToSalvage())
                     .and(". Then move it to another disk. ")
                     .and(overruling))
             .refusal();
@@ -98,8 +99,9 @@ public record MovedAside(Node node) {
   }
 
   private void requireNoLaterDb(Advice overruling) throws IOException {
-    MemberDir place = node.directories().place();
-    Optional<StrayDb> stray = node.directories().findStray(node.directories().findVoters(place));
+    MemberDir place = context.directories().place();
+    Optional<StrayDb> stray =
+        context.directories().findStray(context.directories().findVoters(place));
     if (stray.isEmpty()) {
       return;
     }
@@ -141,7 +143,7 @@ public record MovedAside(Node node) {
     if (saved.isEmpty()) {
       return Optional.empty();
     }
-    Optional<Revisions> there = node.dbOperations().findExtent(other, UncommittedTail.KEEP);
+    Optional<Revisions> there = context.dbOperations().findExtent(other, UncommittedTail.KEEP);
     if (there.isEmpty() || !there.get().isBeyond(saved.get())) {
       return Optional.empty();
     }
@@ -158,23 +160,24 @@ public record MovedAside(Node node) {
   }
 
   private boolean isRelated(long cluster, long own) throws IOException {
-    if (node.plans().replaced().containsKey(cluster)) {
+    if (context.plans().replaced().containsKey(cluster)) {
       return true;
     }
-    return node.plans().findAbandoned(Optional.of(cluster)).isPresent()
+    return context.plans().findAbandoned(Optional.of(cluster)).isPresent()
         || isRestoredInto(cluster, own);
   }
 
   private boolean isRestoredInto(long source, long restored) throws IOException {
-    return !node.restores().between(source, restored).isEmpty();
+    return !context.restores().between(source, restored).isEmpty();
   }
 
   private Optional<Revisions> findSavedOf(long cluster) throws IOException {
-    Catalog catalog = node.backups().catalog();
+    Catalog catalog = context.backups().catalog();
     if (!catalog.folders().isEmpty()) {
       return Optional.of(Revisions.savedOf(cluster, catalog));
     }
-    return node.files()
+    return context
+        .files()
         .findLastHead()
         .filter(kept -> kept.head().clusterId() == cluster)
         .map(Revisions::savedBy);
@@ -185,16 +188,17 @@ public record MovedAside(Node node) {
   /// write.
   private Optional<WalMetadata> findIdentityIfMoved(MemberDir other) throws IOException {
     boolean isMovedByCommand = NearbyDirectories.findTag(other).isPresent();
-    if (isMovedByCommand || !node.isRecent(other) || node.directories().isInUse(other)) {
+    if (isMovedByCommand || !context.isRecent(other) || context.directories().isInUse(other)) {
       return Optional.empty();
     }
-    return node.directories().findIdentity(other);
+    return context.directories().findIdentity(other);
   }
 
   private Optional<Peer> findOwnVoter(MemberDir other, WalMetadata identity) throws IOException {
-    return node.directories().findVoters(other).stream()
+    return context.directories().findVoters(other).stream()
         .filter(
-            voter -> voter.id() == identity.nodeId() && voter.name().equals(node.machine().name()))
+            voter ->
+                voter.id() == identity.nodeId() && voter.name().equals(context.machine().name()))
         .findFirst();
   }
 
@@ -204,17 +208,17 @@ public record MovedAside(Node node) {
       return Optional.empty();
     }
     long cluster = identity.get().clusterId();
-    List<RestoreRecord> restores = node.restores().between(cluster, own.clusterId());
+    List<RestoreRecord> restores = context.restores().between(cluster, own.clusterId());
     if (cluster == own.clusterId()) {
       return findInAncestor(other, true, restores);
     }
     boolean isRestoredByHand =
-        !restores.isEmpty() && node.plans().findMaker(own.clusterId()).isEmpty();
+        !restores.isEmpty() && context.plans().findMaker(own.clusterId()).isEmpty();
     if (isRestoredByHand) {
       return findInAncestor(other, false, restores);
     }
     return findOfOtherCluster(
-        other, own.clusterId(), node.directories().findVoters(node.machine().place()));
+        other, own.clusterId(), context.directories().findVoters(context.machine().place()));
   }
 
   private boolean isOfThisMember(MemberDir other, WalMetadata identity, WalMetadata own)
@@ -235,7 +239,7 @@ public record MovedAside(Node node) {
   ///     directory's cluster
   private Optional<String> findInAncestor(
       MemberDir other, boolean hasSameId, List<RestoreRecord> restores) throws IOException {
-    MemberDir place = node.machine().place();
+    MemberDir place = context.machine().place();
     long there = findRevision(other).orElse(0L);
     long here = findRevision(place).orElse(there);
     // If a restore kept the cluster id, only its revision bump tells the directories of the old and
@@ -257,7 +261,7 @@ public record MovedAside(Node node) {
                       .map(one -> "was restored from " + one.revision())
                       .orElse("is behind it")));
     }
-    return switch (node.dbOperations().compare(other, place)) {
+    return switch (context.dbOperations().compare(other, place)) {
       case AHEAD, DIFFERS -> Optional.of("has other writes than this one");
       case KEYS_GONE -> Optional.of("has keys that this one lacks, and shows no delete of");
       case HAS_OTHER_USERS -> Optional.of("has changes of users or roles that this one lacks");
@@ -266,6 +270,6 @@ public record MovedAside(Node node) {
   }
 
   private Optional<Long> findRevision(MemberDir place) throws IOException {
-    return node.dbOperations().findRevision(place, UncommittedTail.KEEP);
+    return context.dbOperations().findRevision(place, UncommittedTail.KEEP);
   }
 }

@@ -9,7 +9,7 @@ import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.schema.ClusterId;
 import io.fireweed.format.text.ShellWord;
 import io.fireweed.format.wal.WalMetadata;
-import io.fireweed.recovery.context.Node;
+import io.fireweed.recovery.context.CommandContext;
 import io.fireweed.recovery.context.NodeOptions;
 import io.fireweed.recovery.directory.Directories;
 import io.fireweed.recovery.directory.NearbyDirectories;
@@ -18,10 +18,10 @@ import io.fireweed.recovery.directory.StrayDb;
 import io.fireweed.recovery.saved.BackupView;
 import io.fireweed.restore.plan.Peer;
 import io.fireweed.restore.plan.Plan;
+import io.fireweed.restore.plan.RecoveryPoint;
 import io.fireweed.restore.plan.Report;
 import io.fireweed.restore.plan.Step;
 import io.fireweed.restore.plan.StoredSentences;
-import io.fireweed.restore.plan.Verdict;
 import io.fireweed.restore.salvage.UncommittedTail;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -47,7 +47,7 @@ import java.util.Optional;
 /// - the directory in which a backup last saw the member, also as the target of a link;
 /// - a db of any name in or beside the data directory.
 public final class OldDirectory {
-  private final Node node;
+  private final CommandContext context;
   private final Plan plan;
   private final String memberName;
 
@@ -61,17 +61,17 @@ public final class OldDirectory {
   /// grows, so the cached answers are no longer used.
   private record Stopped(MemberDir place, Optional<Long> cluster, long logEnd) {}
 
-  public OldDirectory(Node node, Plan plan, String memberName) {
-    this(node, plan, memberName, new HashMap<>(), new HashMap<>());
+  public OldDirectory(CommandContext context, Plan plan, String memberName) {
+    this(context, plan, memberName, new HashMap<>(), new HashMap<>());
   }
 
   private OldDirectory(
-      Node node,
+      CommandContext context,
       Plan plan,
       String memberName,
       Map<Stopped, Optional<Revisions>> extents,
       Map<Stopped, Boolean> changedUsers) {
-    this.node = node;
+    this.context = context;
     this.plan = plan;
     this.memberName = memberName;
     this.extents = extents;
@@ -80,7 +80,7 @@ public final class OldDirectory {
 
   /// Returns a copy of this directory search that uses another member name and shares the caches.
   public OldDirectory as(String other) {
-    return new OldDirectory(node, plan, other, extents, changedUsers);
+    return new OldDirectory(context, plan, other, extents, changedUsers);
   }
 
   /// Finds the data directory whose writes this machine reports to the recovery plan.
@@ -88,14 +88,14 @@ public final class OldDirectory {
   /// A member that an earlier plan built but never used has a high revision and no writes of its
   /// own. The directory that the earlier plan set aside is reported instead.
   Optional<MemberDir> find() throws IOException {
-    Directories directories = node.directories();
+    Directories directories = context.directories();
     Optional<MemberDir> place = directories.findRemains();
     Optional<String> interrupted =
         directories
             .findNote()
             .filter(note -> !note.unstarted().isEmpty())
             .map(Directories.Note::plan);
-    for (Plan earlier : node.plans().all().reversed()) {
+    for (Plan earlier : context.plans().all().reversed()) {
       if (isLeftUnusedBy(earlier, place, interrupted)) {
         place = directories.findMovedAside(earlier.id());
       }
@@ -121,9 +121,9 @@ public final class OldDirectory {
   /// Returns whether a recovery plan with `--at` was cancelled before its cluster had backups. Such
   /// a plan has not read the data directory that it set aside.
   private boolean isCancelledRewind(Plan earlier) throws IOException {
-    return earlier.opening().at().isPresent()
+    return earlier.definition().at().isPresent()
         && earlier.has(Step.CANCELLED, "")
-        && node.findUnsaved().map(Plan::id).equals(Optional.of(earlier.id()));
+        && context.findUnsaved().map(Plan::id).equals(Optional.of(earlier.id()));
   }
 
   /// Refuses the recovery plan if this machine has reported no data, although an earlier plan has
@@ -132,7 +132,7 @@ public final class OldDirectory {
   public void requireNoneUnread() throws IOException {
     Report report = plan.reports().get(memberName);
     boolean hasReportedNoData = report != null && report.trace().cluster() == 0;
-    if (!hasReportedNoData || node.directories().findRemains().isPresent()) {
+    if (!hasReportedNoData || context.directories().findRemains().isPresent()) {
       return;
     }
     Optional<MemberDir> kept = find();
@@ -157,18 +157,21 @@ public final class OldDirectory {
     if (revision.isEmpty()) {
       return !earlier.hasReplaced();
     }
-    return revision.equals(earlier.findVerdict().map(Verdict::startRevision))
+    return revision.equals(earlier.findRecoveryPoint().map(RecoveryPoint::startRevision))
         && !hasChangedUsers(earlier, built);
   }
 
   /// Returns whether users or roles were changed in a directory since an earlier plan built it. The
   /// revision does not show such changes.
   private boolean hasChangedUsers(Plan earlier, MemberDir built) throws IOException {
-    Stopped stopped = new Stopped(built, earlier.findClusterId(), node.directories().logEnd(built));
+    Stopped stopped =
+        new Stopped(built, earlier.findClusterId(), context.directories().logEnd(built));
     if (!changedUsers.containsKey(stopped)) {
       changedUsers.put(
           stopped,
-          node.dbOperations().hasLaterUsers(built, earlier, earlier.findVerdict().orElseThrow()));
+          context
+              .dbOperations()
+              .hasLaterUsers(built, earlier, earlier.findRecoveryPoint().orElseThrow()));
     }
     return changedUsers.getOrDefault(stopped, false);
   }
@@ -177,19 +180,19 @@ public final class OldDirectory {
   /// backups, if the replaced cluster was backed up after that recovery. The recovered cluster has
   /// the higher revisions, but may not have the later writes.
   public void requireNotOutlived() throws IOException {
-    Optional<Plan> maker = node.findUnsaved();
+    Optional<Plan> maker = context.findUnsaved();
     if (maker.isEmpty() || !mustAskOperator()) {
       return;
     }
     if (!findCluster(find()).equals(maker.get().findClusterId())) {
       return;
     }
-    if (new RestartedMembers(node, maker.get()).findBackedUp().isEmpty()) {
+    if (new RestartedMembers(context, maker.get()).findBackedUp().isEmpty()) {
       return;
     }
     throw new RefusedException(
         Code.DATA_DIR_OF_OTHER_CLUSTER,
-        node.machine().place().dataDir()
+        context.machine().place().dataDir()
             + " belongs to the cluster of plan "
             + maker.get().id()
             + ", but there is a later backup of the cluster that it replaced; both may have taken writes",
@@ -200,12 +203,12 @@ public final class OldDirectory {
   /// the current plan restores that cluster's backups.
   private Optional<Plan> findGivenUp(Optional<MemberDir> place) throws IOException {
     Optional<Long> cluster = findCluster(place);
-    Optional<Plan> maker = node.plans().findAbandoned(cluster);
+    Optional<Plan> maker = context.plans().findAbandoned(cluster);
     if (maker.isEmpty()) {
       return Optional.empty();
     }
     boolean isBeingRestored =
-        node.generationOf(plan).folders().stream()
+        context.generationOf(plan).folders().stream()
             .anyMatch(folder -> folder.findClusterId().equals(cluster));
     return isBeingRestored ? Optional.empty() : maker;
   }
@@ -217,10 +220,11 @@ public final class OldDirectory {
     if (maker.isPresent() && mustAskOperator()) {
       throw new RefusedException(
           Code.DATA_DIR_OF_OTHER_CLUSTER,
-          node.machine().place().dataDir()
+          context.machine().place().dataDir()
               + " belongs to the cluster that was given up with plan "
               + maker.get().id()
-              + node.directories()
+              + context
+                  .directories()
                   .findMovedAside(maker.get().id())
                   .map(kept -> "; the one before it is kept as " + kept.dataDir())
                   .orElse(""),
@@ -233,22 +237,22 @@ public final class OldDirectory {
   public void requireAsReported() throws IOException {
     Report report = plan.reports().get(memberName);
     requireNoUnreportedCluster(report == null ? 0 : report.trace().cluster());
-    if (report != null && counts(Optional.of(node.machine().place()))) {
-      long end = node.directories().logEnd();
+    if (report != null && counts(Optional.of(context.machine().place()))) {
+      long end = context.directories().logEnd();
       if (end > report.logEnd()) {
         throw new RefusedException(
             Code.DATA_DIR_HAS_MORE_WRITES,
             "the log in "
-                + node.machine().place().walDir()
+                + context.machine().place().walDir()
                 + " ends at entry "
                 + end
                 + ", but this machine has reported "
                 + report.logEnd()
                 + ": the old member has run since, or its disk was not there",
-            plan.findClusterId().filter(node.backups().catalog()::hasBackupsOf).isPresent()
+            plan.findClusterId().filter(context.backups().catalog()::hasBackupsOf).isPresent()
                 ? Advice.of(
                         "the new cluster has backups by now, so a new plan would lack that disk too; ")
-                    .and(LeftoverDirectory.howToSalvage(node.machine().place()))
+                    .and(LeftoverDirectory.howToSalvage(context.machine().place()))
                     .and(". To go on, and lose them: --directory ignore")
                 : Advice.of("to get those writes too: ")
                     .run("fireweed recover cancel REPO")
@@ -261,7 +265,7 @@ public final class OldDirectory {
   /// Refuses a data directory with writes of a cluster that the plan does not know. A temporary
   /// cluster may have run on this machine during the outage, or while the plan was waiting.
   private void requireNoUnreportedCluster(long reported) throws IOException {
-    MemberDir place = node.machine().place();
+    MemberDir place = context.machine().place();
     Optional<Long> own = plan.findClusterId();
     Optional<Long> unknown = findCluster(Optional.of(place)).filter(id -> !isOldCluster(id));
     if (unknown.isEmpty() || unknown.get() == reported || unknown.equals(own)) {
@@ -293,7 +297,7 @@ public final class OldDirectory {
     if (!mustAskOperator() || find().isPresent()) {
       return;
     }
-    Optional<Path> log = node.directories().findStrayLog();
+    Optional<Path> log = context.directories().findStrayLog();
     if (log.isPresent()) {
       throw misplacedLog(log.get());
     }
@@ -303,16 +307,16 @@ public final class OldDirectory {
     return new RefusedException(
         Code.NEWER_DATA_DIR_NEARBY,
         "%s has no log of %s, but there is one in %s, which may have the newest writes"
-            .formatted(node.machine().place().walDir(), memberName, found),
+            .formatted(context.machine().place().walDir(), memberName, found),
         "move it back, and run the command again; or add --directory use, which loses the writes that only it holds");
   }
 
   private void requireNotFurther(MemberDir other, long reached) throws IOException {
-    if (node.options().directory() != NodeOptions.Directory.ASK) {
+    if (context.options().directory() != NodeOptions.Directory.ASK) {
       return;
     }
     if (NearbyDirectories.isLoneLog(other)
-        && node.isRecent(other)
+        && context.isRecent(other)
         && findCluster(find()).isEmpty()) {
       throw misplacedLog(other.walDir());
     }
@@ -327,7 +331,7 @@ public final class OldDirectory {
               + " is at revision "
               + revision
               + ", and "
-              + node.machine().place().dataDir()
+              + context.machine().place().dataDir()
               + " and the backups give only "
               + reached,
           "if that is this member's, set member.data-dir as etcd's --data-dir, or move it back. Else run the command again with --directory use, which loses the writes that only it holds");
@@ -340,7 +344,7 @@ public final class OldDirectory {
   /// join a cluster that had started empty.
   public Report report(Optional<String> stopped, long savedRevision) throws IOException {
     Optional<MemberDir> place = find();
-    Report own = node.dbOperations().report(plan, place, stopped);
+    Report own = context.dbOperations().report(plan, place, stopped);
     Report best = own;
     for (MemberDir other : neighbours()) {
       if (!isCoveredBy(own, place, other)) {
@@ -350,7 +354,7 @@ public final class OldDirectory {
     requireNoUnknownClusterAhead(
         place, best.whole().equals(own.whole()) ? savedRevision : best.whole().revision());
     requireNoStray(Math.max(savedRevision, best.whole().revision()));
-    return isWanted() ? new EarlierReports(node, plan).orBest(best, memberName) : best;
+    return isWanted() ? new EarlierReports(context, plan).orBest(best, memberName) : best;
   }
 
   /// Returns whether a nearby directory can add nothing to a disk report, because it is the
@@ -364,13 +368,14 @@ public final class OldDirectory {
       return false;
     }
     return findCluster(reported).equals(findCluster(Optional.of(other)))
-        && node.directories().logEnd(other) <= own.logEnd();
+        && context.directories().logEnd(other) <= own.logEnd();
   }
 
   private Report withNeighbour(Report best, MemberDir other, Report own, Optional<String> stopped)
       throws IOException {
     long reached = best.whole().revision();
-    if (node.options().directory() == NodeOptions.Directory.ASK && isRecentButUnreadable(other)) {
+    if (context.options().directory() == NodeOptions.Directory.ASK
+        && isRecentButUnreadable(other)) {
       return best.told(
           best.disk(), List.of(other.dataDir() + " cannot be read, and may have later revisions"));
     }
@@ -381,7 +386,7 @@ public final class OldDirectory {
     if (findRevision(other).orElse(0L) <= reached) {
       return best;
     }
-    Report kept = node.dbOperations().report(plan, Optional.of(other), stopped);
+    Report kept = context.dbOperations().report(plan, Optional.of(other), stopped);
     if (kept.whole().revision() > reached) {
       return kept.told(StoredSentences.keptAs(other.dataDir(), kept.disk()), own.doubts());
     }
@@ -389,21 +394,21 @@ public final class OldDirectory {
   }
 
   private boolean isRecentButUnreadable(MemberDir other) throws IOException {
-    return node.isRecent(other) && findRevision(other).isEmpty();
+    return context.isRecent(other) && findRevision(other).isEmpty();
   }
 
   private void requireNoStray(long reached) throws IOException {
     if (!mustAskOperator()) {
       return;
     }
-    Optional<StrayDb> stray = node.directories().findStray(plan.opening().oldVoters());
+    Optional<StrayDb> stray = context.directories().findStray(plan.definition().oldVoters());
     if (stray.isPresent() && stray.get().revision() > reached) {
       throw new RefusedException(
           Code.NEWER_DATA_DIR_NEARBY,
           "%s is a db at revision %d, but the data directory and the backups reach only %d"
               .formatted(stray.get().file(), stray.get().revision(), reached),
           "if that is this member's, move it back to %s, with its own log or none, and run the command again. Else add --directory use, which loses the writes that only it holds"
-              .formatted(node.machine().place().db()));
+              .formatted(context.machine().place().db()));
     }
   }
 
@@ -425,7 +430,7 @@ public final class OldDirectory {
   }
 
   private boolean belongsTo(MemberDir place, Peer oldVoter) throws IOException {
-    Optional<WalMetadata> identity = node.directories().findIdentity(place);
+    Optional<WalMetadata> identity = context.directories().findIdentity(place);
     if (identity.isEmpty()) {
       return false;
     }
@@ -453,13 +458,13 @@ public final class OldDirectory {
   }
 
   private boolean isKnownPlan(String id) {
-    return node.plans().all().stream().map(Plan::id).anyMatch(id::equals);
+    return context.plans().all().stream().map(Plan::id).anyMatch(id::equals);
   }
 
   private boolean isAheadOfBackupsAndDataDirectory(MemberDir other) throws IOException {
     long there = findRevision(other).orElse(0L);
-    Optional<MemberDir> own = node.directories().findRemains();
-    if (there <= node.generationOf(plan).lastRevision()) {
+    Optional<MemberDir> own = context.directories().findRemains();
+    if (there <= context.generationOf(plan).lastRevision()) {
       return false;
     }
     return own.isEmpty() || there > findRevision(own.get()).orElse(0L);
@@ -469,14 +474,14 @@ public final class OldDirectory {
   /// recovery should keep.
   public List<MemberDir> neighbours() throws IOException {
     List<MemberDir> found = new ArrayList<>();
-    if (plan.opening().at().isPresent()) {
+    if (plan.definition().at().isPresent()) {
       return found;
     }
-    for (MemberDir other : node.nearbyDirectories()) {
+    for (MemberDir other : context.nearbyDirectories()) {
       if (isSettled(other) || findGivenUp(Optional.of(other)).isPresent()) {
         continue;
       }
-      if (isOwn(other) && !node.directories().isInUse(other)) {
+      if (isOwn(other) && !context.directories().isInUse(other)) {
         found.add(other);
       }
     }
@@ -486,7 +491,7 @@ public final class OldDirectory {
   /// Returns whether a directory no longer matters, because an earlier recovery has set it aside
   /// and has started a new cluster in its place.
   private boolean isSettled(MemberDir other) throws IOException {
-    for (Plan earlier : node.plans().all()) {
+    for (Plan earlier : context.plans().all()) {
       if (NearbyDirectories.findTag(other).equals(Optional.of(earlier.id()))) {
         return earlier.hasReplaced() && !earlier.id().equals(plan.id());
       }
@@ -498,13 +503,13 @@ public final class OldDirectory {
     // The repository does not know the plan that set this directory aside. The repository may be an
     // old copy, or the plan may be in the other repository. So the directory still matters until
     // the backups have gone on for a week after its last write.
-    return !node.isRecent(other) || hasReportedUnknownCluster();
+    return !context.isRecent(other) || hasReportedUnknownCluster();
   }
 
   /// Returns whether `--directory use` has made this machine report the directory of a cluster that
   /// the recovery plan does not know.
   private boolean hasReportedUnknownCluster() throws IOException {
-    if (node.options().directory() != NodeOptions.Directory.USE) {
+    if (context.options().directory() != NodeOptions.Directory.USE) {
       return false;
     }
     Report report = plan.reports().get(memberName);
@@ -518,14 +523,14 @@ public final class OldDirectory {
   /// Returns whether a nearby directory holds data of this machine's member that matters to the
   /// current recovery plan.
   private boolean isOwn(MemberDir other) throws IOException {
-    Optional<WalMetadata> identity = node.directories().findIdentity(other);
+    Optional<WalMetadata> identity = context.directories().findIdentity(other);
     if (identity.isPresent() && isOldCluster(identity.get().clusterId())) {
       return !isReplacedByOtherPlan(identity.get().clusterId())
           && !isOtherVoter(identity.get().nodeId());
     }
     // The directory is a db without its WAL, or belongs to a cluster that the plan does not
     // replace. It matters only if this member has accepted writes in it.
-    if (isPutAside(other) || !node.isRecent(other)) {
+    if (isPutAside(other) || !context.isRecent(other)) {
       return false;
     }
     if (isOfNewCluster(other)) {
@@ -535,21 +540,21 @@ public final class OldDirectory {
   }
 
   private boolean isOldCluster(long cluster) {
-    return plan.opening().oldClusters().contains(cluster);
+    return plan.definition().oldClusters().contains(cluster);
   }
 
   private boolean isReplacedByOtherPlan(long cluster) throws IOException {
-    Plan replacing = node.plans().replaced().get(cluster);
+    Plan replacing = context.plans().replaced().get(cluster);
     return replacing != null && !replacing.id().equals(plan.id());
   }
 
   private boolean isOtherVoter(long member) {
-    return plan.opening().oldVoters().stream()
+    return plan.definition().oldVoters().stream()
         .anyMatch(voter -> voter.id() == member && !isThisMember(voter));
   }
 
   private boolean isThisMember(Peer voter) {
-    return voter.name().equals(node.machine().name());
+    return voter.name().equals(context.machine().name());
   }
 
   private boolean isOfNewCluster(MemberDir other) throws IOException {
@@ -559,18 +564,18 @@ public final class OldDirectory {
   }
 
   private boolean listsThisMember(MemberDir other) throws IOException {
-    return node.directories().findVoters(other).stream().anyMatch(this::hasOwnPeerUrls);
+    return context.directories().findVoters(other).stream().anyMatch(this::hasOwnPeerUrls);
   }
 
   private boolean hasOwnPeerUrls(Peer listed) {
-    return plan.opening().oldVoters().stream()
+    return plan.definition().oldVoters().stream()
         .anyMatch(voter -> isThisMember(voter) && voter.peerUrls().equals(listed.peerUrls()));
   }
 
   private boolean hasOwnWrites(MemberDir place) throws IOException {
     Revisions reached = findExtent(place).orElse(Revisions.EMPTY);
     long cluster = findCluster(Optional.of(place)).orElse(0L);
-    return reached.isBeyond(Revisions.atStartOf(cluster, node.backups().catalog()));
+    return reached.isBeyond(Revisions.atStartOf(cluster, context.backups().catalog()));
   }
 
   /// Refuses the recovery if the directory is ahead of the backups and belongs to a cluster that
@@ -584,7 +589,7 @@ public final class OldDirectory {
     long revision = findRevision(place.orElseThrow()).orElse(0L);
     if (revision > savedRevision) {
       Optional<RestoreRecord> restore =
-          RecoveryRecords.Restored.find(node.backups().catalog(), unknown.get())
+          RecoveryRecords.Restored.find(context.backups().catalog(), unknown.get())
               .map(RecoveryRecords.Restored::record);
       throw new RefusedException(
           Code.DATA_DIR_OF_OTHER_CLUSTER,
@@ -621,29 +626,29 @@ public final class OldDirectory {
     if (cluster.isPresent()) {
       return isOldCluster(cluster.get());
     }
-    return node.directories().hasRemains(place.get());
+    return context.directories().hasRemains(place.get());
   }
 
   /// Returns whether the data directory holds a stopped member of the recovered cluster that has
   /// accepted writes since the recovery.
   public boolean hasRunIn(long cluster, long startRevision) throws IOException {
-    MemberDir place = node.machine().place();
+    MemberDir place = context.machine().place();
     return findCluster(Optional.of(place)).equals(Optional.of(cluster))
-        && !node.directories().isInUse()
+        && !context.directories().isInUse()
         && findRevision(place).orElse(0L) > startRevision;
   }
 
   /// {@return whether this recovery uses the writes on this machine's disk at all}
   public boolean isWanted() {
-    return plan.opening().at().isEmpty()
-        && node.options().directory() != NodeOptions.Directory.IGNORE;
+    return plan.definition().at().isEmpty()
+        && context.options().directory() != NodeOptions.Directory.IGNORE;
   }
 
   /// Returns whether to refuse the recovery when it is unclear if a directory's writes belong in
   /// the restore point. With `--at` no disk is used, and with `--directory` the operator has
   /// decided.
   private boolean mustAskOperator() {
-    return isWanted() && node.options().directory() == NodeOptions.Directory.ASK;
+    return isWanted() && context.options().directory() == NodeOptions.Directory.ASK;
   }
 
   /// Finds the revision that a directory reaches with its whole log, including uncommitted entries.
@@ -653,13 +658,13 @@ public final class OldDirectory {
   }
 
   private Optional<Revisions> findExtent(MemberDir place) throws IOException {
-    if (node.directories().isInUse(place)) {
-      return node.dbOperations().findExtent(place, UncommittedTail.KEEP);
+    if (context.directories().isInUse(place)) {
+      return context.dbOperations().findExtent(place, UncommittedTail.KEEP);
     }
     Stopped stopped =
-        new Stopped(place, findCluster(Optional.of(place)), node.directories().logEnd(place));
+        new Stopped(place, findCluster(Optional.of(place)), context.directories().logEnd(place));
     if (!extents.containsKey(stopped)) {
-      extents.put(stopped, node.dbOperations().findExtent(place, UncommittedTail.KEEP));
+      extents.put(stopped, context.dbOperations().findExtent(place, UncommittedTail.KEEP));
     }
     return extents.getOrDefault(stopped, Optional.empty());
   }
@@ -667,6 +672,6 @@ public final class OldDirectory {
   public Optional<Long> findCluster(Optional<MemberDir> place) throws IOException {
     return place.isEmpty()
         ? Optional.empty()
-        : node.directories().findIdentity(place.get()).map(WalMetadata::clusterId);
+        : context.directories().findIdentity(place.get()).map(WalMetadata::clusterId);
   }
 }

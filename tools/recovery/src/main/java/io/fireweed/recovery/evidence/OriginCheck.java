@@ -108,7 +108,7 @@ record OriginCheck(Catalog catalog, List<Plan> plans, Optional<String> history) 
   /// Returns whether a recovery plan with `--at` was cancelled before any member had joined its
   /// cluster, and that cluster has no backup.
   private boolean isWithdrawnRewind(Plan plan, long cluster) {
-    if (plan.opening().at().isEmpty() || BackupLineage.isSaved(catalog, cluster)) {
+    if (plan.definition().at().isEmpty() || BackupLineage.isSaved(catalog, cluster)) {
       return false;
     }
     return plan.has(Step.CANCELLED, "") && plan.having(Step.IN).isEmpty();

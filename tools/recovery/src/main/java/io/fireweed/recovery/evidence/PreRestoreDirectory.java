@@ -63,7 +63,7 @@ public record PreRestoreDirectory(Catalog catalog, List<Plan> plans) {
     RestoreGraph.of(catalog).all().forEach(restore -> ends.add(restore.revision()));
     for (Plan plan : plans) {
       if (plan.hasReplaced()) {
-        plan.findVerdict().ifPresent(one -> ends.add(one.reachedRevision()));
+        plan.findRecoveryPoint().ifPresent(one -> ends.add(one.reachedRevision()));
       }
     }
     return ends.stream()

@@ -12,9 +12,9 @@ import io.fireweed.restore.compare.Policy;
 import io.fireweed.restore.compare.Source;
 import io.fireweed.restore.plan.Plan;
 import io.fireweed.restore.plan.Plans;
+import io.fireweed.restore.plan.RecoveryPoint;
 import io.fireweed.restore.plan.Report;
 import io.fireweed.restore.plan.UnusedReport;
-import io.fireweed.restore.plan.Verdict;
 import io.fireweed.restore.point.RenamedCluster;
 import java.io.IOException;
 import java.util.HashSet;
@@ -50,15 +50,16 @@ public final class RemoteBackups {
 
   /// Returns the checks that compare a plan's restore point with the other repository, and with the
   /// backups under other cluster names.
-  public Map<Source, Policy.Check> checksOf(Plan plan, Verdict verdict) throws IOException {
-    long revision = verdict.reachedRevision();
+  public Map<Source, Policy.Check> checksOf(Plan plan, RecoveryPoint recoveryPoint)
+      throws IOException {
+    long revision = recoveryPoint.reachedRevision();
     Set<Long> ignored = ignoredClusters(plan);
     // Later backups are not looked for elsewhere if the plan has `--at`, or if its own repository
     // is ahead of the restore point, because that loss is either intended or reported already.
-    boolean isNewest = plan.opening().at().isEmpty() && !hasBackupsBeyond(revision, ignored);
+    boolean isNewest = plan.definition().at().isEmpty() && !hasBackupsBeyond(revision, ignored);
     return Map.of(
         Source.OTHER_REPOSITORY,
-            () -> isNewest ? findBeyondPoint(plan, verdict, ignored) : Optional.empty(),
+            () -> isNewest ? findBeyondPoint(plan, recoveryPoint, ignored) : Optional.empty(),
         Source.OTHER_CLUSTER_NAME, () -> isNewest ? findRenamed(revision, "") : Optional.empty());
   }
 
@@ -79,7 +80,7 @@ public final class RemoteBackups {
     Set<Long> ignored = new HashSet<>(Plans.abandoned(plans.all()).keySet());
     ignored.addAll(Plans.abandoned(other.plans()).keySet());
     for (Plan one : plans.all()) {
-      if (one.opening().number() >= plan.opening().number()) {
+      if (one.definition().number() >= plan.definition().number()) {
         one.findClusterId().ifPresent(ignored::add);
       }
     }
@@ -100,19 +101,19 @@ public final class RemoteBackups {
         .map(lack -> new Lack(lack.revision(), lack.message(), Advice.of(advice)));
   }
 
-  private Optional<Lack> findBeyondPoint(Plan plan, Verdict verdict, Set<Long> ignored)
+  private Optional<Lack> findBeyondPoint(Plan plan, RecoveryPoint recoveryPoint, Set<Long> ignored)
       throws IOException {
     Catalog catalog = backups.catalog();
     List<Folder> folders = plan.generationIn(catalog).folders();
     Map<Long, Long> users = OtherRepository.authRevisionsOf(folders);
     users.keySet().removeAll(ignored);
-    Report source = plan.reports().get(verdict.source());
+    Report source = plan.reports().get(recoveryPoint.source());
     if (source != null && source.trace().traits().loggedAuthRevision() > 0) {
       users.merge(
           source.trace().cluster(), source.trace().traits().loggedAuthRevision(), Math::max);
     }
     OtherRepository.Contents there = other.contents();
-    Optional<Lack> lack = findIn(there, folders, verdict.reachedRevision(), users, ignored);
+    Optional<Lack> lack = findIn(there, folders, recoveryPoint.reachedRevision(), users, ignored);
     if (lack.isEmpty() && isContestedOnlyIn(there, plan, catalog)) {
       return Optional.of(
           new Lack(
@@ -124,7 +125,7 @@ public final class RemoteBackups {
   }
 
   private static boolean isContestedOnlyIn(OtherRepository.Contents there, Plan plan, Catalog own) {
-    return plan.opening().oldClusters().stream().anyMatch(there.contested()::contains)
+    return plan.definition().oldClusters().stream().anyMatch(there.contested()::contains)
         && own.folders().stream().noneMatch(own::isContradicted);
   }
 

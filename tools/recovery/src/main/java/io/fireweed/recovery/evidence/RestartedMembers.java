@@ -8,15 +8,15 @@ import io.fireweed.archive.object.Label;
 import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.RefusedException;
-import io.fireweed.recovery.context.Node;
+import io.fireweed.recovery.context.CommandContext;
 import io.fireweed.recovery.probe.ClientProbe;
 import io.fireweed.restore.plan.Peer;
 import io.fireweed.restore.plan.Plan;
+import io.fireweed.restore.plan.RecoveryPoint;
 import io.fireweed.restore.plan.ReplacedBackups;
 import io.fireweed.restore.plan.Report;
 import io.fireweed.restore.plan.Step;
 import io.fireweed.restore.plan.StoredSentences;
-import io.fireweed.restore.plan.Verdict;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -33,7 +33,7 @@ import java.util.stream.Stream;
 /// The recovery plan is refused if a reported member answers with later revisions, if a backup has
 /// read from the old cluster after a report, or if the backups have passed the plan's restore
 /// point.
-public record RestartedMembers(Node node, Plan plan) {
+public record RestartedMembers(CommandContext context, Plan plan) {
 
   private static final String TIME = "time";
   private static final String READ = "read";
@@ -42,7 +42,7 @@ public record RestartedMembers(Node node, Plan plan) {
   /// the old cluster can be recognized.
   public Label stamped(Label report) throws IOException {
     return report
-        .with(TIME, node.now())
+        .with(TIME, context.now())
         .withAll(READ, heads().stream().map(ReplacedBackups::readOf).toList());
   }
 
@@ -50,14 +50,14 @@ public record RestartedMembers(Node node, Plan plan) {
   /// repositories.
   private List<Head> heads() throws IOException {
     return Stream.concat(
-            ofOldClusters(node.backups().heads()).stream(),
-            ofOldClusters(node.backups().other().heads()).stream())
+            ofOldClusters(context.backups().heads()).stream(),
+            ofOldClusters(context.backups().other().heads()).stream())
         .toList();
   }
 
   private List<Head> ofOldClusters(Map<String, Head> heads) {
     return heads.values().stream()
-        .filter(head -> plan.opening().oldClusters().contains(head.clusterId()))
+        .filter(head -> plan.definition().oldClusters().contains(head.clusterId()))
         .toList();
   }
 
@@ -97,14 +97,14 @@ public record RestartedMembers(Node node, Plan plan) {
   }
 
   private Optional<String> findAnswering(ClientProbe probe) throws IOException {
-    List<Peer> voters = plan.opening().oldVoters();
+    List<Peer> voters = plan.definition().oldVoters();
     Set<String> stopped = plan.stoppedBy(Step.REPORT, voters);
     Map<String, Report> reports = plan.reports();
     for (Peer voter : voters) {
       Optional<ClientProbe.Responder> responder =
           probe
               .find(voter.id())
-              .filter(one -> plan.opening().oldClusters().contains(one.clusterId()));
+              .filter(one -> plan.definition().oldClusters().contains(one.clusterId()));
       Report report = reports.get(voter.name());
       if (!stopped.contains(voter.name()) || report == null || responder.isEmpty()) {
         continue;
@@ -156,10 +156,10 @@ public record RestartedMembers(Node node, Plan plan) {
   private Optional<String> findBackupBeyondLogs() throws IOException {
     List<Report> whole =
         plan.reports().values().stream().filter(report -> report.witness().isPresent()).toList();
-    if (whole.size() <= plan.opening().oldVoters().size() / 2) {
+    if (whole.size() <= plan.definition().oldVoters().size() / 2) {
       return Optional.empty();
     }
-    for (Head head : ofOldClusters(node.backups().heads())) {
+    for (Head head : ofOldClusters(context.backups().heads())) {
       if (whole.stream().allMatch(report -> endsBefore(report, head)) && isOfPlan(head)) {
         return Optional.of("the backups have gone on to revision " + head.revision());
       }
@@ -178,20 +178,21 @@ public record RestartedMembers(Node node, Plan plan) {
   /// This check needs no clock, status file or log. It ignores a restore point that is behind
   /// because of damaged backups, since such a point lists the loss already.
   public Optional<Long> findSavedBeyondPoint() throws IOException {
-    Optional<Verdict> verdict = plan.findVerdict();
-    String history = plan.opening().history();
-    if (verdict.isEmpty() || plan.opening().at().isPresent()) {
+    Optional<RecoveryPoint> recoveryPoint = plan.findRecoveryPoint();
+    String history = plan.definition().history();
+    if (recoveryPoint.isEmpty() || plan.definition().at().isPresent()) {
       return Optional.empty();
     }
-    if (node.backups().catalog().folders().stream()
+    if (context.backups().catalog().folders().stream()
         .noneMatch(folder -> folder.id().equals(history))) {
       return Optional.empty();
     }
-    long saved = node.generationOf(plan).lastRevision();
-    if (saved <= verdict.get().reachedRevision()) {
+    long saved = context.generationOf(plan).lastRevision();
+    if (saved <= recoveryPoint.get().reachedRevision()) {
       return Optional.empty();
     }
-    boolean isListedAsLoss = StoredSentences.mayConcernRevisions(verdict.get().offer().losses());
+    boolean isListedAsLoss =
+        StoredSentences.mayConcernRevisions(recoveryPoint.get().candidate().losses());
     return isListedAsLoss ? Optional.empty() : Optional.of(saved);
   }
 
@@ -200,11 +201,11 @@ public record RestartedMembers(Node node, Plan plan) {
   /// in the other repository, so its status files count only if there is a single generation to
   /// choose from.
   public boolean isOfPlan(Head head) throws IOException {
-    Catalog catalog = node.backups().catalog();
+    Catalog catalog = context.backups().catalog();
     if (catalog.folders().stream().noneMatch(folder -> folder.history().equals(head.history()))) {
       return new ClusterGenerations(catalog).current().size() == 1;
     }
-    return node.generationOf(plan).folders().stream()
+    return context.generationOf(plan).folders().stream()
         .anyMatch(folder -> folder.history().equals(head.history()));
   }
 }

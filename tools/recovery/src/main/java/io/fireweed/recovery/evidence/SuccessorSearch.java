@@ -18,7 +18,7 @@ import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.schema.ClusterId;
 import io.fireweed.format.text.ShellWord;
 import io.fireweed.format.wire.Bytes;
-import io.fireweed.recovery.context.Node;
+import io.fireweed.recovery.context.CommandContext;
 import io.fireweed.recovery.probe.Network;
 import io.fireweed.recovery.saved.BackupView;
 import io.fireweed.recovery.saved.OtherClusterNames;
@@ -26,8 +26,8 @@ import io.fireweed.recovery.saved.OtherRepository;
 import io.fireweed.restore.compare.Policy;
 import io.fireweed.restore.compare.RestoreGraph;
 import io.fireweed.restore.plan.Address;
-import io.fireweed.restore.plan.Opening;
 import io.fireweed.restore.plan.Plan;
+import io.fireweed.restore.plan.PlanDefinition;
 import io.fireweed.restore.plan.Plans;
 import io.fireweed.restore.plan.RenamedPlan;
 import io.fireweed.restore.plan.SeenRestores;
@@ -67,19 +67,21 @@ public record SuccessorSearch(BackupView backups, Plans plans) {
   /// @param unless the condition under which the operator may ignore the sign
   private record Sign(String message, Advice advice, String unless) {}
 
-  public SuccessorSearch(Node node) {
-    this(node.backups(), node.plans());
+  public SuccessorSearch(CommandContext context) {
+    this(context.backups(), context.plans());
   }
 
   /// Refuses to let this machine open a recovery plan by itself if there is a sign that the backups
   /// are outdated or belong to another cluster.
   ///
   /// @param own the cluster id in this machine's data directory, if the directory has survived
-  public void requireNone(Optional<Long> own, Opening opening, Node node) throws IOException {
-    Optional<String> history = node.options().history();
-    Duration age = Duration.between(node.restores().lastBackup(), node.now());
+  public void requireNone(Optional<Long> own, PlanDefinition definition, CommandContext context)
+      throws IOException {
+    Optional<String> history = context.options().history();
+    Duration age = Duration.between(context.restores().lastBackup(), context.now());
     if (age.compareTo(GracePeriods.STALE_BACKUP) >= 0) {
-      node.waiter()
+      context
+          .waiter()
           .warn(
               Code.BACKUP_BEHIND,
               "the last backup is %d days old; if there are later ones, stop this command, and correct repository and cluster.name"
@@ -90,14 +92,14 @@ public record SuccessorSearch(BackupView backups, Plans plans) {
             .run(
                 "fireweed recover REPO"
                     + history.map(id -> " --history " + ShellWord.of(id)).orElse(""));
-    refuse(findSign(own, history, node.now()), Code.NEWER_WRITES_ELSEWHERE, override);
+    refuse(findSign(own, history, context.now()), Code.NEWER_WRITES_ELSEWHERE, override);
     Policy policy = own.isEmpty() ? Policy.OPEN_WITHOUT_DISK : Policy.OPEN_WITH_DISK;
     policy.enforce(
         new RemoteBackups(backups, plans).checksBeforePlan(),
         lack -> lack.advice().and(". To go on with these backups").and(override));
-    refuse(findSavedElsewhere(node), Code.WRONG_SETTING, override);
-    refuse(findOtherOwner(node, opening), Code.WRONG_SETTING, override);
-    refuse(findRunning(own, opening, node.network()), Code.NEWER_WRITES_ELSEWHERE, override);
+    refuse(findSavedElsewhere(context), Code.WRONG_SETTING, override);
+    refuse(findOtherOwner(context, definition), Code.WRONG_SETTING, override);
+    refuse(findRunning(own, definition, context.network()), Code.NEWER_WRITES_ELSEWHERE, override);
   }
 
   /// Returns a warning for an operator who writes a recovery plan, if newer writes may exist
@@ -127,10 +129,10 @@ public record SuccessorSearch(BackupView backups, Plans plans) {
     }
   }
 
-  private Optional<Sign> findRunning(Optional<Long> own, Opening opening, Network network)
+  private Optional<Sign> findRunning(Optional<Long> own, PlanDefinition definition, Network network)
       throws IOException {
     return new UnsavedClusters(network, backups.catalog(), plans, backups.other())
-        .findLate(own.orElse(0L), opening.oldVoters())
+        .findLate(own.orElse(0L), definition.oldVoters())
         .map(
             found ->
                 new Sign(
@@ -141,12 +143,14 @@ public record SuccessorSearch(BackupView backups, Plans plans) {
 
   /// Detects that the configured endpoints were backed up under another `cluster.name`. Clusters on
   /// one host may have the same member names, and differ only by their ports.
-  private Optional<Sign> findOtherOwner(Node node, Opening opening) throws IOException {
-    List<Address> endpoints = OtherClusterNames.endpointsOf(node.machine());
+  private Optional<Sign> findOtherOwner(CommandContext context, PlanDefinition definition)
+      throws IOException {
+    List<Address> endpoints = OtherClusterNames.endpointsOf(context.machine());
     if (OtherClusterNames.findSavedAt(endpoints, backups.catalog().folders()).isPresent()) {
       return Optional.empty();
     }
-    if (endpoints.stream().anyMatch(endpoint -> isOfOldVoter(endpoint, opening, node.network()))) {
+    if (endpoints.stream()
+        .anyMatch(endpoint -> isOfOldVoter(endpoint, definition, context.network()))) {
       return Optional.empty();
     }
     return OtherClusterNames.findSavedAt(endpoints, backups.allClusters().folders())
@@ -159,22 +163,23 @@ public record SuccessorSearch(BackupView backups, Plans plans) {
                     "If these are the right backups"));
   }
 
-  private static boolean isOfOldVoter(Address endpoint, Opening opening, Network network) {
-    return opening.oldVoters().stream().anyMatch(voter -> network.isAddressOf(endpoint, voter));
+  private static boolean isOfOldVoter(
+      Address endpoint, PlanDefinition definition, Network network) {
+    return definition.oldVoters().stream().anyMatch(voter -> network.isAddressOf(endpoint, voter));
   }
 
-  private static boolean isWrittenBy(Node node, List<KeptHead> kept, Folder folder) {
-    return folder.machine().equals(node.machine().id())
+  private static boolean isWrittenBy(CommandContext context, List<KeptHead> kept, Folder folder) {
+    return folder.machine().equals(context.machine().id())
         || kept.stream().anyMatch(own -> own.head().history().equals(folder.history()));
   }
 
   /// Detects that this machine's backups went to a different place than the recovery reads. Names,
   /// addresses and ids cannot reveal that mistake, because clusters with the same flags share them.
-  private Optional<Sign> findSavedElsewhere(Node node) {
+  private Optional<Sign> findSavedElsewhere(CommandContext context) {
     List<Folder> folders = backups.catalog().folders();
-    List<KeptHead> kept = node.files().keptHeads();
-    boolean isKnown = folders.stream().anyMatch(folder -> isWrittenBy(node, kept, folder));
-    Optional<KeptHead> lastHead = node.files().findLastHead();
+    List<KeptHead> kept = context.files().keptHeads();
+    boolean isKnown = folders.stream().anyMatch(folder -> isWrittenBy(context, kept, folder));
+    Optional<KeptHead> lastHead = context.files().findLastHead();
     if (isKnown || lastHead.isEmpty()) {
       return Optional.empty();
     }
@@ -354,10 +359,11 @@ public record SuccessorSearch(BackupView backups, Plans plans) {
   /// Returns the newest restore in each repository, if a plan did not know of it when the plan was
   /// opened. The other repository may have been unreachable then, so a restore there counts only if
   /// its cluster may still be running.
-  private List<RestoreRecord> restoredSince(Opening opening, Instant now) throws IOException {
+  private List<RestoreRecord> restoredSince(PlanDefinition definition, Instant now)
+      throws IOException {
     Stream<RestoreRecord> own = unplannedNewestFirst(RestoreGraph.of(backups.catalog()).all());
-    if (opening.sawRestores().isEmpty()) {
-      return own.filter(one -> one.time().isAfter(opening.time()) && one.time().isBefore(now))
+    if (definition.sawRestores().isEmpty()) {
+      return own.filter(one -> one.time().isAfter(definition.time()) && one.time().isBefore(now))
           .limit(1)
           .toList();
     }
@@ -373,18 +379,18 @@ public record SuccessorSearch(BackupView backups, Plans plans) {
             .list(
                 (there, _) ->
                     unplannedNewestFirst(RestoreGraph.of(there).afterLastWrite())
-                        .filter(one -> !opening.oldClusters().contains(one.clusterId()))
+                        .filter(one -> !definition.oldClusters().contains(one.clusterId()))
                         .filter(one -> !RestoreGraph.isPlanned(one, idle))
                         .limit(1)
                         .toList());
     return Stream.concat(elsewhere.stream(), own.limit(1))
-        .filter(one -> !opening.sawRestores().orElseThrow().has(one.time()))
+        .filter(one -> !definition.sawRestores().orElseThrow().has(one.time()))
         .toList();
   }
 
   /// Lists clusters that were restored since a recovery plan was opened.
   private List<Long> clustersRestoredSince(Plan plan, Instant now) throws IOException {
-    Set<Long> known = new HashSet<>(plan.opening().oldClusters());
+    Set<Long> known = new HashSet<>(plan.definition().oldClusters());
     plan.findClusterId().ifPresent(known::add);
     List<Long> later = new ArrayList<>();
     backups.catalog().folders().stream()
@@ -392,11 +398,11 @@ public record SuccessorSearch(BackupView backups, Plans plans) {
         .filter(record -> record.restore().isPresent() && !known.contains(record.clusterId()))
         .map(HistoryRecord::clusterId)
         .forEach(later::add);
-    for (RestoreRecord restore : restoredSince(plan.opening(), now)) {
+    for (RestoreRecord restore : restoredSince(plan.definition(), now)) {
       later.add(restore.clusterId());
     }
     for (Plan other : backups.other().plans()) {
-      if (other.hasReplaced() && other.opening().time().isAfter(plan.opening().time())) {
+      if (other.hasReplaced() && other.definition().time().isAfter(plan.definition().time())) {
         other.findClusterId().ifPresent(later::add);
       }
     }

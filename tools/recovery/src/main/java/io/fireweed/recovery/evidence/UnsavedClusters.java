@@ -140,12 +140,12 @@ public record UnsavedClusters(
     for (Plan plan : SavedPlans.inOrder(List.of(plans.all(), other.plans())).reversed()) {
       if (plan.hasReplaced()) {
         List<String> urls =
-            plan.opening().members().stream()
+            plan.definition().members().stream()
                 .filter(one -> plan.has(Step.BUILT, one.name()) || plan.has(Step.IN, one.name()))
                 .flatMap(one -> one.peerUrls().stream().limit(1))
                 .toList();
         return plan.findClusterId()
-            .map(id -> new Made(id, "plan " + plan.id(), plan.opening().time(), urls));
+            .map(id -> new Made(id, "plan " + plan.id(), plan.definition().time(), urls));
       }
     }
     return Optional.empty();

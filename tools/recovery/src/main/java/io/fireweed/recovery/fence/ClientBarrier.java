@@ -1,7 +1,7 @@
 package io.fireweed.recovery.fence;
 
 import io.fireweed.archive.object.Label;
-import io.fireweed.recovery.context.Node;
+import io.fireweed.recovery.context.CommandContext;
 import io.fireweed.restore.plan.Plan;
 import io.fireweed.restore.plan.Step;
 import java.io.IOException;
@@ -14,12 +14,12 @@ import java.util.Optional;
 /// A machine stops its clients before it reports, and the point waits for every report. Such a
 /// report has format 2, which a release without `clients:` refuses to read. A plan with one has a
 /// barrier, and there a report in format 1 is not enough: its machine may not know of clients.
-public record ClientBarrier(Node node, Plan plan) {
+public record ClientBarrier(CommandContext context, Plan plan) {
   private static final int FORMAT = 2;
 
   /// {@return a step `down` or `report`, in the format that this plan needs}
   public Label inRequiredFormat(Label step) throws IOException {
-    return node.clients().isPresent() || exists() ? step.inFormat(FORMAT) : step;
+    return context.clients().isPresent() || exists() ? step.inFormat(FORMAT) : step;
   }
 
   private boolean exists() throws IOException {
@@ -40,7 +40,7 @@ public record ClientBarrier(Node node, Plan plan) {
     Optional<Label> own =
         plan.find(Step.REPORT, ownName).filter(report -> !confirmsStoppedClients(report));
     if (own.isPresent() && confirmsStoppedClients(inRequiredFormat(own.get()))) {
-      node.stopClients();
+      context.stopClients();
       plan.renew(Step.REPORT, ownName, inRequiredFormat(own.get()));
     }
   }

@@ -7,7 +7,7 @@ import io.fireweed.format.fault.FailureText;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.schema.ClusterId;
 import io.fireweed.format.wal.WalMetadata;
-import io.fireweed.recovery.context.Node;
+import io.fireweed.recovery.context.CommandContext;
 import io.fireweed.recovery.evidence.BackupLineage;
 import io.fireweed.recovery.evidence.OldDirectory;
 import io.fireweed.recovery.probe.ClientProbe;
@@ -21,23 +21,23 @@ import java.util.function.LongPredicate;
 import java.util.stream.Stream;
 
 /// Finds members that only a directory on this machine lists, even if its data is not used.
-public record DiskMembers(Node node) {
+public record DiskMembers(CommandContext context) {
   /// {@return the voters of each directory that a plan does not read, and that is beyond the
   /// backups}
   ///
   /// The voters of the directory that the plan does read are in this machine's report.
   List<List<Peer>> unreported(Plan plan) throws IOException {
-    List<MemberDir> places = new ArrayList<>(node.nearbyDirectories());
-    if (!new OldDirectory(node, plan, node.machine().name()).isWanted()) {
-      places.add(node.machine().place());
+    List<MemberDir> places = new ArrayList<>(context.nearbyDirectories());
+    if (!new OldDirectory(context, plan, context.machine().name()).isWanted()) {
+      places.add(context.machine().place());
     }
     List<List<Peer>> all = new ArrayList<>();
     for (MemberDir place : places) {
       if (isBeyondBackups(place, plan)) {
         // A db may list members that are long gone, and never shows its own removal.
-        List<Long> voting = node.dbOperations().findVoting(place);
+        List<Long> voting = context.dbOperations().findVoting(place);
         all.add(
-            node.directories().findVoters(place).stream()
+            context.directories().findVoters(place).stream()
                 .filter(voter -> voting.isEmpty() || voting.contains(voter.id()))
                 .toList());
       }
@@ -47,22 +47,23 @@ public record DiskMembers(Node node) {
 
   private boolean isBeyondBackups(MemberDir place, Plan plan) throws IOException {
     Optional<Long> cluster =
-        node.directories()
+        context
+            .directories()
             .findIdentity(place)
             .map(WalMetadata::clusterId)
-            .filter(plan.opening().oldClusters()::contains);
-    if (cluster.isEmpty() || node.plans().replaced().containsKey(cluster.get())) {
+            .filter(plan.definition().oldClusters()::contains);
+    if (cluster.isEmpty() || context.plans().replaced().containsKey(cluster.get())) {
       return false;
     }
-    Catalog catalog = node.backups().catalog();
+    Catalog catalog = context.backups().catalog();
     if (catalog.hasBackupsOf(cluster.get())
         && catalog.folders().stream()
             .filter(folder -> BackupLineage.isOf(folder, cluster.get()))
             .allMatch(new ClusterGenerations(catalog)::isReplaced)) {
       return false;
     }
-    long end = node.directories().logEnd(place);
-    return BackupLineage.of(node).heads(cluster.get()).stream()
+    long end = context.directories().logEnd(place);
+    return BackupLineage.of(context).heads(cluster.get()).stream()
         .allMatch(head -> head.appliedIndex() < end);
   }
 
@@ -72,12 +73,16 @@ public record DiskMembers(Node node) {
   public Optional<String> findServing(LongPredicate clusters, List<Peer> known) throws IOException {
     List<String> asked = clientUrls(known);
     for (MemberDir place :
-        Stream.concat(Stream.of(node.machine().place()), node.nearbyDirectories().stream())
+        Stream.concat(Stream.of(context.machine().place()), context.nearbyDirectories().stream())
             .toList()) {
       Optional<Long> cluster =
-          node.directories().findIdentity(place).map(WalMetadata::clusterId).filter(clusters::test);
+          context
+              .directories()
+              .findIdentity(place)
+              .map(WalMetadata::clusterId)
+              .filter(clusters::test);
       List<String> urls =
-          cluster.isEmpty() ? List.of() : clientUrls(node.directories().findVoters(place));
+          cluster.isEmpty() ? List.of() : clientUrls(context.directories().findVoters(place));
       Optional<String> found =
           asked.containsAll(urls) ? Optional.empty() : findAt(urls, cluster.orElseThrow(), place);
       if (found.isPresent()) {
@@ -89,7 +94,7 @@ public record DiskMembers(Node node) {
 
   private Optional<String> findAt(List<String> urls, long cluster, MemberDir place)
       throws IOException {
-    try (ClientProbe probe = node.probeClients(urls, ClientProbe.Wait.BRIEFLY)) {
+    try (ClientProbe probe = context.probeClients(urls, ClientProbe.Wait.BRIEFLY)) {
       return probe
           .findServing(id -> id == cluster)
           .map(
@@ -97,7 +102,8 @@ public record DiskMembers(Node node) {
                   "cluster %s still runs at %s, where %s lists a member"
                       .formatted(new ClusterId(cluster), responder.endpoint(), place.dataDir()));
     } catch (RefusedException login) {
-      node.waiter()
+      context
+          .waiter()
           .warnSkipped(
               "the members that %s lists were not asked: %s"
                   .formatted(place.dataDir(), FailureText.of(login)));

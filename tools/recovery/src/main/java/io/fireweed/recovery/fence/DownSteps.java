@@ -1,7 +1,7 @@
 package io.fireweed.recovery.fence;
 
 import io.fireweed.archive.object.Label;
-import io.fireweed.recovery.context.Node;
+import io.fireweed.recovery.context.CommandContext;
 import io.fireweed.recovery.settings.PlanRole;
 import io.fireweed.restore.plan.Peer;
 import io.fireweed.restore.plan.Plan;
@@ -21,7 +21,7 @@ public final class DownSteps {
   private static final Duration RENEWAL = Duration.ofSeconds(10);
   private static final Duration LIFE = Duration.ofSeconds(45);
 
-  private final Node node;
+  private final CommandContext context;
   private final Plan plan;
 
   /// By member: the timestamp in its step, and when this command saw that timestamp change. The
@@ -31,30 +31,30 @@ public final class DownSteps {
   private final Map<String, Duration> changed = new HashMap<>();
   private Optional<Duration> renewed = Optional.empty();
 
-  public DownSteps(Node node, Plan plan) {
-    this.node = node;
+  public DownSteps(CommandContext context, Plan plan) {
+    this.context = context;
     this.plan = plan;
   }
 
   /// Writes or renews this machine's step if its member is down, and retracts the step otherwise.
   public void renew(PlanRole role) throws IOException {
-    Duration now = node.waiter().elapsed();
+    Duration now = context.waiter().elapsed();
     if (role.voter().isEmpty()
-        || node.directories().isInUse()
-        || node.network().listens(role.voter().get())) {
+        || context.directories().isInUse()
+        || context.network().listens(role.voter().get())) {
       plan.retract(role.name());
       renewed = Optional.empty();
     } else if (renewed.filter(then -> now.minus(then).compareTo(RENEWAL) < 0).isEmpty()) {
       plan.renew(
           Step.DOWN,
           role.name(),
-          new ClientBarrier(node, plan)
+          new ClientBarrier(context, plan)
               .inRequiredFormat(
                   Plan.stopping(Plan.blank(), role.voter())
-                      .with("time", node.now())
-                      .with("machine", node.machine().id())));
+                      .with("time", context.now())
+                      .with("machine", context.machine().id())));
       renewed = Optional.of(now);
-      node.updateGuard();
+      context.updateGuard();
     }
   }
 
@@ -62,7 +62,7 @@ public final class DownSteps {
   OldQuorum.VoterSet count(List<Peer> voters) throws IOException {
     Set<String> stopped = plan.stoppedBy(Step.REPORT, voters);
     Set<String> before = new HashSet<>();
-    for (String name : plan.opening().names()) {
+    for (String name : plan.definition().names()) {
       Optional<Label> step =
           plan.has(Step.REPORT, name) ? Optional.empty() : plan.findRenewed(Step.DOWN, name);
       if (step.isPresent()) {
@@ -75,19 +75,19 @@ public final class DownSteps {
   /// {@return by machine id, the members that each machine has reported as down or stopped}
   Map<String, Set<String>> stoppedByMachine() throws IOException {
     Map<String, Set<String>> told = new HashMap<>();
-    for (String name : plan.opening().names()) {
+    for (String name : plan.definition().names()) {
       Optional<Label> step = plan.find(plan.has(Step.REPORT, name) ? Step.REPORT : Step.DOWN, name);
       step.flatMap(label -> label.find("machine"))
           .ifPresent(
               machine ->
                   told.computeIfAbsent(machine, _ -> new HashSet<>())
-                      .addAll(Plan.stoppedBy(step.get(), plan.opening().oldVoters())));
+                      .addAll(Plan.stoppedBy(step.get(), plan.definition().oldVoters())));
     }
     return told;
   }
 
   private boolean isFresh(String name, Label step) {
-    Duration now = node.waiter().elapsed();
+    Duration now = context.waiter().elapsed();
     List<String> before = times.put(name, step.all("time"));
     if (before != null && !before.equals(step.all("time"))) {
       changed.put(name, now);
@@ -96,6 +96,6 @@ public final class DownSteps {
     return since != null
         ? now.minus(since).compareTo(LIFE) < 0
         : step.find("time").isPresent()
-            && Duration.between(step.time("time"), node.now()).abs().compareTo(LIFE) < 0;
+            && Duration.between(step.time("time"), context.now()).abs().compareTo(LIFE) < 0;
   }
 }

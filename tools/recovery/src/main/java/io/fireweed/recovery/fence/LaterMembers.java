@@ -3,11 +3,11 @@ package io.fireweed.recovery.fence;
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.object.Head;
 import io.fireweed.backup.workdir.KeptHead;
-import io.fireweed.recovery.context.Node;
+import io.fireweed.recovery.context.CommandContext;
 import io.fireweed.recovery.saved.FormerAddresses;
 import io.fireweed.recovery.settings.RemovedAddresses;
-import io.fireweed.restore.plan.Opening;
 import io.fireweed.restore.plan.Plan;
+import io.fireweed.restore.plan.PlanDefinition;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -16,22 +16,22 @@ import java.util.stream.Stream;
 
 /// Members that the backups of a plan lack, and that another run has seen: on another machine, for
 /// the other repository, or for a spool.
-record LaterMembers(Node node) {
+record LaterMembers(CommandContext context) {
   /// {@return their client URLs}
-  List<String> urls(Opening opening) throws IOException {
-    Catalog catalog = node.backups().catalog();
+  List<String> urls(PlanDefinition definition) throws IOException {
+    Catalog catalog = context.backups().catalog();
     Optional<Head> saved =
         catalog.folders().stream()
-            .filter(folder -> folder.id().equals(opening.history()))
+            .filter(folder -> folder.id().equals(definition.history()))
             .flatMap(folder -> folder.head().stream())
             .findFirst();
-    Optional<Plan> unsaved = node.findUnsaved();
+    Optional<Plan> unsaved = context.findUnsaved();
     Optional<Long> made = unsaved.isPresent() ? unsaved.get().findClusterId() : Optional.empty();
     Stream<Head> heads =
         Stream.of(
                 FormerAddresses.heads(catalog),
-                node.backups().other().heads().values().stream(),
-                node.files().keptHeads().stream().map(KeptHead::head))
+                context.backups().other().heads().values().stream(),
+                context.files().keptHeads().stream().map(KeptHead::head))
             .flatMap(some -> some);
     return heads
         .flatMap(

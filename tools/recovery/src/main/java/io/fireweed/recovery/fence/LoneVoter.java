@@ -61,7 +61,7 @@ public final class LoneVoter {
                         head ->
                             head.clusterId() == cluster
                                 && head.reached()
-                                    .isAfter(plan.opening().time().plus(GracePeriods.SETTLED))))
+                                    .isAfter(plan.definition().time().plus(GracePeriods.SETTLED))))
         .map(
             plan ->
                 new Finding(

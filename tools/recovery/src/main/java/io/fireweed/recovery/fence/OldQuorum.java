@@ -4,7 +4,7 @@ import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Finding;
 import io.fireweed.format.text.ListText;
-import io.fireweed.recovery.context.Node;
+import io.fireweed.recovery.context.CommandContext;
 import io.fireweed.recovery.probe.ClientProbe;
 import io.fireweed.recovery.probe.Network;
 import io.fireweed.restore.plan.Address;
@@ -30,7 +30,7 @@ import java.util.function.Predicate;
 /// | its own machine has found down | stopped while that machine says so, or refuses connections |
 /// | the operator calls lost | stopped, unless a backup has just read from a quorum |
 /// | is silent | alive |
-public record OldQuorum(Node node, ClientProbe probe, Advisor advisor) {
+public record OldQuorum(CommandContext context, ClientProbe probe, Advisor advisor) {
 
   /// How long a member that the kubelet starts on a blank disk may keep its port open before it
   /// fails.
@@ -161,15 +161,15 @@ public record OldQuorum(Node node, ClientProbe probe, Advisor advisor) {
   /// The port of a member that is only slow stays open, so open ports are watched for a while.
   private Map<Peer, Network.Port> probePorts(List<VoterSet> voterSets) throws IOException {
     List<Peer> voters = voterSets.stream().flatMap(one -> one.voters().stream()).toList();
-    Map<Peer, Network.Port> ports = node.network().probePeers(voters);
-    if (node.machine().findKubeadm().isPresent()
+    Map<Peer, Network.Port> ports = context.network().probePeers(voters);
+    if (context.machine().findKubeadm().isPresent()
         && probe.findServing(_ -> true).isEmpty()
         && findSlow(voterSets, Map.of()).isEmpty()) {
       for (long left = FALSE_START.dividedBy(PORT_PAUSE);
           left > 0 && findSlow(voterSets, ports).isPresent();
           left--) {
-        node.waiter().sleep(PORT_PAUSE);
-        ports = node.network().probePeers(voters);
+        context.waiter().sleep(PORT_PAUSE);
+        ports = context.network().probePeers(voters);
       }
     }
     return ports;
@@ -192,8 +192,8 @@ public record OldQuorum(Node node, ClientProbe probe, Advisor advisor) {
     // A member that started empty, or with `--force-new-cluster`, has its own list of voters.
     List<List<Peer>> lists = new ArrayList<>();
     probe.responders().forEach(responder -> lists.add(responder.voters()));
-    if (node.directories().isInUse()) {
-      node.directories().findRoster().ifPresent(roster -> lists.add(roster.voters()));
+    if (context.directories().isInUse()) {
+      context.directories().findRoster().ifPresent(roster -> lists.add(roster.voters()));
     }
     lists.removeIf(
         list ->
@@ -233,7 +233,7 @@ public record OldQuorum(Node node, ClientProbe probe, Advisor advisor) {
 
   private Optional<Status.Unsettled> findUnsettled(List<Address> unknownAddresses)
       throws IOException {
-    Map<Address, Network.Port> ports = node.network().probe(unknownAddresses);
+    Map<Address, Network.Port> ports = context.network().probe(unknownAddresses);
     List<Address> open =
         unknownAddresses.stream()
             .filter(address -> ports.get(address) == Network.Port.OPEN)

@@ -5,7 +5,7 @@ import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.Label;
 import io.fireweed.archive.object.ObjectName;
 import io.fireweed.format.text.ListText;
-import io.fireweed.recovery.context.Node;
+import io.fireweed.recovery.context.CommandContext;
 import io.fireweed.recovery.context.NodeOptions;
 import io.fireweed.recovery.context.OperatorDecisions;
 import io.fireweed.recovery.directory.DiskDirectories;
@@ -16,9 +16,9 @@ import io.fireweed.recovery.saved.BackupView;
 import io.fireweed.recovery.settings.IdentityCheck;
 import io.fireweed.recovery.settings.RemovedAddresses;
 import io.fireweed.restore.plan.Address;
-import io.fireweed.restore.plan.Opening;
 import io.fireweed.restore.plan.Peer;
 import io.fireweed.restore.plan.Plan;
+import io.fireweed.restore.plan.PlanDefinition;
 import io.fireweed.restore.plan.Roster;
 import io.fireweed.restore.plan.Step;
 import java.io.IOException;
@@ -45,7 +45,7 @@ import java.util.stream.Stream;
 /// needs a release that knows this step.
 public final class PossibleMembers {
 
-  private final Node node;
+  private final CommandContext context;
   private final Set<KnownEndpoint> known = new LinkedHashSet<>();
   private final RemovedAddresses removed;
   private final Set<String> fenced;
@@ -53,14 +53,15 @@ public final class PossibleMembers {
   /// The client URLs of members that have come since the backups.
   private final Set<String> added = new HashSet<>();
 
-  public PossibleMembers(Node node, Opening opening) throws IOException {
-    this.node = node;
-    node.machine()
+  public PossibleMembers(CommandContext context, PlanDefinition definition) throws IOException {
+    this.context = context;
+    context
+        .machine()
         .cluster()
         .client()
         .endpoints()
         .forEach(endpoint -> known.add(new KnownEndpoint(endpoint.toString(), Optional.empty())));
-    List<Head> heads = BackupLineage.of(node).allHeads();
+    List<Head> heads = BackupLineage.of(context).allHeads();
     this.removed = RemovedAddresses.of(heads);
 
     Instant newest =
@@ -69,21 +70,21 @@ public final class PossibleMembers {
         .filter(head -> head.reached().plus(GracePeriods.STALE_BACKUP).isAfter(newest))
         .forEach(head -> known.addAll(KnownEndpoint.all(head)));
     this.fenced = fenced(heads);
-    learn(opening);
+    learn(definition);
   }
 
   /// {@return the endpoints that only the backups of a replaced cluster know} An earlier plan has
   /// already waited for them, and its own cluster has been backed up since.
   private Set<String> fenced(List<Head> heads) throws IOException {
-    Map<Long, Plan> replaced = node.plans().replaced();
+    Map<Long, Plan> replaced = context.plans().replaced();
     Set<String> old = new HashSet<>();
     Set<String> current = new HashSet<>();
-    node.machine().cluster().client().endpoints().forEach(own -> current.add(own.toString()));
+    context.machine().cluster().client().endpoints().forEach(own -> current.add(own.toString()));
     for (Head head : heads) {
       Plan plan = replaced.get(head.clusterId());
       boolean isOld =
           plan != null
-              && plan.findClusterId().filter(node.backups().catalog()::hasBackupsOf).isPresent();
+              && plan.findClusterId().filter(context.backups().catalog()::hasBackupsOf).isPresent();
       KnownEndpoint.all(head).forEach(one -> (isOld ? old : current).add(one.url()));
     }
     old.removeAll(current);
@@ -91,8 +92,8 @@ public final class PossibleMembers {
   }
 
   /// Adds the members that have come since the backups of a plan.
-  public void learn(Opening opening) throws IOException {
-    learn(new LaterMembers(node).urls(opening));
+  public void learn(PlanDefinition definition) throws IOException {
+    learn(new LaterMembers(context).urls(definition));
   }
 
   void learn(List<String> clientUrls) {
@@ -103,31 +104,32 @@ public final class PossibleMembers {
   /// A plan as it was opened and as it is now, with the addresses that machines have added to it.
   ///
   /// @param unheard new members that may have joined the old cluster already
-  public record PlanView(Opening first, Opening opening, List<String> urls, List<Peer> unheard) {
-    public PlanView(Opening first, Opening opening) {
-      this(first, opening, List.of(), List.of());
+  public record PlanView(
+      PlanDefinition first, PlanDefinition definition, List<String> urls, List<Peer> unheard) {
+    public PlanView(PlanDefinition first, PlanDefinition definition) {
+      this(first, definition, List.of(), List.of());
     }
 
     public static PlanView of(Plan plan) throws IOException {
-      return new PlanView(plan.first(), plan.opening(), plan.addresses(), unheard(plan));
+      return new PlanView(plan.first(), plan.definition(), plan.addresses(), unheard(plan));
     }
 
     /// {@return the new members that `--without` leaves out, and that have not reported} A single
     /// one is ignored unless another left-out member could form a quorum with it.
     private static List<Peer> unheard(Plan plan) throws IOException {
-      Opening opening = plan.opening();
+      PlanDefinition definition = plan.definition();
       List<Peer> leftOut =
-          opening.unknown(opening.members()).stream()
+          definition.unknown(definition.members()).stream()
               .filter(one -> plan.has(Step.WITHOUT, one.name()))
               .filter(one -> !plan.has(Step.REPORT, one.name()) && !plan.has(Step.LOST, one.name()))
               .toList();
       if (leftOut.size() != 1) {
         return leftOut;
       }
-      Set<String> stopped = plan.stoppedBy(Step.REPORT, opening.oldVoters());
+      Set<String> stopped = plan.stoppedBy(Step.REPORT, definition.oldVoters());
       boolean hasCompany =
           plan.having(Step.WITHOUT).stream()
-              .map(Opening::memberOf)
+              .map(PlanDefinition::memberOf)
               .anyMatch(
                   name ->
                       !name.equals(leftOut.getFirst().name())
@@ -137,7 +139,7 @@ public final class PossibleMembers {
     }
 
     List<Peer> peers() {
-      return Stream.of(opening.oldVoters(), opening.members(), first.oldVoters())
+      return Stream.of(definition.oldVoters(), definition.members(), first.oldVoters())
           .flatMap(List::stream)
           .filter(peer -> !unheard.contains(peer))
           .distinct()
@@ -146,21 +148,21 @@ public final class PossibleMembers {
 
     /// A name that only the new cluster has may have joined the old one elsewhere.
     boolean hadMember(String name) {
-      return Stream.of(opening, first)
+      return Stream.of(definition, first)
           .anyMatch(one -> one.findVoter(name).isPresent() || one.oldLearners().contains(name));
     }
 
     public boolean has(String name) {
-      return opening.names().contains(name) || first.names().contains(name);
+      return definition.names().contains(name) || first.names().contains(name);
     }
   }
 
   /// {@return the answers at every address that is known}
   public ClientProbe probe(PlanView view) throws IOException {
-    return node.probeClients(
+    return context.probeClients(
         Stream.concat(
                 Stream.concat(
-                        view.opening().oldVoters().stream(), view.first().oldVoters().stream())
+                        view.definition().oldVoters().stream(), view.first().oldVoters().stream())
                     .flatMap(peer -> peer.clientUrls().stream()),
                 unknownUrls(view).stream())
             .toList(),
@@ -185,7 +187,8 @@ public final class PossibleMembers {
                         address ->
                             !spokenFor.contains(address)
                                 && view.peers().stream()
-                                    .noneMatch(peer -> node.network().isAddressOf(address, peer)))
+                                    .noneMatch(
+                                        peer -> context.network().isAddressOf(address, peer)))
                     .isPresent())
         .toList();
   }
@@ -218,10 +221,11 @@ public final class PossibleMembers {
   }
 
   /// {@return whether this machine may be a member that the plan has still to learn of}
-  public boolean mayBeNew(Opening opening, List<Address> unknownAddresses) throws IOException {
-    Optional<Peer> own = opening.findVoter(node.machine().name());
-    return unknownAddresses.stream().anyMatch(node.network()::isLocal)
-        && !(own.isPresent() && new IdentityCheck(node).isKnownAs(own.get()));
+  public boolean mayBeNew(PlanDefinition definition, List<Address> unknownAddresses)
+      throws IOException {
+    Optional<Peer> own = definition.findVoter(context.machine().name());
+    return unknownAddresses.stream().anyMatch(context.network()::isLocal)
+        && !(own.isPresent() && new IdentityCheck(context).isKnownAs(own.get()));
   }
 
   /// Adds to the plan the voters and addresses that this machine knows and the plan lacks.
@@ -233,15 +237,15 @@ public final class PossibleMembers {
     List<String> urls = awaitedUrls(PlanView.of(plan));
     if (!plan.addresses().containsAll(urls)) {
       Label _ =
-          plan.write(Step.ADDRESSES, node.machine().name(), Plan.blank().withAll("url", urls));
+          plan.write(Step.ADDRESSES, context.machine().name(), Plan.blank().withAll("url", urls));
     }
   }
 
   /// Amends a plan that was left open while its cluster ran on. {@return whether it has changed}
   public boolean recordSavedVoters(Plan plan, BackupView.Saved saved) throws IOException {
-    Opening before = plan.opening();
+    PlanDefinition before = plan.definition();
     Optional<Head> later =
-        node.backups().catalog().folders().stream()
+        context.backups().catalog().folders().stream()
             .filter(folder -> before.at().isEmpty() && folder.id().equals(saved.history()))
             .flatMap(folder -> folder.head().stream())
             .filter(head -> head.reached().isAfter(before.time()))
@@ -255,21 +259,22 @@ public final class PossibleMembers {
               later.get().appliedIndex(),
               DiskDirectories.votersOf(saved.members())));
     }
-    return !before.equals(plan.opening());
+    return !before.equals(plan.definition());
   }
 
   /// Amends the plan if a member list is newer than the plan's, and has additional voters.
   public void recordIn(Plan plan, Roster roster) throws IOException {
-    if (addsVoters(plan.opening(), roster)
+    if (addsVoters(plan.definition(), roster)
         && !plan.has(Step.POINT, "")
-        && !plan.has(Step.VOTERS, node.machine().name())
+        && !plan.has(Step.VOTERS, context.machine().name())
         && plan.findRoster().filter(told -> Roster.ORDER.compare(told, roster) >= 0).isEmpty()) {
-      node.waiter()
+      context
+          .waiter()
           .say(
               "the voters have changed since the last backup; the plan now counts "
                   + ListText.of(Peer.names(roster.voters())));
-      Label _ = plan.write(Step.VOTERS, node.machine().name(), roster.label());
-      node.refresh(plan);
+      Label _ = plan.write(Step.VOTERS, context.machine().name(), roster.label());
+      context.refresh(plan);
     }
   }
 
@@ -288,56 +293,57 @@ public final class PossibleMembers {
                   .map(ClientProbe::peerOf)
                   .toList()));
     }
-    if (node.options().directory() != NodeOptions.Directory.IGNORE) {
-      node.directories()
+    if (context.options().directory() != NodeOptions.Directory.IGNORE) {
+      context
+          .directories()
           .findRoster()
           .filter(roster -> isCorroborated(view, roster))
           .ifPresent(rosters::add);
     }
     List<Roster> current = new ArrayList<>();
     for (Roster roster : rosters) {
-      if (isCurrent(view.opening(), roster)) {
+      if (isCurrent(view.definition(), roster)) {
         current.add(roster);
       }
     }
     return current.stream()
         .max(Roster.ORDER)
-        .filter(roster -> !view.opening().unknown(roster.voters()).isEmpty());
+        .filter(roster -> !view.definition().unknown(roster.voters()).isEmpty());
   }
 
   /// A db may list members that are long gone, so each new one must be known from elsewhere too.
   private boolean isCorroborated(PlanView view, Roster roster) {
     List<Address> unknownAddresses = Address.all(unknownUrls(view));
-    OperatorDecisions decisions = node.options().decisions();
+    OperatorDecisions decisions = context.options().decisions();
     return Set.copyOf(Peer.names(roster.voters())).size() == roster.voters().size()
-        && view.opening().unknown(roster.voters()).stream()
+        && view.definition().unknown(roster.voters()).stream()
             .allMatch(
                 voter ->
-                    voter.name().equals(node.machine().name())
-                        || view.opening()
+                    voter.name().equals(context.machine().name())
+                        || view.definition()
                             .findMember(voter.name())
                             .filter(planned -> planned.peerUrls().equals(voter.peerUrls()))
                             .isPresent()
                         || decisions.lost().contains(voter.name())
                         || decisions.without().contains(voter.name())
                         || unknownAddresses.stream()
-                            .anyMatch(address -> node.network().isAddressOf(address, voter)));
+                            .anyMatch(address -> context.network().isAddressOf(address, voter)));
   }
 
-  private boolean addsVoters(Opening opening, Roster roster) throws IOException {
-    return !opening.unknown(roster.voters()).isEmpty() && isCurrent(opening, roster);
+  private boolean addsVoters(PlanDefinition definition, Roster roster) throws IOException {
+    return !definition.unknown(roster.voters()).isEmpty() && isCurrent(definition, roster);
   }
 
   /// {@return whether a member list is from the cluster that is to be replaced, and is not older
   /// than its backups}
-  private boolean isCurrent(Opening opening, Roster roster) throws IOException {
+  private boolean isCurrent(PlanDefinition definition, Roster roster) throws IOException {
     return !roster.voters().isEmpty()
-        && opening.oldClusters().contains(roster.cluster())
-        && !node.plans().replaced().containsKey(roster.cluster())
-        && !node.plans().knewBetter(opening, roster)
+        && definition.oldClusters().contains(roster.cluster())
+        && !context.plans().replaced().containsKey(roster.cluster())
+        && !context.plans().knewBetter(definition, roster)
         && !wasNeverStarted(roster)
-        && node.backups().catalog().folders().stream()
-            .filter(folder -> folder.id().equals(opening.history()))
+        && context.backups().catalog().folders().stream()
+            .filter(folder -> folder.id().equals(definition.history()))
             .allMatch(
                 folder ->
                     roster.revision() >= folder.findNewest().map(ObjectName::to).orElse(0L)
@@ -352,9 +358,9 @@ public final class PossibleMembers {
 
   /// A directory that a cancelled plan has built lists the voters of a cluster that never ran.
   private boolean wasNeverStarted(Roster roster) throws IOException {
-    Optional<Plan> maker = node.plans().findMaker(roster.cluster());
+    Optional<Plan> maker = context.plans().findMaker(roster.cluster());
     return maker.isPresent()
         && !maker.get().hasReplaced()
-        && !node.backups().catalog().hasBackupsOf(roster.cluster());
+        && !context.backups().catalog().hasBackupsOf(roster.cluster());
   }
 }

@@ -5,7 +5,7 @@ import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Finding;
 import io.fireweed.format.fault.RefusedException;
-import io.fireweed.recovery.context.Node;
+import io.fireweed.recovery.context.CommandContext;
 import io.fireweed.recovery.context.NodeOptions;
 import io.fireweed.recovery.context.OperatorDecisions;
 import io.fireweed.recovery.evidence.LeftoverDirectory;
@@ -16,9 +16,9 @@ import io.fireweed.recovery.probe.ClientProbe;
 import io.fireweed.recovery.saved.BackupReads;
 import io.fireweed.recovery.settings.SharedStoreCheck;
 import io.fireweed.restore.plan.Address;
-import io.fireweed.restore.plan.Opening;
 import io.fireweed.restore.plan.Peer;
 import io.fireweed.restore.plan.Plan;
+import io.fireweed.restore.plan.PlanDefinition;
 import io.fireweed.restore.plan.Step;
 import java.io.IOException;
 import java.time.Duration;
@@ -53,7 +53,7 @@ public final class QuorumLossWait {
   /// The same in a pod, where the others first have to notice the plan.
   private static final Duration RECENT_GRACE_IN_POD = Duration.ofMinutes(2);
 
-  private final Node node;
+  private final CommandContext context;
   private final Plan plan;
   private final PossibleMembers possibleMembers;
   private final DownSteps down;
@@ -68,18 +68,18 @@ public final class QuorumLossWait {
   private Optional<Duration> announced = Optional.empty();
 
   public QuorumLossWait(
-      Node node,
+      CommandContext context,
       Plan plan,
       PossibleMembers possibleMembers,
       DownSteps down,
       OldQuorum.Advisor advisor) {
-    this.node = node;
+    this.context = context;
     this.plan = plan;
     this.possibleMembers = possibleMembers;
     this.down = down;
     this.advisor = advisor;
-    this.backupReads = new BackupReads(node.backups(), node.waiter());
-    this.began = node.waiter().elapsed();
+    this.backupReads = new BackupReads(context.backups(), context.waiter());
+    this.began = context.waiter().elapsed();
   }
 
   /// {@return whether this machine must keep waiting, because it may be a member that was added
@@ -87,8 +87,8 @@ public final class QuorumLossWait {
   public boolean awaitsOwnName() throws IOException {
     PossibleMembers.PlanView view = PossibleMembers.PlanView.of(plan);
     if (!possibleMembers.hasUnknownAddresses(view)
-        && view.has(node.machine().name())
-        && node.options().decisions().fits(plan)) {
+        && view.has(context.machine().name())
+        && context.options().decisions().fits(plan)) {
       return false;
     }
     try (ClientProbe probe = possibleMembers.probe(view)) {
@@ -96,8 +96,9 @@ public final class QuorumLossWait {
       List<Address> unknownAddresses =
           possibleMembers.silent(PossibleMembers.PlanView.of(plan), probe);
       return possibleMembers.mayBeNew(
-              plan.opening(), unknownAddresses.stream().filter(lost().address().negate()).toList())
-          && !isGone(assess(probe, down::count, List.of()), node.machine().name());
+              plan.definition(),
+              unknownAddresses.stream().filter(lost().address().negate()).toList())
+          && !isGone(assess(probe, down::count, List.of()), context.machine().name());
     }
   }
 
@@ -105,23 +106,23 @@ public final class QuorumLossWait {
   /// member}
   public boolean mayStop(String ownName) throws IOException {
     if (onDisks.isEmpty()) {
-      onDisks = Optional.of(new DiskMembers(node).unreported(plan));
+      onDisks = Optional.of(new DiskMembers(context).unreported(plan));
       onDisks.get().stream()
-          .flatMap(voters -> plan.opening().unknown(voters).stream())
+          .flatMap(voters -> plan.definition().unknown(voters).stream())
           .forEach(added -> possibleMembers.learn(added.clientUrls()));
     }
     try (ClientProbe probe = possibleMembers.probe(PossibleMembers.PlanView.of(plan))) {
-      Opening before = plan.opening();
+      PlanDefinition before = plan.definition();
       possibleMembers.recordIn(plan, probe);
-      if (!before.equals(plan.opening())
+      if (!before.equals(plan.definition())
           || !isGone(
               assess(probe, down::count, smallerVoterSets(onDisks.get().stream())), ownName)) {
         return false;
       }
     }
     Optional<String> unlisted =
-        new DiskMembers(node)
-            .findServing(plan.opening().oldClusters()::contains, plan.opening().oldVoters());
+        new DiskMembers(context)
+            .findServing(plan.definition().oldClusters()::contains, plan.definition().oldVoters());
     if (unlisted.isPresent()) {
       throw withdrawAndRefuse(
           ownName,
@@ -153,8 +154,8 @@ public final class QuorumLossWait {
     return lists
         .filter(
             voters ->
-                voters.size() < plan.opening().oldVoters().size()
-                    && plan.opening().unknown(voters).isEmpty())
+                voters.size() < plan.definition().oldVoters().size()
+                    && plan.definition().unknown(voters).isEmpty())
         .toList();
   }
 
@@ -164,30 +165,31 @@ public final class QuorumLossWait {
 
   private OldQuorum.Status assess(ClientProbe probe, Count count, List<List<Peer>> more)
       throws IOException {
-    node.options()
+    context
+        .options()
         .decisions()
         .warnings(plan)
-        .forEach(text -> node.waiter().warn(Code.WRONG_MEMBERS, text));
+        .forEach(text -> context.waiter().warn(Code.WRONG_MEMBERS, text));
     List<OldQuorum.VoterSet> voterSets = new ArrayList<>();
     for (List<Peer> voters :
-        Stream.concat(Stream.of(plan.opening().oldVoters()), more.stream()).toList()) {
+        Stream.concat(Stream.of(plan.definition().oldVoters()), more.stream()).toList()) {
       voterSets.add(count.of(voters));
     }
     // A member that was forced lists itself alone, and the others may serve on without it.
-    if (LeftoverDirectory.mayBeForced(plan.first().oldVoters(), plan.opening().oldVoters())) {
+    if (LeftoverDirectory.mayBeForced(plan.first().oldVoters(), plan.definition().oldVoters())) {
       voterSets.add(count.of(plan.first().oldVoters()));
     }
     OldQuorum.Status status =
-        new OldQuorum(node, probe, advisor)
+        new OldQuorum(context, probe, advisor)
             .assess(
                 voterSets,
                 possibleMembers.silent(PossibleMembers.PlanView.of(plan), probe),
                 lost(),
-                backupReads.findFresh(node.now(), machinesWithLiveTicks()));
+                backupReads.findFresh(context.now(), machinesWithLiveTicks()));
     if (status instanceof OldQuorum.Status.Gone
         || status instanceof OldQuorum.Status.DeclaredLost) {
 
-      new RestartedMembers(node, plan).requireNone(probe);
+      new RestartedMembers(context, plan).requireNone(probe);
     }
     return status;
   }
@@ -196,9 +198,9 @@ public final class QuorumLossWait {
   /// left out, because they upload old ticks from their spools.
   private Predicate<String> machinesWithLiveTicks() throws IOException {
     Set<String> taking = takingPart();
-    List<Peer> voters = plan.opening().oldVoters();
+    List<Peer> voters = plan.definition().oldVoters();
     if (voters.stream().anyMatch(lost().member())) {
-      LastSeenMember.all(node.backups().catalog())
+      LastSeenMember.all(context.backups().catalog())
           .forEach(
               (machine, seen) -> {
                 if (voters.stream().filter(lost().member().negate()).anyMatch(seen::isOf)) {
@@ -211,7 +213,7 @@ public final class QuorumLossWait {
 
   private Set<String> takingPart() throws IOException {
     Set<String> taking = new HashSet<>(down.stoppedByMachine().keySet());
-    taking.add(node.machine().id());
+    taking.add(context.machine().id());
     return taking;
   }
 
@@ -223,14 +225,14 @@ public final class QuorumLossWait {
   private Optional<BackupReads.Activity> findUnexplainedBackups() throws IOException {
     Map<String, Head> heads = backupReads.freshHeads();
     Set<String> taking = takingPart();
-    node.backups().catalog().folders().stream()
+    context.backups().catalog().folders().stream()
         .filter(folder -> taking.contains(folder.machine()))
         .forEach(folder -> heads.remove(folder.headPath()));
     if (heads.isEmpty() || isWatchNeedless()) {
       return Optional.empty();
     }
-    Map<String, LastSeenMember> seen = LastSeenMember.all(node.backups().catalog());
-    List<Peer> voters = plan.opening().oldVoters();
+    Map<String, LastSeenMember> seen = LastSeenMember.all(context.backups().catalog());
+    List<Peer> voters = plan.definition().oldVoters();
     List<Peer> open = new ArrayList<>(voters);
     down.stoppedByMachine()
         .forEach(
@@ -244,9 +246,9 @@ public final class QuorumLossWait {
     if (!OldQuorum.VoterSet.of(voters).hasQuorumOf(open)) {
       return Optional.empty();
     }
-    RestartedMembers restarted = new RestartedMembers(node, plan);
+    RestartedMembers restarted = new RestartedMembers(context, plan);
     for (Map.Entry<String, Head> one : Map.copyOf(heads).entrySet()) {
-      if (!plan.opening().oldClusters().contains(one.getValue().clusterId())
+      if (!plan.definition().oldClusters().contains(one.getValue().clusterId())
           || !restarted.isOfPlan(one.getValue())) {
         heads.remove(one.getKey());
       }
@@ -258,18 +260,18 @@ public final class QuorumLossWait {
   /// changes.
   private boolean isWatchNeedless() {
     return !plan.having(Step.REPORT).isEmpty()
-        || node.options().access() == NodeOptions.Access.COPY;
+        || context.options().access() == NodeOptions.Access.COPY;
   }
 
   private OldQuorum.Lost lost() {
-    OperatorDecisions decisions = node.options().decisions();
+    OperatorDecisions decisions = context.options().decisions();
     return new OldQuorum.Lost(
         voter -> decisions.callsLost(voter) || plan.isLost(voter.name()),
         address -> decisions.callsLost(address) || plan.has(Step.LOST, address.toString()));
   }
 
   private boolean isGone(OldQuorum.Status status, String ownName) throws IOException {
-    Waiter waiter = node.waiter();
+    Waiter waiter = context.waiter();
     switch (status) {
       case OldQuorum.Status.Gone _ -> {
         Optional<BackupReads.Activity> backups =
@@ -300,7 +302,7 @@ public final class QuorumLossWait {
       }
       case OldQuorum.Status.Alive(Finding finding) -> {
         // What answers may be the new cluster, which the others have made meanwhile.
-        node.refresh(plan);
+        context.refresh(plan);
         if (!plan.has(Step.POINT, "")) {
           throw withdrawAndRefuse(ownName, finding);
         }
@@ -313,7 +315,7 @@ public final class QuorumLossWait {
             "run this command on their machines too; name those that are gone for good: --lost "
                 + String.join(",", silent)
                 + " (if one of them runs, you get two clusters)"
-                + SharedStoreCheck.adviceIfUnshared(node, plan);
+                + SharedStoreCheck.adviceIfUnshared(context, plan);
         if (waiter.isTimedOut()) {
           // This machine's `down` step stays in the plan, for machines that come later.
           throw new RefusedException(
@@ -338,8 +340,8 @@ public final class QuorumLossWait {
   /// Pauses while the last backup counts. That time is waited only once: a read or tick that has
   /// appeared since shows a living cluster, unless other machines soon report its end.
   private void waitOut(OldQuorum.Status.Recent recent, String ownName) throws IOException {
-    Waiter waiter = node.waiter();
-    Duration grace = node.machine().isPod() ? RECENT_GRACE_IN_POD : RECENT_GRACE;
+    Waiter waiter = context.waiter();
+    Duration grace = context.machine().isPod() ? RECENT_GRACE_IN_POD : RECENT_GRACE;
     boolean hasShownLife = backupReads.hasAnyAppeared();
     if (!plan.has(Step.REPORT, ownName)
         && (waiter.isTimedOut()
@@ -359,7 +361,7 @@ public final class QuorumLossWait {
   /// the refusal}
   private RefusedException withdrawAndRefuse(String ownName, Finding finding) throws IOException {
     plan.withdraw(ownName);
-    node.updateGuard();
+    context.updateGuard();
     return new RefusedException(
         finding.code(),
         finding.message() + (plan.has(Step.REPORT, ownName) ? "" : Finding.UNTOUCHED),

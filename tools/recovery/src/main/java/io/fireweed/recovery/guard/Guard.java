@@ -19,8 +19,8 @@ import io.fireweed.recovery.machine.WorkFiles;
 import io.fireweed.recovery.probe.SocketNetwork;
 import io.fireweed.recovery.saved.SavedPlans;
 import io.fireweed.restore.plan.BannedExtract;
-import io.fireweed.restore.plan.Opening;
 import io.fireweed.restore.plan.Plan;
+import io.fireweed.restore.plan.PlanDefinition;
 import io.fireweed.restore.plan.Plans;
 import io.fireweed.restore.plan.RenamedPlan;
 import io.fireweed.restore.plan.Roster;
@@ -119,11 +119,11 @@ public final class Guard {
   public boolean mayBeRenamed(Plans plans) throws IOException {
     Optional<Long> cluster = findClusterId();
     return plans.ofOtherNames().stream()
-        .map(Plan::opening)
+        .map(Plan::definition)
         .anyMatch(
-            opening ->
-                opening.findVoter(machine.name()).isPresent()
-                    && cluster.map(opening.oldClusters()::contains).orElse(true));
+            definition ->
+                definition.findVoter(machine.name()).isPresent()
+                    && cluster.map(definition.oldClusters()::contains).orElse(true));
   }
 
   /// {@return why etcd must not start, according to a plan under another `cluster.name`}
@@ -144,9 +144,9 @@ public final class Guard {
     }
     Plan plan = renamed.get().plan();
     return (plan.hasReplaced() || countsOnStop(plan))
-            && plan.opening().findVoter(name).filter(new SocketNetwork()::isLocal).isPresent()
+            && plan.definition().findVoter(name).filter(new SocketNetwork()::isLocal).isPresent()
             && directories.logTimes().stream()
-                .noneMatch(plan.opening().time().plus(GracePeriods.SWITCHOVER)::isBefore)
+                .noneMatch(plan.definition().time().plus(GracePeriods.SWITCHOVER)::isBefore)
         ? objection(
             Code.RECOVERY_IN_PROGRESS,
             renamed.get().told(),
@@ -161,7 +161,8 @@ public final class Guard {
     String name = machine.name();
     return plan.isLost(name)
         || Stream.of(Step.DOWN, Step.REPORT, Step.WITHOUT)
-            .anyMatch(step -> plan.has(step, name) || plan.has(step, Opening.formerSeat(name)));
+            .anyMatch(
+                step -> plan.has(step, name) || plan.has(step, PlanDefinition.formerName(name)));
   }
 
   /// Removes the note and the mark of a plan that has ended. They would block a later start at
@@ -261,11 +262,11 @@ public final class Guard {
     String name = machine.name();
     for (Plan plan : plans.reversed()) {
       StartBan.Empty empty =
-          plan.opening().names().contains(name) || plan.first().names().contains(name)
+          plan.definition().names().contains(name) || plan.first().names().contains(name)
               ? StartBan.Empty.BANNED
               : StartBan.Empty.ALLOWED;
       List<Long> old =
-          Stream.concat(plan.opening().oldClusters().stream(), findUnknown(plan, plans).stream())
+          Stream.concat(plan.definition().oldClusters().stream(), findUnknown(plan, plans).stream())
               .toList();
       if (plan.has(Step.ABANDONED, "") && plan.findClusterId().isPresent()) {
         bans.add(
@@ -286,13 +287,13 @@ public final class Guard {
                 old,
                 empty));
       } else if ((plan.state(now) == Plan.State.OPEN || plan.isAheadOf(now))
-          && plan.opening().number() == plans.getLast().opening().number()
+          && plan.definition().number() == plans.getLast().definition().number()
           && countsOnStop(plan)) {
         bans.add(new StartBan(plan.id(), StartBan.Cause.STOPPED, old, empty));
       }
     }
     for (SavedPlans.Reported reported : SavedPlans.reported(plans)) {
-      if (reported.plan().opening().names().contains(name)
+      if (reported.plan().definition().names().contains(name)
           && files.keptHeads().stream().map(KeptHead::head).noneMatch(reported::isSavedBy)) {
         bans.add(
             new StartBan(
@@ -308,9 +309,9 @@ public final class Guard {
   /// after the plan is the operator's choice, and is not banned.
   private Optional<Long> findUnknown(Plan plan, List<Plan> plans) throws IOException {
     Optional<Long> cluster =
-        findClusterId().filter(id -> !plan.opening().oldClusters().contains(id));
+        findClusterId().filter(id -> !plan.definition().oldClusters().contains(id));
     return cluster.isPresent()
-            && directories.logTimes().stream().anyMatch(plan.opening().time()::isAfter)
+            && directories.logTimes().stream().anyMatch(plan.definition().time()::isAfter)
             && directories.findMovedAside(plan.id()).isEmpty()
             && Plans.findMaker(plans.subList(plans.indexOf(plan), plans.size()), cluster.get())
                 .isEmpty()
@@ -418,7 +419,7 @@ public final class Guard {
               cluster.isEmpty() ? Code.DATA_DIR_EMPTY : Code.DATA_DIR_OUTDATED,
               (cluster.isEmpty()
                       ? "it has no data, so etcd could found the cluster again that plan %s has replaced"
-                      : plan.filter(one -> !one.opening().oldClusters().contains(cluster.get()))
+                      : plan.filter(one -> !one.definition().oldClusters().contains(cluster.get()))
                               .isPresent()
                           ? "it belongs to a cluster without backups from before plan %s, which has made another"
                           : "it belongs to the cluster that plan %s has replaced")

@@ -47,7 +47,7 @@ public record AbandonCommand(Plan plan, Catalog catalog, Optional<ClientOptions>
   private void requireStopped(long cluster, Instant now) throws IOException {
     Network network = new SocketNetwork();
     List<Peer> members =
-        plan.made().stream().flatMap(name -> plan.opening().findMember(name).stream()).toList();
+        plan.made().stream().flatMap(name -> plan.definition().findMember(name).stream()).toList();
     List<Head> heads =
         catalog.folders().stream()
             .flatMap(folder -> folder.head().stream())

@@ -22,8 +22,8 @@ import io.fireweed.format.wal.WalMetadata;
 import io.fireweed.recovery.check.MissingWrites;
 import io.fireweed.recovery.check.OpenPlanCheck;
 import io.fireweed.recovery.context.ClientNotes;
+import io.fireweed.recovery.context.CommandContext;
 import io.fireweed.recovery.context.DbOperations;
-import io.fireweed.recovery.context.Node;
 import io.fireweed.recovery.context.NodeOptions;
 import io.fireweed.recovery.directory.Directories;
 import io.fireweed.recovery.evidence.OldDirectory;
@@ -37,8 +37,8 @@ import io.fireweed.recovery.process.EtcdUser;
 import io.fireweed.restore.cluster.KubernetesRestarts;
 import io.fireweed.restore.plan.Peer;
 import io.fireweed.restore.plan.Plan;
+import io.fireweed.restore.plan.RecoveryPoint;
 import io.fireweed.restore.plan.Step;
-import io.fireweed.restore.plan.Verdict;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.file.Path;
@@ -58,7 +58,7 @@ final class BuildPhase {
 
   private static final String USERS_AND_LEASES = "users-and-leases";
 
-  private final Node node;
+  private final CommandContext context;
   private final Machine machine;
   private final Directories directories;
   private final DbOperations dbOperations;
@@ -70,37 +70,38 @@ final class BuildPhase {
   private boolean holdsKubernetes;
 
   /// @param waiting lets a moment pass, or refuses to wait any longer
-  BuildPhase(Node node, LearnerJoin.Wait waiting) {
+  BuildPhase(CommandContext context, LearnerJoin.Wait waiting) {
     this.waiting = waiting;
-    this.node = node;
-    this.machine = node.machine();
-    this.directories = node.directories();
-    this.dbOperations = node.dbOperations();
+    this.context = context;
+    this.machine = context.machine();
+    this.directories = context.directories();
+    this.dbOperations = context.dbOperations();
   }
 
   /// Does this machine's part in a plan whose restore point is chosen.
   ///
-  /// @param seat the name under which the plan knows this machine
-  RecoveryOutcome followPlan(Plan plan, String seat) throws IOException {
-    Verdict verdict = plan.findVerdict().orElseThrow();
-    OldDirectory old = new OldDirectory(node, plan, seat);
+  /// @param nameInPlan the name under which the plan knows this machine
+  RecoveryOutcome followPlan(Plan plan, String nameInPlan) throws IOException {
+    RecoveryPoint recoveryPoint = plan.findRecoveryPoint().orElseThrow();
+    OldDirectory old = new OldDirectory(context, plan, nameInPlan);
     old.requireAsReported();
     MissingWrites lacking =
-        new MissingWrites(node, plan, verdict, seat, arrival(plan, verdict, seat));
-    Optional<Peer> member = plan.opening().findMember(seat);
-    if (!plan.has(Step.IN, seat)) {
-      node.stopClients();
+        new MissingWrites(
+            context, plan, recoveryPoint, nameInPlan, arrival(plan, recoveryPoint, nameInPlan));
+    Optional<Peer> member = plan.definition().findMember(nameInPlan);
+    if (!plan.has(Step.IN, nameInPlan)) {
+      context.stopClients();
     }
     if (member.isEmpty()) {
-      return retire(plan, verdict, lacking);
+      return retire(plan, recoveryPoint, lacking);
     }
-    NewCluster cluster = plan.opening().clusterOf(verdict.voters());
-    Part part = new Part(plan, verdict, seat, cluster, member.get().peerUrls());
-    OpenPlanCheck check = new OpenPlanCheck(node, part.clusterId());
+    NewCluster cluster = plan.definition().clusterOf(recoveryPoint.voters());
+    Part part = new Part(plan, recoveryPoint, nameInPlan, cluster, member.get().peerUrls());
+    OpenPlanCheck check = new OpenPlanCheck(context, part.clusterId());
     EarlierCall earlier = checkEarlierCall(part, old, check);
     long id = placeMember(part, earlier.ownId(), old, check);
     directories.writeNote(new Directories.Note(plan.id(), "", part.peerUrls()));
-    awaitBuilt(plan, verdict);
+    awaitBuilt(plan, recoveryPoint);
     Comparison compared = warnOfMissingWrites(part, lacking);
     HashAgreement agreement = startAndAwait(part.clusterId(), id);
     checkStartedMember(part, agreement, earlier, check);
@@ -110,9 +111,13 @@ final class BuildPhase {
 
   /// This machine's part in a plan that gives it a member.
   ///
-  /// @param seat the name under which the plan knows this machine
+  /// @param nameInPlan the name under which the plan knows this machine
   private record Part(
-      Plan plan, Verdict verdict, String seat, NewCluster cluster, List<String> peerUrls) {
+      Plan plan,
+      RecoveryPoint recoveryPoint,
+      String nameInPlan,
+      NewCluster cluster,
+      List<String> peerUrls) {
     long clusterId() {
       return cluster.id().value();
     }
@@ -125,23 +130,23 @@ final class BuildPhase {
   private record EarlierCall(Optional<Long> ownId, boolean isRestartingCluster) {}
 
   /// A report under a name that the plan no longer has was not counted.
-  private MissingWrites.Arrival arrival(Plan plan, Verdict verdict, String seat)
+  private MissingWrites.Arrival arrival(Plan plan, RecoveryPoint recoveryPoint, String nameInPlan)
       throws IOException {
     boolean isLate =
-        !plan.reports().containsKey(seat)
-            || (!verdict.voters().contains(seat)
-                && (plan.has(Step.WITHOUT, seat) || plan.isLost(machine.name())));
+        !plan.reports().containsKey(nameInPlan)
+            || (!recoveryPoint.voters().contains(nameInPlan)
+                && (plan.has(Step.WITHOUT, nameInPlan) || plan.isLost(machine.name())));
     return isLate ? MissingWrites.Arrival.LATE : MissingWrites.Arrival.IN_TIME;
   }
 
   /// Stops the old member of a machine that has no member in the new cluster.
-  private RecoveryOutcome retire(Plan plan, Verdict verdict, MissingWrites lacking)
+  private RecoveryOutcome retire(Plan plan, RecoveryPoint recoveryPoint, MissingWrites lacking)
       throws IOException {
     directories.noteStopped(plan.id());
-    node.process().stop();
+    context.process().stop();
     return new RecoveryOutcome(
         Optional.of(plan.id()),
-        Optional.of(verdict),
+        Optional.of(recoveryPoint),
         Optional.empty(),
         kept,
         lacking.all(directories.findRemains()),
@@ -155,8 +160,8 @@ final class BuildPhase {
     Plan plan = part.plan();
     check.requireAsSaved();
     boolean hasRun =
-        plan.has(Step.IN, part.seat())
-            || old.hasRunIn(part.clusterId(), part.verdict().startRevision());
+        plan.has(Step.IN, part.nameInPlan())
+            || old.hasRunIn(part.clusterId(), part.recoveryPoint().startRevision());
     if (hasRun) {
       check.requireResumable();
     }
@@ -164,7 +169,7 @@ final class BuildPhase {
         findOwnId(
             part.clusterId(),
             OpenPhase.votersOf(plan).stream()
-                .filter(voter -> !voter.name().equals(part.seat()))
+                .filter(voter -> !voter.name().equals(part.nameInPlan()))
                 .map(Peer::id)
                 .toList());
     boolean isRestartingCluster =
@@ -184,19 +189,20 @@ final class BuildPhase {
   private long placeMember(Part part, Optional<Long> own, OldDirectory old, OpenPlanCheck check)
       throws IOException {
     Plan plan = part.plan();
-    Verdict verdict = part.verdict();
+    RecoveryPoint recoveryPoint = part.recoveryPoint();
     if (own.isEmpty()) {
-      if (verdict.voters().contains(machine.name())
+      if (recoveryPoint.voters().contains(machine.name())
           && isUnbuilt(plan)
-          && buildInitialMember(plan, verdict, part.cluster())) {
+          && buildInitialMember(plan, recoveryPoint, part.cluster())) {
         return part.cluster().requireMember(machine.name()).id().value();
       }
       // etcd accepts one learner at a time, so the db is built before the learner is added.
-      requireQuorumWithoutThisMember(plan, verdict);
-      dbOperations.requireRoom(dbOperations.prepare(plan, verdict));
+      requireQuorumWithoutThisMember(plan, recoveryPoint);
+      dbOperations.requireRoom(dbOperations.prepare(plan, recoveryPoint));
       stopStaticPod();
     }
-    return new LearnerJoin(node, waiting, part.clusterId(), part.peerUrls(), check::requireJoinable)
+    return new LearnerJoin(
+            context, waiting, part.clusterId(), part.peerUrls(), check::requireJoinable)
         .carryOut(own, added -> buildLearner(part, added, old));
   }
 
@@ -206,29 +212,29 @@ final class BuildPhase {
             machine.name(),
             part.peerUrls().stream().map(PeerUrl::parse).toList(),
             new MemberId(id));
-    MemberDir stage = stage(part.plan(), part.verdict(), part.cluster(), learner).place();
+    MemberDir stage = stage(part.plan(), part.recoveryPoint(), part.cluster(), learner).place();
     old.requireAsReported();
     install(stage, part.plan().id(), part.plan().id(), part.peerUrls());
   }
 
   private Comparison warnOfMissingWrites(Part part, MissingWrites lacking) throws IOException {
     String tag = part.plan().id();
-    warnOf(part.verdict().offer().losses().stream().map(StoredAdvice::read).toList());
+    warnOf(part.recoveryPoint().candidate().losses().stream().map(StoredAdvice::read).toList());
     lacking
         .findReplacedEnd(directories.findMovedAside(tag))
-        .ifPresent(text -> node.waiter().warn(Code.WRITES_MISSING, text));
+        .ifPresent(text -> context.waiter().warn(Code.WRITES_MISSING, text));
     return compareBeforeStart(() -> lacking.all(directories.findMovedAside(tag)));
   }
 
   private void checkStartedMember(
       Part part, HashAgreement agreement, EarlierCall earlier, OpenPlanCheck check)
       throws IOException {
-    if (part.verdict().voters().size() > 1
+    if (part.recoveryPoint().voters().size() > 1
         && part.plan().expected().size() > 1
         && agreement.names().size() == 1) {
       requireNotAlone(part.clusterId());
     }
-    requireAsBuilt(part.plan(), part.verdict(), agreement);
+    requireAsBuilt(part.plan(), part.recoveryPoint(), agreement);
     if (earlier.isRestartingCluster()) {
       requireSoundOrStop(check);
     } else {
@@ -250,11 +256,12 @@ final class BuildPhase {
     if (agreement.names().containsAll(plan.expected())) {
       directories.deleteMark();
     }
-    if (node.options().access() == NodeOptions.Access.COPY) {
-      node.waiter()
+    if (context.options().access() == NodeOptions.Access.COPY) {
+      context
+          .waiter()
           .say(
               "to end the plan, bring this file of the copy into the repository: "
-                  + plan.path(Step.IN, part.seat()));
+                  + plan.path(Step.IN, part.nameInPlan()));
     }
   }
 
@@ -265,10 +272,10 @@ final class BuildPhase {
     HashAgreement agreement = atStart;
     // A repeated call has to build the point again for this, which only Kubernetes is worth.
     if (staged.isPresent() || holdsKubernetes) {
-      dbOperations.checkSecrets(part.plan(), part.verdict()).ifPresent(this::noteProblem);
+      dbOperations.checkSecrets(part.plan(), part.recoveryPoint()).ifPresent(this::noteProblem);
     }
     Optional<ClientNotes> clientNotes = Optional.empty();
-    if (node.clients().isPresent()) {
+    if (context.clients().isPresent()) {
       // The warnings come first, since they may explain why the clients fail to start.
       clientNotes = Optional.of(reviewForClients(part, missing));
       agreement = awaitAll(part.plan(), part.clusterId());
@@ -277,10 +284,10 @@ final class BuildPhase {
     }
     findLostV2Keys(part.plan()).ifPresent(this::noteProblem);
     directories.finish();
-    node.updateGuard();
+    context.updateGuard();
     return new RecoveryOutcome(
         Optional.of(part.plan().id()),
-        Optional.of(part.verdict()),
+        Optional.of(part.recoveryPoint()),
         Optional.of(agreement),
         kept,
         missing,
@@ -294,14 +301,14 @@ final class BuildPhase {
   /// said at once too, because a later step may fail or wait.
   private void noteProblem(Finding problem) {
     problems.add(problem);
-    node.waiter().warn(problem);
+    context.waiter().warn(problem);
   }
 
   /// This reads the old log once more, so the clients do not wait for it.
   private Optional<Finding> findLostV2Keys(Plan plan) throws IOException {
     return V2Keys.of(
-            node.backups().catalog(),
-            plan.opening().oldClusters()::contains,
+            context.backups().catalog(),
+            plan.definition().oldClusters()::contains,
             directories.findMovedAside(plan.id()))
         .findLost();
   }
@@ -309,32 +316,32 @@ final class BuildPhase {
   private ClientNotes reviewForClients(Part part, List<Advice> missing) throws IOException {
     Optional<MemberDir> late =
         missing.isEmpty() ? Optional.empty() : directories.findMovedAside(part.plan().id());
-    ClientNotes notes = dbOperations.review(part.plan(), part.verdict(), late);
-    notes.warnings().forEach(text -> node.waiter().warn(Code.CLIENTS_NEED_ATTENTION, text));
+    ClientNotes notes = dbOperations.review(part.plan(), part.recoveryPoint(), late);
+    notes.warnings().forEach(text -> context.waiter().warn(Code.CLIENTS_NEED_ATTENTION, text));
     return notes;
   }
 
   private void startClients() throws IOException {
     if (problems.isEmpty()) {
-      node.clients().orElseThrow().start();
+      context.clients().orElseThrow().start();
     } else {
-      node.clients().orElseThrow().startWithoutWaiting();
+      context.clients().orElseThrow().startWithoutWaiting();
     }
     if (machine.findKubeadm().isPresent()) {
-      new Units(machine.findKubeadm().get()).resumeBackups(node.waiter()::say);
+      new Units(machine.findKubeadm().get()).resumeBackups(context.waiter()::say);
     }
   }
 
   /// The kubelet keeps restarting a failed member, even while its directory is being replaced.
   private void stopStaticPod() throws IOException {
     if (machine.findKubeadm().isPresent()) {
-      node.process().stop();
+      context.process().stop();
     }
   }
 
   private HashAgreement awaitAll(Plan plan, long cluster) throws IOException {
     while (true) {
-      try (ClientProbe probe = node.probeClients(List.of(), ClientProbe.Wait.FOR_ALL)) {
+      try (ClientProbe probe = context.probeClients(List.of(), ClientProbe.Wait.FOR_ALL)) {
         switch (HashAgreement.checkForClients(
             probe,
             one -> one == cluster,
@@ -364,7 +371,8 @@ final class BuildPhase {
                 .map(Member::getID)
                 .toList());
     if (own.isPresent() && hasLostItsLog(own.get(), listed)) {
-      node.waiter()
+      context
+          .waiter()
           .say(machine.name() + " has started on a blank disk under its old id, and is replaced");
       own = Optional.empty();
     }
@@ -381,7 +389,7 @@ final class BuildPhase {
     if (own.isEmpty()) {
       dbOperations.requireRoom(dbBytes);
       if (missed.isPresent()) {
-        node.stopClients();
+        context.stopClients();
       }
       stopStaticPod();
     }
@@ -389,7 +397,7 @@ final class BuildPhase {
       directories.writeNote(new Directories.Note("", "", urls));
     }
     long id =
-        new LearnerJoin(node, waiting, cluster, urls, LearnerJoin.Check.DONE)
+        new LearnerJoin(context, waiting, cluster, urls, LearnerJoin.Check.DONE)
             .carryOut(
                 own,
                 added ->
@@ -405,13 +413,13 @@ final class BuildPhase {
                     member.getID() != id
                         && !member.getIsLearner()
                         && !member.getName().equals(machine.name()))) {
-      try (ClientProbe probe = node.probeClients(List.of(), ClientProbe.Wait.BRIEFLY)) {
+      try (ClientProbe probe = context.probeClients(List.of(), ClientProbe.Wait.BRIEFLY)) {
         ForcedStart.requireNone(probe, agreement);
       }
     }
     List<Advice> missing = compared.missing();
     Optional<ClientNotes> clientNotes = Optional.empty();
-    if (node.clients().isPresent() && node.clients().get().areStopped()) {
+    if (context.clients().isPresent() && context.clients().get().areStopped()) {
       startClients();
       clientNotes =
           Optional.of(
@@ -423,7 +431,7 @@ final class BuildPhase {
                       .toList()));
     }
     directories.finish();
-    node.updateGuard();
+    context.updateGuard();
     return new RecoveryOutcome(
         Optional.empty(),
         Optional.empty(),
@@ -442,7 +450,7 @@ final class BuildPhase {
 
   private Comparison compareLate(Plan missed) throws InterruptedIOException {
     return compareBeforeStart(
-        () -> MissingWrites.ofLate(node, missed, directories.findMovedAside(missed.id())));
+        () -> MissingWrites.ofLate(context, missed, directories.findMovedAside(missed.id())));
   }
 
   /// Warns of missing writes before the member starts, because the operator may not repeat a
@@ -463,7 +471,8 @@ final class BuildPhase {
     leftOut.addAll(losses);
     losses.forEach(
         text ->
-            node.waiter()
+            context
+                .waiter()
                 .warn(Code.WRITES_MISSING, Advice.of("left out of the new cluster: ").and(text)));
   }
 
@@ -478,15 +487,15 @@ final class BuildPhase {
 
   /// {@return the plan that made a cluster without this machine}
   private Optional<Plan> findMissedPlan(long cluster) throws IOException {
-    return node.plans().findMaker(cluster).filter(plan -> !plan.has(Step.IN, machine.name()));
+    return context.plans().findMaker(cluster).filter(plan -> !plan.has(Step.IN, machine.name()));
   }
 
   /// Refuses to replace a running member of another cluster, which wrong endpoints would cause.
   private void requireNoForeignMember(long cluster) throws IOException {
     long here = directories.findIdentity().map(WalMetadata::clusterId).orElse(cluster);
     if (here != cluster
-        && node.plans().all().stream()
-            .noneMatch(plan -> plan.opening().oldClusters().contains(here))
+        && context.plans().all().stream()
+            .noneMatch(plan -> plan.definition().oldClusters().contains(here))
         && directories.isInUse()) {
       throw new RefusedException(
           Code.DATA_DIR_OF_OTHER_CLUSTER,
@@ -505,11 +514,12 @@ final class BuildPhase {
             .findWholeIdentity()
             .filter(identity -> identity.clusterId() == cluster)
             .map(WalMetadata::nodeId);
-    Optional<RecoveryMark> copied = node.guard().findCopied(node.plans().all(), node.now());
+    Optional<RecoveryMark> copied =
+        context.guard().findCopied(context.plans().all(), context.now());
     if (copied.isEmpty() && id.filter(others::contains).isEmpty()) {
       boolean isGivenUp =
-          node.options().verb() == NodeOptions.Verb.JOIN
-              && node.options().directory() == NodeOptions.Directory.IGNORE
+          context.options().verb() == NodeOptions.Verb.JOIN
+              && context.options().directory() == NodeOptions.Directory.IGNORE
               && !directories.isInUse();
       return id.filter(_ -> !isGivenUp);
     }
@@ -518,7 +528,7 @@ final class BuildPhase {
             mark -> !mark.member().equals(machine.name()) && !mark.machine().equals(machine.id()))
         .isPresent()) {
       // A copy of the seed member leads a second cluster, which looks just like the real one.
-      node.process().stop();
+      context.process().stop();
     } else if (directories.isInUse()) {
       throw new RefusedException(
           Code.WRONG_MACHINE,
@@ -539,12 +549,14 @@ final class BuildPhase {
     // A copy of the repository may lack what an earlier call recorded, so only a new id is safe.
     return isOurs
         && !plan.has(Step.IN, machine.name())
-        && node.options().access() == NodeOptions.Access.SHARED;
+        && context.options().access() == NodeOptions.Access.SHARED;
   }
 
-  private void requireQuorumWithoutThisMember(Plan plan, Verdict verdict) {
+  private void requireQuorumWithoutThisMember(Plan plan, RecoveryPoint recoveryPoint) {
     List<String> voters =
-        Stream.concat(verdict.voters().stream(), plan.having(Step.IN).stream()).distinct().toList();
+        Stream.concat(recoveryPoint.voters().stream(), plan.having(Step.IN).stream())
+            .distinct()
+            .toList();
     if (voters.contains(machine.name()) && voters.size() < 3) {
       throw new RefusedException(
           Code.PLAN_OUTDATED,
@@ -561,14 +573,14 @@ final class BuildPhase {
   /// Builds one of the members with which the cluster starts.
   ///
   /// @return false if the plan has recorded another build of this member
-  private boolean buildInitialMember(Plan plan, Verdict verdict, NewCluster cluster)
+  private boolean buildInitialMember(Plan plan, RecoveryPoint recoveryPoint, NewCluster cluster)
       throws IOException {
     NewMember member = cluster.requireMember(machine.name());
-    DbOperations.Staged stage = stage(plan, verdict, cluster, member);
-    dbOperations.recordRestore(plan, verdict, cluster.id());
-    node.process().stop();
-    node.refresh(plan);
-    new OldDirectory(node, plan, machine.name()).requireAsReported();
+    DbOperations.Staged stage = stage(plan, recoveryPoint, cluster, member);
+    dbOperations.recordRestore(plan, recoveryPoint, cluster.id());
+    context.process().stop();
+    context.refresh(plan);
+    new OldDirectory(context, plan, machine.name()).requireAsReported();
     String build =
         directories
             .findNote()
@@ -596,8 +608,9 @@ final class BuildPhase {
   }
 
   private DbOperations.Staged stage(
-      Plan plan, Verdict verdict, NewCluster cluster, NewMember member) throws IOException {
-    DbOperations.Staged stage = dbOperations.stage(plan, verdict, cluster, member);
+      Plan plan, RecoveryPoint recoveryPoint, NewCluster cluster, NewMember member)
+      throws IOException {
+    DbOperations.Staged stage = dbOperations.stage(plan, recoveryPoint, cluster, member);
     requireEqual(plan, "content", stage.content(), "the db that this machine built");
     staged = Optional.of(stage);
     return stage;
@@ -611,31 +624,33 @@ final class BuildPhase {
 
   private void replace(MemberDir stage, String tag) throws IOException {
     if (directories.isInUse()) {
-      node.process().stop();
+      context.process().stop();
     }
     kept.addAll(directories.replace(stage, tag));
-    kept.forEach(path -> node.waiter().say("the old directory is kept as " + path));
+    kept.forEach(path -> context.waiter().say("the old directory is kept as " + path));
   }
 
   /// A member without a quorum never gets ready, and systemd would end it.
-  private void awaitBuilt(Plan plan, Verdict verdict) throws IOException {
-    Instant began = node.now();
-    while (node.options().access() == NodeOptions.Access.SHARED) {
-      node.refresh(plan);
-      if (plan.having(Step.BUILT).size() > verdict.voters().size() / 2) {
+  private void awaitBuilt(Plan plan, RecoveryPoint recoveryPoint) throws IOException {
+    Instant began = context.now();
+    while (context.options().access() == NodeOptions.Access.SHARED) {
+      context.refresh(plan);
+      if (plan.having(Step.BUILT).size() > recoveryPoint.voters().size() / 2) {
         break;
       }
-      node.waiter().pause("for a quorum of " + ListText.of(verdict.voters()) + " to be built");
+      context
+          .waiter()
+          .pause("for a quorum of " + ListText.of(recoveryPoint.voters()) + " to be built");
     }
-    if (staged.isPresent() && node.now().isAfter(began.plus(LONG_WAIT))) {
+    if (staged.isPresent() && context.now().isAfter(began.plus(LONG_WAIT))) {
       dbOperations.requireUnchanged(
-          verdict, staged.get().hash(), OptionalLong.of(staged.get().usersAndLeases()));
+          recoveryPoint, staged.get().hash(), OptionalLong.of(staged.get().usersAndLeases()));
     } else if (staged.isEmpty() && !plan.has(Step.IN, machine.name())) {
       // An earlier call has built the member, and may have refused to start it.
       Optional<Label> built = plan.find(Step.BUILT, machine.name());
       if (built.isPresent()) {
         dbOperations.requireUnchanged(
-            verdict,
+            recoveryPoint,
             built.get().number("hash"),
             built.get().find(USERS_AND_LEASES).isPresent()
                 ? OptionalLong.of(built.get().number(USERS_AND_LEASES))
@@ -646,12 +661,14 @@ final class BuildPhase {
 
   private HashAgreement startAndAwait(long cluster, long id) throws IOException {
     // If the guard is too slow, its systemd unit decides by the files that this writes.
-    node.updateGuard();
-    node.process().handOver(() -> EtcdUser.findSaved(node.backups().catalog(), machine.name()));
-    node.process().start();
+    context.updateGuard();
+    context
+        .process()
+        .handOver(() -> EtcdUser.findSaved(context.backups().catalog(), machine.name()));
+    context.process().start();
     for (int round = 0; ; round++) {
       try (ClientProbe probe =
-          node.probeClients(
+          context.probeClients(
               List.of(), round % 4 == 3 ? ClientProbe.Wait.FOR_ALL : ClientProbe.Wait.BRIEFLY)) {
         Optional<String> lacking = LearnerJoin.promote(probe, cluster, id);
         switch (lacking.isPresent()
@@ -659,13 +676,13 @@ final class BuildPhase {
             : HashAgreement.check(
                 probe, one -> one == cluster, listed -> List.of(nameIn(listed, id)))) {
           case HashAgreement.Result.Agreed(HashAgreement agreement) -> {
-            probe.find(cluster, id).ifPresent(own -> examine(new StartedMember(node, own)));
+            probe.find(cluster, id).ifPresent(own -> examine(new StartedMember(context, own)));
             return agreement;
           }
           case HashAgreement.Result.Pending(Code code, Advice what) -> waiting.pause(code, what);
         }
       }
-      node.process().requireAlive();
+      context.process().requireAlive();
     }
   }
 
@@ -680,7 +697,7 @@ final class BuildPhase {
     try {
       check.requireJoinable();
     } catch (RefusedException refusal) {
-      node.process().stop();
+      context.process().stop();
       Finding cause = Finding.of(refusal, Code.CLUSTER_CONTRADICTS_BACKUPS, "");
       throw new RefusedException(
           cause.withMessage(cause.message() + "; " + machine.name() + " was stopped again"));
@@ -689,7 +706,7 @@ final class BuildPhase {
 
   /// `member.start` may still have `--force-new-cluster` from an earlier attempt.
   private void requireNotAlone(long cluster) throws IOException {
-    try (ClientProbe probe = node.probeClients(List.of(), ClientProbe.Wait.BRIEFLY)) {
+    try (ClientProbe probe = context.probeClients(List.of(), ClientProbe.Wait.BRIEFLY)) {
       if (probe
           .findServing(one -> one == cluster)
           .filter(responder -> responder.members().size() == 1)
@@ -721,9 +738,9 @@ final class BuildPhase {
   }
 
   /// Until the first write, the running members must have the hash of the db that was built.
-  private static void requireAsBuilt(Plan plan, Verdict verdict, HashAgreement agreement)
-      throws IOException {
-    if (agreement.revision() == verdict.startRevision()) {
+  private static void requireAsBuilt(
+      Plan plan, RecoveryPoint recoveryPoint, HashAgreement agreement) throws IOException {
+    if (agreement.revision() == recoveryPoint.startRevision()) {
       requireEqual(plan, "hash", agreement.hash(), "HashKV of the running members");
     }
   }

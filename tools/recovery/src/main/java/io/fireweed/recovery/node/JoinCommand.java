@@ -10,7 +10,7 @@ import io.fireweed.format.text.ShellWord;
 import io.fireweed.recovery.certificates.PeerHandshakes;
 import io.fireweed.recovery.check.ClusterCheck;
 import io.fireweed.recovery.check.JoinCheck;
-import io.fireweed.recovery.context.Node;
+import io.fireweed.recovery.context.CommandContext;
 import io.fireweed.recovery.context.NodeOptions;
 import io.fireweed.recovery.directory.Directories;
 import io.fireweed.recovery.evidence.BackupLineage;
@@ -26,13 +26,13 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /// `fireweed node join` where no plan is open: finds the cluster, and this machine's place in it.
-record JoinCommand(Node node) {
+record JoinCommand(CommandContext context) {
   /// {@return nothing if no cluster has a quorum}
   Optional<RecoveryOutcome> tryJoin() throws IOException {
     requireNotRenamed();
     Optional<ClientProbe.Responder> serving;
     List<Member> listed;
-    try (ClientProbe probe = node.probeClients(List.of(), ClientProbe.Wait.FOR_ALL)) {
+    try (ClientProbe probe = context.probeClients(List.of(), ClientProbe.Wait.FOR_ALL)) {
       serving = findServing(probe);
       listed = serving.map(ClientProbe.Responder::members).orElse(List.of());
       if (serving.isEmpty()) {
@@ -41,8 +41,8 @@ record JoinCommand(Node node) {
         return Optional.empty();
       }
     }
-    node.plans().refresh();
-    if (listed.isEmpty() || node.plans().findOpen(node.now()).isPresent()) {
+    context.plans().refresh();
+    if (listed.isEmpty() || context.plans().findOpen(context.now()).isPresent()) {
       return Optional.empty();
     }
     List<Peer> members = listed.stream().map(ClientProbe::peerOf).toList();
@@ -53,24 +53,25 @@ record JoinCommand(Node node) {
                     new RefusedException(
                         Code.WRONG_MEMBERS,
                         "cannot join: neither the cluster nor a recovery plan knows the peer URLs of "
-                            + node.machine().name()
+                            + context.machine().name()
                             + Finding.UNTOUCHED,
                         Advice.of("if member.name is right, name them: ")
                             .run("fireweed node join --peer-urls " + formerUrls())));
-    IdentityCheck check = new IdentityCheck(node);
+    IdentityCheck check = new IdentityCheck(context);
     check.requireOwn(own, members);
     check.requireDirectories(own);
     PeerHandshakes handshakes =
         new PeerHandshakes(
-            node.machine(),
-            node.process(),
-            node.waiter(),
+            context.machine(),
+            context.process(),
+            context.waiter(),
             Stream.concat(members.stream(), Stream.of(own))
                 .flatMap(one -> one.peerUrls().stream())
                 .toList());
     return Optional.of(
         new BuildPhase(
-                node, (code, what) -> node.waiter().pause(code, handshakes.explain(code, what)))
+                context,
+                (code, what) -> context.waiter().pause(code, handshakes.explain(code, what)))
             .joinWithoutPlan(
                 serving.orElseThrow().clusterId(),
                 listed,
@@ -80,21 +81,21 @@ record JoinCommand(Node node) {
 
   private void requireNotRenamed() throws IOException {
     Optional<ClusterCheck.Objection> renamed =
-        isOfTheBackups() ? ClusterCheck.of(node).findRenamed() : Optional.empty();
+        isOfTheBackups() ? ClusterCheck.of(context).findRenamed() : Optional.empty();
     if (renamed.isPresent()) {
       throw renamed.get().finding().refusal();
     }
   }
 
   private boolean isOfTheBackups() {
-    return node.options().clusterChoice() == NodeOptions.ClusterChoice.OF_THE_BACKUPS;
+    return context.options().clusterChoice() == NodeOptions.ClusterChoice.OF_THE_BACKUPS;
   }
 
   /// {@return a serving member, preferably of the cluster that continues the backups}
   private Optional<ClientProbe.Responder> findServing(ClientProbe probe) throws IOException {
-    Map<Long, Plan> replaced = node.plans().replaced();
+    Map<Long, Plan> replaced = context.plans().replaced();
     Optional<ClientProbe.Responder> serving =
-        BackupLineage.of(node).findServing(probe, id -> !replaced.containsKey(id));
+        BackupLineage.of(context).findServing(probe, id -> !replaced.containsKey(id));
     Optional<Plan> passedOver =
         serving.isPresent()
             ? Optional.empty()
@@ -120,28 +121,28 @@ record JoinCommand(Node node) {
       throws IOException {
     Optional<ClusterCheck.Objection> objection = Optional.empty();
     if (isOfTheBackups()) {
-      node.files().requireReadableSpools();
-      switch (ClusterCheck.of(node).check(probe, serving)) {
+      context.files().requireReadableSpools();
+      switch (ClusterCheck.of(context).check(probe, serving)) {
         case ClusterCheck.Counts(Optional<Finding> doubt) ->
-            doubt.ifPresent(found -> node.waiter().warn(found.code(), found.message()));
+            doubt.ifPresent(found -> context.waiter().warn(found.code(), found.message()));
         case ClusterCheck.Unknown _ -> {
           return false;
         }
         case ClusterCheck.Objection found -> objection = Optional.of(found);
       }
     } else {
-      objection = ClusterCheck.of(node).findSplit(probe, serving.clusterId());
+      objection = ClusterCheck.of(context).findSplit(probe, serving.clusterId());
     }
     if (objection.filter(found -> !found.kind().isLeftBehind()).isPresent()) {
       throw refusal(objection.orElseThrow());
     }
     // The member that was left behind may be this machine's. Its directory gives the better
     // message.
-    new JoinCheck(node, serving).require();
-    if (objection.isPresent() && node.options().directory() != NodeOptions.Directory.IGNORE) {
+    new JoinCheck(context, serving).require();
+    if (objection.isPresent() && context.options().directory() != NodeOptions.Directory.IGNORE) {
       throw refusal(objection.get());
     }
-    MemberWait.warnOfOther(probe, serving.clusterId(), node.machine(), node.waiter());
+    MemberWait.warnOfOther(probe, serving.clusterId(), context.machine(), context.waiter());
     return true;
   }
 
@@ -155,20 +156,20 @@ record JoinCommand(Node node) {
 
   /// A cluster of one has nobody to join.
   private void requireOthers() throws IOException {
-    List<String> alone = List.of(node.machine().name());
-    Optional<Plan> made = node.findUnsaved();
+    List<String> alone = List.of(context.machine().name());
+    Optional<Plan> made = context.findUnsaved();
     boolean isAlone =
         made.isPresent()
-            ? Peer.names(made.get().opening().members()).equals(alone)
-            : node.backups().catalog().folders().stream()
+            ? Peer.names(made.get().definition().members()).equals(alone)
+            : context.backups().catalog().folders().stream()
                 .flatMap(folder -> folder.head().stream())
                 .max(Comparator.comparing(Head::reached))
                 .filter(head -> head.notes(Head.VOTER).equals(alone))
                 .isPresent();
     if (isAlone
-        && node.machine().cluster().client().endpoints().size() == 1
-        && node.options().peerUrls().isEmpty()
-        && !node.directories().isInUse()) {
+        && context.machine().cluster().client().endpoints().size() == 1
+        && context.options().peerUrls().isEmpty()
+        && !context.directories().isInUse()) {
       throw new RefusedException(
           Code.RECOVERY_NEEDED,
           "there is no cluster to join: " + alone.getFirst() + " was its only member",
@@ -178,23 +179,23 @@ record JoinCommand(Node node) {
 
   /// {@return the peer URLs at which the backups last saw this member, or a placeholder}
   private String formerUrls() {
-    return new IdentityCheck(node)
+    return new IdentityCheck(context)
         .findLastSeenHere()
-        .filter(seen -> seen.name().equals(node.machine().name()) && !seen.peerUrls().isEmpty())
+        .filter(seen -> seen.name().equals(context.machine().name()) && !seen.peerUrls().isEmpty())
         .map(seen -> ShellWord.of(String.join(",", seen.peerUrls())))
         .orElse("URL");
   }
 
   private Optional<Peer> findOwn(List<Peer> members) throws IOException {
-    String name = node.machine().name();
+    String name = context.machine().name();
     Optional<Peer> listed =
         members.stream().filter(member -> member.name().equals(name)).findFirst();
     return Stream.of(
-            Stream.of(node.options().peerUrls()),
+            Stream.of(context.options().peerUrls()),
             listed.stream().map(Peer::peerUrls),
-            node.directories().findNote().stream().map(Directories.Note::peerUrls),
-            node.plans().all().reversed().stream()
-                .flatMap(plan -> plan.opening().findMember(name).stream())
+            context.directories().findNote().stream().map(Directories.Note::peerUrls),
+            context.plans().all().reversed().stream()
+                .flatMap(plan -> plan.definition().findMember(name).stream())
                 .map(Peer::peerUrls))
         .flatMap(known -> known)
         .filter(known -> !known.isEmpty())

@@ -12,7 +12,7 @@ import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.Finding;
 import io.fireweed.format.fault.RefusedException;
-import io.fireweed.recovery.context.Node;
+import io.fireweed.recovery.context.CommandContext;
 import io.fireweed.recovery.control.MemberProcess;
 import io.fireweed.recovery.directory.RaftPosition;
 import io.fireweed.recovery.evidence.MovedAside;
@@ -31,7 +31,7 @@ import java.util.Optional;
 /// The directory gets a log with the new id before etcd starts. So etcd takes it for a restart, and
 /// its `--initial-cluster` flags need no change.
 final class LearnerJoin {
-  private final Node node;
+  private final CommandContext context;
   private final Machine machine;
 
   private final MemberProcess process;
@@ -59,12 +59,13 @@ final class LearnerJoin {
     void require(ClientProbe probe, ClientProbe.Responder serving) throws IOException;
   }
 
-  LearnerJoin(Node node, Wait waiting, long cluster, List<String> peerUrls, Check check) {
+  LearnerJoin(
+      CommandContext context, Wait waiting, long cluster, List<String> peerUrls, Check check) {
     this.check = check;
-    this.node = node;
-    this.machine = node.machine();
-    this.process = node.process();
-    this.waiter = node.waiter();
+    this.context = context;
+    this.machine = context.machine();
+    this.process = context.process();
+    this.waiter = context.waiter();
     this.waiting = waiting;
     this.cluster = cluster;
     this.peerUrls = peerUrls;
@@ -77,7 +78,7 @@ final class LearnerJoin {
     Optional<Long> fit = own.isPresent() && isOfAnotherLog(own.get()) ? Optional.empty() : own;
     long member = ensureListed(fit);
     if (!fit.equals(Optional.of(member))) {
-      new MovedAside(node).noteJoined(member);
+      new MovedAside(context).noteJoined(member);
       installer.install(member);
     }
     return member;
@@ -85,11 +86,11 @@ final class LearnerJoin {
 
   /// {@return whether the cluster lists this member, but does not continue its raft log}
   private boolean isOfAnotherLog(long own) throws IOException {
-    Optional<RaftPosition> here = node.directories().findRaftPosition();
+    Optional<RaftPosition> here = context.directories().findRaftPosition();
     if (here.isEmpty()) {
       return false;
     }
-    try (ClientProbe probe = node.probeClients(List.of(), ClientProbe.Wait.BRIEFLY)) {
+    try (ClientProbe probe = context.probeClients(List.of(), ClientProbe.Wait.BRIEFLY)) {
       boolean isOther =
           probe.find(cluster, own).isEmpty()
               && probe
@@ -115,7 +116,7 @@ final class LearnerJoin {
           Advice.of(
                   "for a quorum of the other members; if they cannot have one, end an open plan before a new recovery: ")
               .run("fireweed recover cancel REPO");
-      try (ClientProbe probe = node.probeClients(List.of(), ClientProbe.Wait.FOR_ALL)) {
+      try (ClientProbe probe = context.probeClients(List.of(), ClientProbe.Wait.FOR_ALL)) {
         Optional<ClientProbe.Responder> serving = probe.findServing(id -> id == cluster);
         List<Member> listed = serving.map(ClientProbe.Responder::members).orElse(List.of());
         Optional<Member> former = findFormer(listed);

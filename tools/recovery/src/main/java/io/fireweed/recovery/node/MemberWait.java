@@ -541,7 +541,7 @@ public final class MemberWait {
               .findMaker(cluster)
               .filter(
                   plan ->
-                      Duration.between(plan.opening().time(), now)
+                      Duration.between(plan.definition().time(), now)
                               .abs()
                               .compareTo(GracePeriods.SETTLED)
                           < 0);
@@ -554,7 +554,7 @@ public final class MemberWait {
                         Code.WRITES_MISSING,
                         Advice.of("left out of this cluster: ").and(StoredAdvice.read(loss))));
       }
-      if (recent.filter(plan -> plan.opening().at().isEmpty()).isPresent()) {
+      if (recent.filter(plan -> plan.definition().at().isEmpty()).isPresent()) {
         warnOfOldMembers(recent.get(), probe);
       }
     } catch (Fault | IOException unread) {
@@ -564,15 +564,15 @@ public final class MemberWait {
   }
 
   private void warnOfOldMembers(Plan plan, ClientProbe probe) throws IOException {
-    Optional<Long> point = plan.findVerdict().map(fixed -> fixed.offer().revision());
+    Optional<Long> point = plan.findRecoveryPoint().map(fixed -> fixed.candidate().revision());
     if (point.isEmpty()) {
       return;
     }
     for (PeerProbe.MemberRevision old :
         probe
             .peers(waiter::warnSkipped)
-            .with(Peer.peerUrls(plan.opening().oldVoters()))
-            .beyond(point.get(), plan.opening().oldClusters()::contains)) {
+            .with(Peer.peerUrls(plan.definition().oldVoters()))
+            .beyond(point.get(), plan.definition().oldClusters()::contains)) {
       waiter.warn(
           Code.WRITES_MISSING,
           Advice.of(

@@ -18,7 +18,7 @@ import io.fireweed.recovery.check.ForgottenPlan;
 import io.fireweed.recovery.check.MachinePreflight;
 import io.fireweed.recovery.check.ServingCluster;
 import io.fireweed.recovery.check.StartCheck;
-import io.fireweed.recovery.context.Node;
+import io.fireweed.recovery.context.CommandContext;
 import io.fireweed.recovery.context.NodeOptions;
 import io.fireweed.recovery.directory.Directories;
 import io.fireweed.recovery.directory.DiskDirectories;
@@ -34,11 +34,11 @@ import io.fireweed.recovery.settings.IdentityCheck;
 import io.fireweed.recovery.settings.MovedMember;
 import io.fireweed.recovery.settings.PlanRole;
 import io.fireweed.restore.plan.Address;
-import io.fireweed.restore.plan.Opening;
 import io.fireweed.restore.plan.OpeningTurn;
 import io.fireweed.restore.plan.Peer;
 import io.fireweed.restore.plan.PendingRewind;
 import io.fireweed.restore.plan.Plan;
+import io.fireweed.restore.plan.PlanDefinition;
 import io.fireweed.restore.plan.Plans;
 import io.fireweed.restore.plan.Step;
 import java.io.Closeable;
@@ -63,7 +63,7 @@ public final class NodeRecovery {
           Advice.of("add them from the recovery kit: ")
               .run("sed -n 's/^#> //p' KIT >>CONFIGURATION"));
 
-  private final Node node;
+  private final CommandContext context;
   private final Machine machine;
   private final NodeOptions options;
   private final Plans plans;
@@ -77,7 +77,7 @@ public final class NodeRecovery {
       InstantSource clock)
       throws IOException {
     this(
-        LocalNode.open(
+        LocalContext.open(
             disk,
             machine,
             options,
@@ -91,7 +91,7 @@ public final class NodeRecovery {
         .buildDbsAt(
             new DiskDirectories(disk, machine.place())
                 .destination()
-                .withQuota(node.process()::findQuotaBytes));
+                .withQuota(context.process()::findQuotaBytes));
   }
 
   /// {@return the local dbs from which the point can be built faster}
@@ -100,26 +100,27 @@ public final class NodeRecovery {
   /// may need. So after a cancelled plan, all machines build from the repository.
   private List<Shortcut> shortcuts(Optional<Shortcut> standby) throws IOException {
     if (plans.all().reversed().stream().limit(2).anyMatch(plan -> plan.has(Step.CANCELLED, ""))) {
-      standby.ifPresent(_ -> node.waiter().say("the standby is not used after a cancelled plan"));
+      standby.ifPresent(
+          _ -> context.waiter().say("the standby is not used after a cancelled plan"));
       return List.of();
     }
     List<Shortcut> all = new ArrayList<>(standby.stream().toList());
-    if (options.directory() != NodeOptions.Directory.IGNORE && !node.directories().isInUse()) {
-      all.add(Shortcut.fromMember(machine.place().db(), node.waiter()::say));
+    if (options.directory() != NodeOptions.Directory.IGNORE && !context.directories().isInUse()) {
+      all.add(Shortcut.fromMember(machine.place().db(), context.waiter()::say));
     }
     return all;
   }
 
-  NodeRecovery(Node node) {
-    this.node = node;
-    this.machine = node.machine();
-    this.options = node.options();
-    this.plans = node.plans();
+  NodeRecovery(CommandContext context) {
+    this.context = context;
+    this.machine = context.machine();
+    this.options = context.options();
+    this.plans = context.plans();
   }
 
   public RecoveryOutcome carryOut() throws IOException {
-    try (Closeable _ = node.files().lock()) {
-      node.updateGuard();
+    try (Closeable _ = context.files().lock()) {
+      context.updateGuard();
       return joinOrRecover();
     }
   }
@@ -128,35 +129,36 @@ public final class NodeRecovery {
   ///
   /// @return nothing if no cluster has a quorum, or if a plan is open
   public Optional<RecoveryOutcome> joinWithoutPlan() throws IOException {
-    try (Closeable _ = node.files().lock()) {
-      node.updateGuard();
-      return new JoinCommand(node).tryJoin();
+    try (Closeable _ = context.files().lock()) {
+      context.updateGuard();
+      return new JoinCommand(context).tryJoin();
     }
   }
 
   private RecoveryOutcome joinOrRecover() throws IOException {
-    MachinePreflight preflight = MachinePreflight.of(node);
-    preflight.requireStartable(node.waiter());
-    new IdentityCheck(node).requireReleaseOfRunningMember();
+    MachinePreflight preflight = MachinePreflight.of(context);
+    preflight.requireStartable(context.waiter());
+    new IdentityCheck(context).requireReleaseOfRunningMember();
     if (options.verb() == NodeOptions.Verb.JOIN) {
       preflight.requireFitForPeers();
     } else if (options.directory() != NodeOptions.Directory.IGNORE) {
-      new StartCheck(node).claimExtract();
+      new StartCheck(context).claimExtract();
     }
     Optional<Plan> plan = findPlan();
     while (plan.isEmpty() && options.verb() == NodeOptions.Verb.JOIN) {
-      Optional<RecoveryOutcome> joined = new JoinCommand(node).tryJoin();
+      Optional<RecoveryOutcome> joined = new JoinCommand(context).tryJoin();
       if (joined.isPresent()) {
         return joined.get();
       }
-      node.waiter()
+      context
+          .waiter()
           .pause(
               Code.NO_QUORUM,
               Advice.of(
                       "for a cluster to join, or for its founder to be restored; if the quorum is lost and no machine is a founder, run instead: ")
                   .run("fireweed node recover"));
       plans.refresh();
-      plan = plans.findOpen(node.now());
+      plan = plans.findOpen(context.now());
     }
     return follow(plan.isPresent() ? plan.get() : open());
   }
@@ -166,16 +168,16 @@ public final class NodeRecovery {
     if (id.isPresent() && Files.isRegularFile(RawWords.path(id.get()))) {
       List<String> known = plans.all().stream().map(Plan::id).toList();
       id = Optional.of(plans.adopt(RawWords.path(id.get())));
-      String history = plans.require(id.get()).opening().history();
+      String history = plans.require(id.get()).definition().history();
       if (!known.contains(id.get())
           && (options.access() == NodeOptions.Access.SHARED
-              || node.backups().catalog().folders().stream()
+              || context.backups().catalog().folders().stream()
                   .noneMatch(folder -> folder.id().equals(history)))) {
         throw new RefusedException(
             Code.PLAN_NOT_OPEN,
             options.plan().orElseThrow()
                 + " is not a plan of the repository "
-                + node.backups().repository().store().location()
+                + context.backups().repository().store().location()
                 + Finding.UNTOUCHED,
             Advice.of("see its plans with: ").run("fireweed recover status REPO"));
       }
@@ -185,14 +187,15 @@ public final class NodeRecovery {
       return interrupted;
     }
     return id.isPresent()
-        ? Optional.of(plans.choose(id.get(), node.now()))
-        : plans.findOpen(node.now());
+        ? Optional.of(plans.choose(id.get(), context.now()))
+        : plans.findOpen(context.now());
   }
 
   /// {@return the last plan, if it was finished while this machine's command was killed}
   private Optional<Plan> findInterrupted() throws IOException {
     Optional<String> noted =
-        node.directories()
+        context
+            .directories()
             .findNote()
             .filter(note -> !note.isAboutStop())
             .map(Directories.Note::plan);
@@ -201,8 +204,8 @@ public final class NodeRecovery {
         .filter(
             plan ->
                 noted.equals(Optional.of(plan.id()))
-                    && plan.state(node.now()) == Plan.State.FINISHED
-                    && Duration.between(plan.opening().time(), node.now())
+                    && plan.state(context.now()) == Plan.State.FINISHED
+                    && Duration.between(plan.definition().time(), context.now())
                             .abs()
                             .compareTo(GracePeriods.SETTLED)
                         < 0)
@@ -213,7 +216,7 @@ public final class NodeRecovery {
     if (options.access() == NodeOptions.Access.COPY) {
       throw new RefusedException(
           Code.PLAN_NOT_OPEN,
-          node.backups().repository().store().location()
+          context.backups().repository().store().location()
               + " has no open recovery plan, and none can be opened in a copy of the repository",
           Advice.of("name its file with --plan; if the cluster runs again: ")
               .run("fireweed node join --from DIR"));
@@ -223,34 +226,37 @@ public final class NodeRecovery {
             ? machine.member().founder().or(() -> Optional.of(machine.name()))
             : Optional.empty();
     requireRole(founder);
-    Opening opening;
+    PlanDefinition definition;
     try {
-      try (ClientProbe probe = node.probeClients(List.of(), ClientProbe.Wait.FOR_ALL)) {
-        new OldQuorum(node, probe, new ServingCluster(node)).requireNotAlive(List.of());
+      try (ClientProbe probe = context.probeClients(List.of(), ClientProbe.Wait.FOR_ALL)) {
+        new OldQuorum(context, probe, new ServingCluster(context)).requireNotAlive(List.of());
       }
-      opening =
-          new OpenPhase(node.backups(), plans)
-              .draft(new Moment.Latest(), options.history(), Optional.empty(), founder, node.now())
-              .opening();
-      requireWorthOpening(opening);
-      new CloneBackups(node).requireNone();
+      definition =
+          new OpenPhase(context.backups(), plans)
+              .draft(
+                  new Moment.Latest(), options.history(), Optional.empty(), founder, context.now())
+              .definition();
+      requireWorthOpening(definition);
+      new CloneBackups(context).requireNone();
       // Installing etcd's package may have started an empty member once.
       boolean isUnused =
-          node.directories().findRoster().filter(roster -> roster.revision() <= 1).isPresent();
-      new SuccessorSearch(node)
+          context.directories().findRoster().filter(roster -> roster.revision() <= 1).isPresent();
+      new SuccessorSearch(context)
           .requireNone(
-              node.directories()
+              context
+                  .directories()
                   .findWholeIdentity()
                   .map(WalMetadata::clusterId)
                   .filter(_ -> !isUnused),
-              opening,
-              node);
+              definition,
+              context);
     } catch (RefusedException refusal) {
       // Faster machines may have begun meanwhile.
       plans.refresh();
-      return plans.findOpen(node.now()).orElseThrow(() -> refusal);
+      return plans.findOpen(context.now()).orElseThrow(() -> refusal);
     }
-    return new OpeningTurn(plans, opening, machine.name(), machine.id()).open(node.waiter()::sleep);
+    return new OpeningTurn(plans, definition, machine.name(), machine.id())
+        .open(context.waiter()::sleep);
   }
 
   private void requireRole(Optional<String> founder) {
@@ -270,42 +276,43 @@ public final class NodeRecovery {
   }
 
   /// Makes the checks of later phases early, so that a refused command leaves no plan behind.
-  private void requireWorthOpening(Opening first) throws IOException {
-    PossibleMembers possibleMembers = new PossibleMembers(node, first);
+  private void requireWorthOpening(PlanDefinition first) throws IOException {
+    PossibleMembers possibleMembers = new PossibleMembers(context, first);
     PossibleMembers.PlanView drafted = new PossibleMembers.PlanView(first, first);
     try (ClientProbe probe = possibleMembers.probe(drafted)) {
-      Opening opening =
+      PlanDefinition definition =
           possibleMembers
               .findRoster(drafted, probe)
               .map(roster -> first.withVoters(roster.voters()))
               .orElse(first);
-      PossibleMembers.PlanView view = new PossibleMembers.PlanView(first, opening);
-      if (!possibleMembers.mayBeNew(opening, possibleMembers.silent(view, probe))) {
-        ReportPhase.requireNameInPlan(node, view);
+      PossibleMembers.PlanView view = new PossibleMembers.PlanView(first, definition);
+      if (!possibleMembers.mayBeNew(definition, possibleMembers.silent(view, probe))) {
+        ReportPhase.requireNameInPlan(context, view);
       }
-      options.decisions().requireFit(opening, first.names());
-      requireFitForPeers(opening);
-      new OldQuorum(node, probe, new ServingCluster(node)).requireNotAlive(opening.oldVoters());
-      new MovedMember(node).requireHere(opening);
+      options.decisions().requireFit(definition, first.names());
+      requireFitForPeers(definition);
+      new OldQuorum(context, probe, new ServingCluster(context))
+          .requireNotAlive(definition.oldVoters());
+      new MovedMember(context).requireHere(definition);
     }
   }
 
-  private void requireFitForPeers(Opening opening) throws IOException {
-    if (opening.members().size() > 1 && opening.findMember(machine.name()).isPresent()) {
-      MachinePreflight.of(node).requireFitForPeers();
+  private void requireFitForPeers(PlanDefinition definition) throws IOException {
+    if (definition.members().size() > 1 && definition.findMember(machine.name()).isPresent()) {
+      MachinePreflight.of(context).requireFitForPeers();
     }
   }
 
-  private void requireHistory(Opening opening) throws IOException {
+  private void requireHistory(PlanDefinition definition) throws IOException {
     if (options.history().isPresent()
-        && opening.at().isEmpty()
-        && new ClusterGenerations(node.backups().catalog())
+        && definition.at().isEmpty()
+        && new ClusterGenerations(context.backups().catalog())
             .choose(new Moment.Latest(), options.history()).folders().stream()
-                .noneMatch(folder -> folder.id().equals(opening.history()))) {
+                .noneMatch(folder -> folder.id().equals(definition.history()))) {
       throw new RefusedException(
           Code.PLAN_ALREADY_DECIDED,
           "cannot use --history %s: the open plan %s restores history %s"
-              .formatted(options.history().orElseThrow(), opening.id(), opening.history()),
+              .formatted(options.history().orElseThrow(), definition.id(), definition.history()),
           Advice.of("run the command without it; if the plan is wrong: ")
               .run("fireweed recover cancel REPO")
               .and(", then this command on each machine"));
@@ -313,12 +320,12 @@ public final class NodeRecovery {
   }
 
   /// A member that moves to this machine needs certificates for its address.
-  private void requireCertificates(Opening opening) throws IOException {
-    Optional<String> old = opening.findVoter(machine.name()).flatMap(NodeRecovery::findHost);
+  private void requireCertificates(PlanDefinition definition) throws IOException {
+    Optional<String> old = definition.findVoter(machine.name()).flatMap(NodeRecovery::findHost);
     Optional<String> fresh =
-        opening
+        definition
             .findMember(machine.name())
-            .filter(node.network()::isLocal)
+            .filter(context.network()::isLocal)
             .flatMap(NodeRecovery::findHost);
     if (machine.findKubeadm().isPresent()
         && old.isPresent()
@@ -337,56 +344,59 @@ public final class NodeRecovery {
     Optional<PendingRewind> pending = PendingRewind.find(plan);
     if (pending.isPresent() && options.plan().isEmpty()) {
       Finding finding = pending.get().finding();
-      node.waiter()
+      context
+          .waiter()
           .warn(
               finding.code(),
               Advice.of(
                       finding.message()
                           + "; if that is not wanted, interrupt this command, and run: ")
                   .run("fireweed recover cancel"));
-    } else if (plan.opening().at().isPresent()) {
-      node.waiter()
+    } else if (plan.definition().at().isPresent()) {
+      context
+          .waiter()
           .say(
               "this plan goes back to revision "
-                  + plan.opening().at().get()
+                  + plan.definition().at().get()
                   + ", and leaves all later writes behind");
     }
   }
 
   private RecoveryOutcome follow(Plan plan) throws IOException {
-    requireRole(plan.opening().founder());
+    requireRole(plan.definition().founder());
 
-    requireHistory(plan.opening());
-    new ForgottenPlan(node, plan).requireNone();
-    requireCertificates(plan.opening());
-    requireFitForPeers(plan.opening());
-    Keys keys = node.backups().repository().keys();
+    requireHistory(plan.definition());
+    new ForgottenPlan(context, plan).requireNone();
+    requireCertificates(plan.definition());
+    requireFitForPeers(plan.definition());
+    Keys keys = context.backups().repository().keys();
     if (keys.hasLinkKey() && !keys.hasRecipient()) {
       throw new RefusedException(NO_RECIPIENTS);
     }
-    node.waiter()
+    context
+        .waiter()
         .say(
             "plan "
                 + plan.id()
                 + " for "
-                + Peer.names(plan.opening().members())
-                + plan.opening().founder().map(name -> ", founded by " + name).orElse(""));
+                + Peer.names(plan.definition().members())
+                + plan.definition().founder().map(name -> ", founded by " + name).orElse(""));
     tellOfRewind(plan);
-    plan.opening()
+    plan.definition()
         .findUnguarded()
-        .ifPresent(text -> node.waiter().warn(Code.OLD_CLUSTER_NOT_GUARDED, text));
-    PlanRole role = new ReportPhase(node, plan).carryOut();
+        .ifPresent(text -> context.waiter().warn(Code.OLD_CLUSTER_NOT_GUARDED, text));
+    PlanRole role = new ReportPhase(context, plan).carryOut();
     PeerHandshakes handshakes =
         new PeerHandshakes(
             machine,
-            node.process(),
-            node.waiter(),
-            plan.opening().members().stream().flatMap(one -> one.peerUrls().stream()).toList());
+            context.process(),
+            context.waiter(),
+            plan.definition().members().stream().flatMap(one -> one.peerUrls().stream()).toList());
     return new BuildPhase(
-            node,
+            context,
             (code, what) -> {
-              node.waiter().pause(code, handshakes.explain(code, what));
-              node.refresh(plan);
+              context.waiter().pause(code, handshakes.explain(code, what));
+              context.refresh(plan);
             })
         .followPlan(plan, role.name());
   }

@@ -18,14 +18,14 @@ import io.fireweed.recovery.evidence.SuccessorSearch;
 import io.fireweed.recovery.saved.BackupView;
 import io.fireweed.restore.compare.RestoreGraph;
 import io.fireweed.restore.locks.DroppedLocks;
-import io.fireweed.restore.plan.Opening;
 import io.fireweed.restore.plan.Peer;
 import io.fireweed.restore.plan.Plan;
+import io.fireweed.restore.plan.PlanDefinition;
 import io.fireweed.restore.plan.Plans;
+import io.fireweed.restore.plan.RecoveryPoint;
 import io.fireweed.restore.plan.Rewind;
 import io.fireweed.restore.plan.Roster;
 import io.fireweed.restore.plan.Step;
-import io.fireweed.restore.plan.Verdict;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -43,9 +43,9 @@ public record OpenPhase(BackupView backups, Plans plans) {
   /// A plan that is not written yet.
   ///
   /// @param revision that the repository alone gives
-  public record Draft(Opening opening, long revision, long dbBytes, List<Advice> losses) {
+  public record Draft(PlanDefinition definition, long revision, long dbBytes, List<Advice> losses) {
     public Draft dropping(DroppedLocks locks) {
-      return new Draft(opening.dropping(locks), revision, dbBytes, losses);
+      return new Draft(definition.dropping(locks), revision, dbBytes, losses);
     }
   }
 
@@ -72,16 +72,16 @@ public record OpenPhase(BackupView backups, Plans plans) {
       earlier.findClusterId().ifPresent(clusters::add);
     }
     findExtracted(newest).ifPresent(clusters::add);
-    Opening opening =
-        new Opening(
+    PlanDefinition definition =
+        new PlanDefinition(
             HistoryRecord.newId(),
             plans.cluster(),
             plans.nextNumber(),
             now,
             point.history(),
             moment instanceof Moment.Latest && history.isEmpty()
-                ? Opening.Scope.WHOLE_CLUSTER
-                : Opening.Scope.NAMED_HISTORY,
+                ? PlanDefinition.Scope.WHOLE_CLUSTER
+                : PlanDefinition.Scope.NAMED_HISTORY,
             moment instanceof Moment.Latest
                 ? Optional.empty()
                 : Optional.of(
@@ -97,11 +97,11 @@ public record OpenPhase(BackupView backups, Plans plans) {
                 .flatMap(learner -> learner.clientUrls().stream())
                 .toList(),
             Peer.toBeMade(members.orElse(oldMembers.usual())),
-            members.isPresent() ? Opening.Choice.GIVEN : Opening.Choice.AS_THEY_WERE,
+            members.isPresent() ? PlanDefinition.Choice.GIVEN : PlanDefinition.Choice.AS_THEY_WERE,
             founder,
             Optional.of(new SuccessorSearch(backups, plans).seenRestores()));
-    require(opening);
-    return new Draft(opening, point.revision(), point.dbBytes(), point.losses());
+    require(definition);
+    return new Draft(definition, point.revision(), point.dbBytes(), point.losses());
   }
 
   /// {@return the cluster that was restored from an extract of all that the backups have}
@@ -148,7 +148,7 @@ public record OpenPhase(BackupView backups, Plans plans) {
     }
 
     static OldMembers madeBy(Plan plan) throws IOException {
-      return new OldMembers(votersOf(plan), List.of(), plan.opening().members());
+      return new OldMembers(votersOf(plan), List.of(), plan.definition().members());
     }
 
     OldMembers withVoters(List<Peer> later) {
@@ -165,7 +165,8 @@ public record OpenPhase(BackupView backups, Plans plans) {
     boolean isPassed = false;
     for (Plan earlier : plans.all()) {
       boolean isOfThisLine =
-          newest.generation().contains(earlier.opening().history()) || isToReplace(earlier, newest);
+          newest.generation().contains(earlier.definition().history())
+              || isToReplace(earlier, newest);
       isPassed |= isReplaced && isOfThisLine;
       if (earlier.hasReplaced()) {
         boolean knowsBetter =
@@ -192,7 +193,7 @@ public record OpenPhase(BackupView backups, Plans plans) {
         .filter(
             record ->
                 record.restore().isPresent()
-                    && plan.opening().oldClusters().contains(record.clusterId()))
+                    && plan.definition().oldClusters().contains(record.clusterId()))
         .isPresent();
   }
 
@@ -211,7 +212,7 @@ public record OpenPhase(BackupView backups, Plans plans) {
     if (plan.isPresent()) {
       // The histories of the other repository have other ids.
       Optional<String> before =
-          here.map(one -> one.opening().history())
+          here.map(one -> one.definition().history())
               .or(() -> folder.flatMap(Folder::record).flatMap(HistoryRecord::continues));
       throw new RefusedException(
           Code.SEVERAL_HISTORIES,
@@ -233,8 +234,8 @@ public record OpenPhase(BackupView backups, Plans plans) {
   /// from after the expiry confirms that the time has really passed.
   private void requireNoneUnderWay(Instant now) {
     for (Plan plan : plans.all()) {
-      Instant opened = plan.opening().time();
-      if (plan.opening().number() == plans.nextNumber() - 1
+      Instant opened = plan.definition().time();
+      if (plan.definition().number() == plans.nextNumber() - 1
           && plan.state(now) == Plan.State.EXPIRED
           && !plan.isAheadOf(now)
           && !(plan.having(Step.DOWN).isEmpty() && plan.having(Step.REPORT).isEmpty())
@@ -270,9 +271,10 @@ public record OpenPhase(BackupView backups, Plans plans) {
 
   /// {@return the voters of the cluster that a plan makes}
   static List<Peer> votersOf(Plan plan) throws IOException {
-    List<String> starters = plan.findVerdict().map(Verdict::voters).orElse(plan.starters());
+    List<String> starters =
+        plan.findRecoveryPoint().map(RecoveryPoint::voters).orElse(plan.starters());
     List<Peer> voters = new ArrayList<>();
-    for (Peer member : plan.opening().members()) {
+    for (Peer member : plan.definition().members()) {
       Optional<Long> joined =
           plan.find(Step.IN, member.name()).map(label -> label.number("member"));
       if (joined.isPresent() || starters.contains(member.name())) {
@@ -287,10 +289,10 @@ public record OpenPhase(BackupView backups, Plans plans) {
     return voters;
   }
 
-  private static void require(Opening opening) {
-    List<String> names = Peer.names(opening.members());
+  private static void require(PlanDefinition definition) {
+    List<String> names = Peer.names(definition.members());
     List<String> urls =
-        opening.members().stream().flatMap(member -> member.peerUrls().stream()).toList();
+        definition.members().stream().flatMap(member -> member.peerUrls().stream()).toList();
     if (names.isEmpty()
         || Set.copyOf(names).size() < names.size()
         || Set.copyOf(urls).size() < urls.size()) {
@@ -305,14 +307,14 @@ public record OpenPhase(BackupView backups, Plans plans) {
                       + String.join(", ", urls)),
           Advice.of("name them: ").run("fireweed recover REPO --members members.yaml"));
     }
-    if (!names.containsAll(opening.founder().stream().toList())) {
+    if (!names.containsAll(definition.founder().stream().toList())) {
       throw new RefusedException(
           Code.WRONG_MEMBERS,
           "cannot write a plan: the founder %s is not among the members %s"
-              .formatted(opening.founder().orElseThrow(), String.join(", ", names)),
+              .formatted(definition.founder().orElseThrow(), String.join(", ", names)),
           Advice.of("correct member.founder or member.name; for other members: ")
               .run("fireweed recover REPO --members members.yaml --founder NAME"));
     }
-    NewCluster _ = opening.clusterOf(names);
+    NewCluster _ = definition.clusterOf(names);
   }
 }

@@ -4,8 +4,8 @@ import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.fault.RefusedException;
-import io.fireweed.restore.plan.Opening;
 import io.fireweed.restore.plan.Plan;
+import io.fireweed.restore.plan.PlanDefinition;
 import io.fireweed.restore.plan.Plans;
 import java.io.IOException;
 import java.time.Instant;
@@ -36,9 +36,9 @@ public record PlanCommand(Plans plans) {
   }
 
   /// Stores a plan, and refuses if a machine or another operator has opened one meanwhile.
-  public Plan write(Opening opening, Instant now) throws IOException {
-    Plan plan = plans.open(opening, Optional.empty());
-    if (!plan.id().equals(opening.id())) {
+  public Plan write(PlanDefinition definition, Instant now) throws IOException {
+    Plan plan = plans.open(definition, Optional.empty());
+    if (!plan.id().equals(definition.id())) {
       throw alreadyOpen(plan);
     }
     plans.requireOpen(plan, now);

@@ -5,7 +5,7 @@ import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Finding;
 import io.fireweed.recovery.context.ClientNotes;
 import io.fireweed.recovery.probe.HashAgreement;
-import io.fireweed.restore.plan.Verdict;
+import io.fireweed.restore.plan.RecoveryPoint;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -21,7 +21,7 @@ import java.util.Optional;
 /// @param next what is left to do, besides the steps in `clients`
 public record RecoveryOutcome(
     Optional<String> plan,
-    Optional<Verdict> verdict,
+    Optional<RecoveryPoint> recoveryPoint,
     Optional<HashAgreement> agreement,
     List<Path> kept,
     List<Advice> missing,
@@ -45,6 +45,6 @@ public record RecoveryOutcome(
   /// {@return whether writes are known to be missing from the new cluster}
   public boolean hasLostWrites() {
     return !missing.isEmpty()
-        || verdict.filter(point -> !point.offer().losses().isEmpty()).isPresent();
+        || recoveryPoint.filter(point -> !point.candidate().losses().isEmpty()).isPresent();
   }
 }

@@ -12,7 +12,7 @@ import io.fireweed.format.wal.WalMetadata;
 import io.fireweed.recovery.check.CloneBackups;
 import io.fireweed.recovery.check.ForgottenPlan;
 import io.fireweed.recovery.check.ServingCluster;
-import io.fireweed.recovery.context.Node;
+import io.fireweed.recovery.context.CommandContext;
 import io.fireweed.recovery.context.NodeOptions;
 import io.fireweed.recovery.context.OperatorDecisions;
 import io.fireweed.recovery.directory.LinkTargets;
@@ -32,15 +32,15 @@ import io.fireweed.recovery.settings.PlanRole;
 import io.fireweed.recovery.settings.SharedStoreCheck;
 import io.fireweed.restore.compare.Lack;
 import io.fireweed.restore.plan.Address;
-import io.fireweed.restore.plan.Offer;
-import io.fireweed.restore.plan.Opening;
+import io.fireweed.restore.plan.Candidate;
 import io.fireweed.restore.plan.Peer;
 import io.fireweed.restore.plan.Plan;
+import io.fireweed.restore.plan.PlanDefinition;
+import io.fireweed.restore.plan.RecoveryPoint;
 import io.fireweed.restore.plan.Report;
 import io.fireweed.restore.plan.Rewind;
 import io.fireweed.restore.plan.RivalLogs;
 import io.fireweed.restore.plan.Step;
-import io.fireweed.restore.plan.Verdict;
 import io.fireweed.restore.salvage.UncommittedTail;
 import java.io.IOException;
 import java.util.Collections;
@@ -85,7 +85,7 @@ final class ReportPhase {
   /// The field of a report with the revision at which its whole log ends, if the ticks go further.
   private static final String BEFORE_TICKS = "before-ticks";
 
-  private final Node node;
+  private final CommandContext context;
   private final Plan plan;
   private final PossibleMembers possibleMembers;
   private final DownSteps down;
@@ -93,16 +93,16 @@ final class ReportPhase {
   private final ClientBarrier barrier;
 
   /// This machine's role, with the opening for which it was determined.
-  private Optional<Map.Entry<Opening, PlanRole>> cachedRole = Optional.empty();
+  private Optional<Map.Entry<PlanDefinition, PlanRole>> cachedRole = Optional.empty();
 
-  ReportPhase(Node node, Plan plan) throws IOException {
-    this.node = node;
+  ReportPhase(CommandContext context, Plan plan) throws IOException {
+    this.context = context;
     this.plan = plan;
-    this.possibleMembers = new PossibleMembers(node, plan.opening());
-    this.down = new DownSteps(node, plan);
-    this.barrier = new ClientBarrier(node, plan);
+    this.possibleMembers = new PossibleMembers(context, plan.definition());
+    this.down = new DownSteps(context, plan);
+    this.barrier = new ClientBarrier(context, plan);
     this.quorumLoss =
-        new QuorumLossWait(node, plan, possibleMembers, down, new ServingCluster(node));
+        new QuorumLossWait(context, plan, possibleMembers, down, new ServingCluster(context));
   }
 
   /// {@return this machine's role, once the restore point is chosen}
@@ -112,33 +112,33 @@ final class ReportPhase {
     while (isUnnamed && !isPointChosen()) {
       isUnnamed = quorumLoss.awaitsOwnName();
     }
-    requireNameInPlan(node, PossibleMembers.PlanView.of(plan));
-    node.options().decisions().requireFit(plan);
-    new SuccessorSearch(node).requireNotOvertaken(plan, node.now());
+    requireNameInPlan(context, PossibleMembers.PlanView.of(plan));
+    context.options().decisions().requireFit(plan);
+    new SuccessorSearch(context).requireNotOvertaken(plan, context.now());
     PlanRole role = role();
     if (isPointChosen()) {
       requireNoOldCluster();
-      new ForgottenPlan(node, plan).requireNoOtherServing();
+      new ForgottenPlan(context, plan).requireNoOtherServing();
     } else if (plan.has(Step.REPORT, role.name())) {
-      OldDirectory old = new OldDirectory(node, plan, role.name());
+      OldDirectory old = new OldDirectory(context, plan, role.name());
       old.requireAsReported();
       old.requireNoneUnread();
       // A reboot may have started the clients again.
-      node.stopClients();
+      context.stopClients();
     } else {
-      if (plan.opening().at().isEmpty()) {
-        new CloneBackups(node).requireNone();
+      if (plan.definition().at().isEmpty()) {
+        new CloneBackups(context).requireNone();
       }
-      if (node.machine().isPod()) {
+      if (context.machine().isPod()) {
         // Pods with blank volumes take part only once the plan calls their members lost.
-        node.options().decisions().record(plan);
+        context.options().decisions().record(plan);
       }
       report();
     }
-    node.options().decisions().record(plan);
+    context.options().decisions().record(plan);
     while (!isPointChosen()) {
       barrier.upgradeReport(role().name());
-      if (node.options().access() == NodeOptions.Access.COPY) {
+      if (context.options().access() == NodeOptions.Access.COPY) {
         throw new RefusedException(
             Code.WAITING_FOR_MACHINES,
             "plan "
@@ -150,20 +150,22 @@ final class ReportPhase {
       }
       List<String> unreported = plan.unreported();
       List<String> unconfirmed = barrier.unconfirmed();
-      Opening counted = plan.opening();
+      PlanDefinition counted = plan.definition();
       if (!unreported.isEmpty()) {
-        node.waiter()
+        context
+            .waiter()
             .pause(
                 Advice.of(
                         "for the reports of "
                             + unreported
-                            + (node.machine().isPod()
+                            + (context.machine().isPod()
                                 ? ", whose pods follow by themselves; see their logs. "
                                 : ": run this command there too. "))
                     .and(howToGoOn(unreported))
-                    .and(SharedStoreCheck.adviceIfUnshared(node, plan)));
+                    .and(SharedStoreCheck.adviceIfUnshared(context, plan)));
       } else if (!unconfirmed.isEmpty()) {
-        node.waiter()
+        context
+            .waiter()
             .pause(
                 "for "
                     + unconfirmed
@@ -172,12 +174,12 @@ final class ReportPhase {
                     + ", which leaves them out until they join");
       } else if (quorumLoss.mayChoosePoint(role().name())
           && !isPointChosen()
-          && counted.equals(plan.opening())) {
+          && counted.equals(plan.definition())) {
         choosePoint();
       }
     }
     // The stored point fixes the voters too, so the role is determined once more below.
-    Verdict _ = plan.confirmVerdict();
+    RecoveryPoint _ = plan.confirmRecoveryPoint();
     warnOfLeftOut();
     warnOfClients();
     return role();
@@ -186,15 +188,16 @@ final class ReportPhase {
   /// Refuses a machine that still has the member which an earlier plan has replaced. The others
   /// cannot know that it has not joined since, and count its address as alive.
   private void requireNotLeftOut() throws IOException {
-    String name = node.machine().name();
+    String name = context.machine().name();
     Optional<Plan> missed =
-        node.directories()
+        context
+            .directories()
             .findIdentity()
             .map(WalMetadata::clusterId)
-            .map(node.plans().replaced()::get);
+            .map(context.plans().replaced()::get);
     if (missed.isPresent() && !PossibleMembers.PlanView.of(plan).has(name)) {
       List<String> addresses =
-          missed.get().opening().findVoter(name).stream()
+          missed.get().definition().findVoter(name).stream()
               .flatMap(voter -> Address.all(voter.clientUrls()).stream())
               .map(Address::toString)
               .toList();
@@ -216,7 +219,7 @@ final class ReportPhase {
 
   /// Only the logs of a majority would show that members were removed since the last backup.
   private void warnOfLeftOut() throws IOException {
-    List<Peer> voters = plan.opening().oldVoters();
+    List<Peer> voters = plan.definition().oldVoters();
     SortedMap<String, Report> reports = plan.reports();
     List<String> leftOut =
         Peer.names(voters).stream()
@@ -233,8 +236,9 @@ final class ReportPhase {
             .filter(name -> plan.isLost(name) && !plan.has(Step.WITHOUT, name))
             .filter(name -> !stopped.contains(name))
             .toList();
-    if (!unread.isEmpty() && logs <= voters.size() / 2 && plan.opening().at().isEmpty()) {
-      node.waiter()
+    if (!unread.isEmpty() && logs <= voters.size() / 2 && plan.definition().at().isEmpty()) {
+      context
+          .waiter()
           .warn(
               Code.WRITES_MISSING,
               "the disks of "
@@ -242,7 +246,8 @@ final class ReportPhase {
                   + " were not read, because of --lost; if one has survived, it may hold later writes");
     }
     if (!leftOut.isEmpty() && logs <= voters.size() / 2) {
-      node.waiter()
+      context
+          .waiter()
           .warn(
               Code.OLD_CLUSTER_MAY_BE_RUNNING,
               "make sure that etcd is off on "
@@ -253,15 +258,16 @@ final class ReportPhase {
 
   private void warnOfClients() {
     List<String> absent =
-        plan.opening().names().stream()
+        plan.definition().names().stream()
             .filter(
                 name ->
                     !plan.has(Step.REPORT, name)
                         && !plan.isLost(name)
-                        && !name.equals(node.machine().name()))
+                        && !name.equals(context.machine().name()))
             .toList();
-    if (node.clients().isPresent() && !absent.isEmpty()) {
-      node.waiter()
+    if (context.clients().isPresent() && !absent.isEmpty()) {
+      context
+          .waiter()
           .warn(
               Code.CLIENTS_NEED_ATTENTION,
               "nothing has stopped the clients on "
@@ -271,12 +277,12 @@ final class ReportPhase {
   }
 
   /// Refuses a machine whose name the plan does not have.
-  static void requireNameInPlan(Node node, PossibleMembers.PlanView view) {
-    if (!view.has(node.machine().name())) {
+  static void requireNameInPlan(CommandContext context, PossibleMembers.PlanView view) {
+    if (!view.has(context.machine().name())) {
       throw new RefusedException(
           Code.WRONG_MEMBERS,
           "member.name is %s, but the recovery knows only %s"
-                  .formatted(node.machine().name(), String.join(", ", view.opening().names()))
+                  .formatted(context.machine().name(), String.join(", ", view.definition().names()))
               + Finding.UNTOUCHED,
           Advice.of(
                   "correct it. If it became a member after the last backup, first run this command on a machine whose disk knows that. For other members: ")
@@ -286,28 +292,28 @@ final class ReportPhase {
 
   /// {@return this machine's role} It can change when the plan learns of other voters.
   private PlanRole role() throws IOException {
-    if (cachedRole.filter(last -> last.getKey().equals(plan.opening())).isEmpty()) {
-      cachedRole = Optional.of(Map.entry(plan.opening(), PlanRole.determine(node, plan)));
+    if (cachedRole.filter(last -> last.getKey().equals(plan.definition())).isEmpty()) {
+      cachedRole = Optional.of(Map.entry(plan.definition(), PlanRole.determine(context, plan)));
     }
     return cachedRole.orElseThrow().getValue();
   }
 
   private boolean isPointChosen() throws IOException {
-    node.refresh(plan);
+    context.refresh(plan);
     return plan.has(Step.POINT, "");
   }
 
   /// The old cluster may have come back in the hours since the point was chosen.
   private void requireNoOldCluster() throws IOException {
     try (ClientProbe probe =
-        node.probeClients(
-            plan.opening().oldVoters().stream()
+        context.probeClients(
+            plan.definition().oldVoters().stream()
                 .flatMap(voter -> voter.clientUrls().stream())
                 .toList(),
             ClientProbe.Wait.BRIEFLY)) {
       // The cluster of an imported snapshot is known only by the ids of its members.
-      Set<Long> old = new HashSet<>(plan.opening().oldClusters());
-      plan.opening().oldVoters().stream()
+      Set<Long> old = new HashSet<>(plan.definition().oldClusters());
+      plan.definition().oldVoters().stream()
           .flatMap(voter -> probe.find(voter.id()).stream())
           .forEach(member -> old.add(member.clusterId()));
       Optional<ClientProbe.Responder> serving = probe.findServing(old::contains);
@@ -322,7 +328,7 @@ final class ReportPhase {
                         ? plan.howToAbandon()
                         : Advice.of("to keep it: ").run("fireweed recover cancel REPO")));
       }
-      new RestartedMembers(node, plan).requireNone(probe);
+      new RestartedMembers(context, plan).requireNone(probe);
     }
   }
 
@@ -341,44 +347,45 @@ final class ReportPhase {
     if (!awaitNoQuorum()) {
       return;
     }
-    node.dbOperations().uploadSpool(plan);
-    node.backups().refresh();
-    possibleMembers.learn(plan.opening());
-    BackupView.Saved saved = node.backups().read(plan.opening());
+    context.dbOperations().uploadSpool(plan);
+    context.backups().refresh();
+    possibleMembers.learn(plan.definition());
+    BackupView.Saved saved = context.backups().read(plan.definition());
     if (possibleMembers.recordSavedVoters(plan, saved) && !awaitNoQuorum()) {
       return;
     }
-    node.dbOperations().requireRoom(saved.dbBytes());
-    node.dbOperations().warnOfStaleLocks(plan);
-    Optional<Lack> unsaved = new LocalBackups(node, plan).findForReport(saved);
-    OldDirectory old = new OldDirectory(node, plan, role().name());
-    LinkTargets.requireLinked(node.machine().place());
-    if (old.isWanted() && node.options().directory() == NodeOptions.Directory.ASK) {
-      Mounts.requireMounted(node);
+    context.dbOperations().requireRoom(saved.dbBytes());
+    context.dbOperations().warnOfStaleLocks(plan);
+    Optional<Lack> unsaved = new LocalBackups(context, plan).findForReport(saved);
+    OldDirectory old = new OldDirectory(context, plan, role().name());
+    LinkTargets.requireLinked(context.machine().place());
+    if (old.isWanted() && context.options().directory() == NodeOptions.Directory.ASK) {
+      Mounts.requireMounted(context);
     }
     old.requireNoneElsewhere(saved.revision());
     old.requireNotOutlived();
     old.requireNotGivenUp();
     // Building the point may have taken minutes, in which members have come back.
-    if (node.directories().isInUse() && !awaitNoQuorum()) {
+    if (context.directories().isInUse() && !awaitNoQuorum()) {
       return;
     }
     PlanRole role = role();
     unsaved =
         Stream.concat(unsaved.stream(), findOnlyInProcess(role, saved).stream())
             .max(Comparator.comparingLong(Lack::revision));
-    node.waiter().say("the old cluster cannot have a quorum; stopping " + role.name());
-    node.stopClients();
-    node.directories().noteStopped(plan.id());
-    node.process().stop();
+    context.waiter().say("the old cluster cannot have a quorum; stopping " + role.name());
+    context.stopClients();
+    context.directories().noteStopped(plan.id());
+    context.process().stop();
     Report report = old.as(role.name()).report(role.voter().map(Peer::name), saved.revision());
     if (unsaved.isPresent()
         && (report.witness().isEmpty() || report.whole().revision() < unsaved.get().revision())) {
       report = report.withUnsaved(unsaved.get().revision(), unsaved.get().text().text());
     }
-    node.waiter()
+    context
+        .waiter()
         .say(
-            (plan.opening().at().isPresent()
+            (plan.definition().at().isPresent()
                     ? "the plan goes back to revision " + saved.revision() + " of the backups"
                     : "the backups reach revision " + saved.revision())
                 + "; "
@@ -390,7 +397,7 @@ final class ReportPhase {
             ? old.findEndBeforeTicks(report, role.voter().get(), saved)
             : Optional.empty();
     // Others may fix the point as soon as the report is there.
-    node.options().decisions().record(plan);
+    context.options().decisions().record(plan);
     possibleMembers.recordIn(plan, report.roster());
     Label _ =
         plan.write(
@@ -398,13 +405,13 @@ final class ReportPhase {
             role.name(),
             Plan.stopping(
                     barrier.inRequiredFormat(
-                        new RestartedMembers(node, plan).stamped(report.label())),
+                        new RestartedMembers(context, plan).stamped(report.label())),
                     role().voter())
                 .withAll(BEFORE_TICKS, end.stream().map(String::valueOf).toList())
                 .with(EarlierReports.SAVED, saved.revision())
-                .with("machine", node.machine().id())
-                .with("access", node.options().access().name().toLowerCase(Locale.ROOT)));
-    node.updateGuard();
+                .with("machine", context.machine().id())
+                .with("access", context.options().access().name().toLowerCase(Locale.ROOT)));
+    context.updateGuard();
   }
 
   /// {@return the unsaved revision of a member that runs on deleted files} Upstream etcd exits
@@ -412,12 +419,12 @@ final class ReportPhase {
   private Optional<Lack> findOnlyInProcess(PlanRole role, BackupView.Saved saved)
       throws IOException {
     if (role.voter().isEmpty()
-        || !new OldDirectory(node, plan, role.name()).isWanted()
-        || node.directories().findRemains().isPresent()) {
+        || !new OldDirectory(context, plan, role.name()).isWanted()
+        || context.directories().findRemains().isPresent()) {
       return Optional.empty();
     }
     try (ClientProbe probe =
-        node.probeClients(role.voter().get().clientUrls(), ClientProbe.Wait.BRIEFLY)) {
+        context.probeClients(role.voter().get().clientUrls(), ClientProbe.Wait.BRIEFLY)) {
       return probe
           .find(role.voter().get().id())
           .map(responder -> responder.status().getHeader().getRevision())
@@ -447,7 +454,7 @@ final class ReportPhase {
     }
     Optional<List<Peer>> later = plan.findLaterVoters(0);
     if (later.isPresent()) {
-      List<Peer> unknown = plan.opening().unknown(later.get());
+      List<Peer> unknown = plan.definition().unknown(later.get());
       throw new RefusedException(
           Code.PLAN_OUTDATED,
           "plan "
@@ -472,41 +479,44 @@ final class ReportPhase {
               .and(WITHOUT_STORE));
     }
     RivalLogs.requireNone(plan.id(), plan.reports());
-    Verdict verdict =
-        Verdict.of(
+    RecoveryPoint recoveryPoint =
+        RecoveryPoint.of(
             plan.reports(),
-            plan.opening().oldVoters().size(),
+            plan.definition().oldVoters().size(),
             plan.starters(),
             plan.has(Step.DROP, "") ? UncommittedTail.DROP : UncommittedTail.KEEP);
-    node.backups().refresh();
-    new SuccessorSearch(node).requireNotOvertaken(plan, node.now());
-    new ForgottenPlan(node, plan).requireNoFirstBackup();
-    requireNotUndone(verdict.offer());
-    requireAllSaved(verdict.offer(), verdict.source());
-    requireTicksOfTheLogs(verdict.offer());
+    context.backups().refresh();
+    new SuccessorSearch(context).requireNotOvertaken(plan, context.now());
+    new ForgottenPlan(context, plan).requireNoFirstBackup();
+    requireNotUndone(recoveryPoint.candidate());
+    requireAllSaved(recoveryPoint.candidate(), recoveryPoint.source());
+    requireTicksOfTheLogs(recoveryPoint.candidate());
     plan.fix(
-        verdict.lacking(new EarlierReports(node, plan).losses(verdict.offer().revision())),
-        node.backups().objects(verdict.offer()).stream().limit(MAX_NAMED_OBJECTS).toList());
+        recoveryPoint.lacking(
+            new EarlierReports(context, plan).losses(recoveryPoint.candidate().revision())),
+        context.backups().objects(recoveryPoint.candidate()).stream()
+            .limit(MAX_NAMED_OBJECTS)
+            .toList());
   }
 
   /// An agent elsewhere may store its spool while the plan waits.
-  private void requireAllSaved(Offer offer, String source) throws IOException {
-    long saved = node.backups().read(plan.opening()).revision();
-    if (saved > offer.revision()) {
+  private void requireAllSaved(Candidate candidate, String source) throws IOException {
+    long saved = context.backups().read(plan.definition()).revision();
+    if (saved > candidate.revision()) {
       throw new RefusedException(
           Code.PLAN_OUTDATED,
           "plan %s would lose writes: the reports end at revision %d, but the backups reach %d now"
-              .formatted(plan.id(), offer.revision(), saved),
+              .formatted(plan.id(), candidate.revision(), saved),
           Advice.of("the next plan has those writes: ")
               .run("fireweed recover cancel REPO")
               .and("; then this command on each machine"));
     }
-    requireCompared(offer, source, saved);
+    requireCompared(candidate, source, saved);
   }
 
   /// Refuses a disk that was compared with the backups before a late spool extended them. It may
   /// hold other writes at those revisions.
-  private void requireCompared(Offer offer, String source, long saved) throws IOException {
+  private void requireCompared(Candidate candidate, String source, long saved) throws IOException {
     Optional<Long> compared =
         EarlierReports.findCompared(plan, source).filter(then -> then < saved);
     if (compared.isEmpty()) {
@@ -515,7 +525,7 @@ final class ReportPhase {
     for (Map.Entry<String, Report> one : plan.reports().entrySet()) {
       // The same log on another machine may have been compared since.
       if (List.of(one.getValue().whole().end(), one.getValue().committed().end())
-              .contains(offer.end())
+              .contains(candidate.end())
           && one.getValue().witness().isPresent()
           && EarlierReports.findCompared(plan, one.getKey())
               .filter(then -> then >= saved)
@@ -524,7 +534,7 @@ final class ReportPhase {
       }
     }
     // A faster machine may have fixed the point, and added its tail to the backups.
-    if (!node.backups().hasSavedEnd(plan, offer) && !isPointChosen()) {
+    if (!context.backups().hasSavedEnd(plan, candidate) && !isPointChosen()) {
       throw new RefusedException(
           Code.PLAN_OUTDATED,
           "plan %s could lose writes: the backups ended at revision %d when the disks reported, and reach %d now; the disk of %s has not been compared with those writes, and may have others"
@@ -537,7 +547,7 @@ final class ReportPhase {
 
   /// Refuses ticks that a majority of whole logs lack. Ticks hold only committed writes, so every
   /// majority has a log with them.
-  private void requireTicksOfTheLogs(Offer offer) throws IOException {
+  private void requireTicksOfTheLogs(Candidate candidate) throws IOException {
     SortedMap<String, Long> ends = new TreeMap<>();
     for (String name : plan.having(Step.REPORT)) {
       plan.find(Step.REPORT, name)
@@ -545,45 +555,48 @@ final class ReportPhase {
           .ifPresent(label -> ends.put(name, label.number(BEFORE_TICKS)));
     }
     // A log that has the ticks shows that the others are old copies.
-    if (ends.size() > plan.opening().oldVoters().size() / 2
+    if (ends.size() > plan.definition().oldVoters().size() / 2
         && plan.reports().values().stream().allMatch(report -> report.witness().isEmpty())) {
       long end = Collections.max(ends.values());
       throw new RefusedException(
           Code.BACKUPS_MAY_BE_OF_CLONE,
           "plan %s cannot choose a restore point: the agents' temporary increments reach revision %d, but the logs of the majority %s are whole and end by %d. Either a clone wrote those increments, or the disks are old copies"
-              .formatted(plan.id(), offer.revision(), ListText.of(ends.keySet()), end),
+              .formatted(plan.id(), candidate.revision(), ListText.of(ends.keySet()), end),
           Advice.of("see what they add: ")
-              .run("fireweed diff REPO@rev:%d REPO@rev:%d".formatted(end, offer.revision()))
+              .run("fireweed diff REPO@rev:%d REPO@rev:%d".formatted(end, candidate.revision()))
               .and(". Then: ")
               .run("fireweed recover cancel REPO")
               .and("; to leave that out: ")
               .run("fireweed recover REPO --at rev:" + end)
               .and("; to have it: ")
-              .run("fireweed recover REPO --at rev:" + offer.revision())
+              .run("fireweed recover REPO --at rev:" + candidate.revision())
               .and(". Then this command on each machine"));
     }
   }
 
   /// Refuses to bring back writes that an earlier plan has undone. They stay the newest point of
   /// the backups until that plan's cluster is backed up.
-  private void requireNotUndone(Offer offer) throws IOException {
+  private void requireNotUndone(Candidate candidate) throws IOException {
     Optional<Plan> back =
-        node.findUnsaved()
+        context
+            .findUnsaved()
             .filter(
-                earlier -> earlier.opening().at().isPresent() && !earlier.has(Step.CANCELLED, ""));
-    Optional<Verdict> then = back.isPresent() ? back.get().findVerdict() : Optional.empty();
-    if (plan.opening().at().isPresent() || then.isEmpty()) {
+                earlier ->
+                    earlier.definition().at().isPresent() && !earlier.has(Step.CANCELLED, ""));
+    Optional<RecoveryPoint> then =
+        back.isPresent() ? back.get().findRecoveryPoint() : Optional.empty();
+    if (plan.definition().at().isPresent() || then.isEmpty()) {
       return;
     }
-    Rewind rewind = back.orElseThrow().opening().rewind().orElseThrow();
-    ClusterGeneration generation = node.generationOf(plan);
-    if (rewind.undoes(generation, offer.revision())
-        && offer.revision() < then.get().startRevision()) {
+    Rewind rewind = back.orElseThrow().definition().rewind().orElseThrow();
+    ClusterGeneration generation = context.generationOf(plan);
+    if (rewind.undoes(generation, candidate.revision())
+        && candidate.revision() < then.get().startRevision()) {
       String id = back.orElseThrow().id();
       throw new RefusedException(
           Code.PLAN_OUTDATED,
           "this recovery would bring back the writes up to revision %d that plan %s has undone: no disk or backup is left of the cluster that went back in time"
-              .formatted(offer.revision(), id),
+              .formatted(candidate.revision(), id),
           Advice.of("to go back again: ")
               .run("fireweed recover cancel REPO")
               .and("; ")
@@ -600,7 +613,7 @@ final class ReportPhase {
   }
 
   private Advice howToGoOn(List<String> unreported) {
-    return OperatorDecisions.leavesNone(unreported, plan.opening(), plan.expected())
+    return OperatorDecisions.leavesNone(unreported, plan.definition(), plan.expected())
         ? Advice.of(
                 "No member can start without them. If they are lost, write a plan with other members, after: ")
             .run("fireweed recover cancel REPO")

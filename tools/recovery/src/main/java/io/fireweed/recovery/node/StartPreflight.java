@@ -55,7 +55,7 @@ public record StartPreflight(
       Backups backups = new Backups(known, name, scratch, progress, other, Optional.empty());
       Plans planned =
           catalog.isPresent() ? readAgain(plans.orElseThrow(), known) : new Plans(standIn, name);
-      LocalNode.startCheck(machine, history, clusterChoice, backups, planned, waiter, clock)
+      LocalContext.startCheck(machine, history, clusterChoice, backups, planned, waiter, clock)
           .runSkippingUnreadable();
     } catch (UnavailableException | IOException failure) {
       if (Lookup.isInterruption(failure)) {

@@ -10,14 +10,14 @@ import io.fireweed.client.Rpc;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Finding;
 import io.fireweed.format.text.Humanize;
-import io.fireweed.recovery.context.Node;
+import io.fireweed.recovery.context.CommandContext;
 import io.fireweed.recovery.machine.LocalQuota;
 import io.fireweed.recovery.probe.ClientProbe;
 import java.util.Optional;
 import java.util.stream.Stream;
 
 /// Asks this machine's member, once it has caught up, what its clients will find there.
-record StartedMember(Node node, ClientProbe.Responder member) {
+record StartedMember(CommandContext context, ClientProbe.Responder member) {
   /// The usual prefix of Kubernetes' objects, and a key that an API server writes with any prefix.
   private static final RangeRequest OBJECTS =
       keysFrom("/registry/").setRangeEnd(ByteString.copyFromUtf8("/registry0")).build();
@@ -48,7 +48,8 @@ record StartedMember(Node node, ClientProbe.Responder member) {
     long dbBytes = status.getDbSize();
     Optional<Long> quota = findQuotaBytes().filter(bytes -> bytes > 0);
     if (quota.isEmpty()) {
-      node.waiter()
+      context
+          .waiter()
           .say(
               "note: the db of %s was not compared with the member's quota, which is not known; set cluster.quota"
                   .formatted(Humanize.bytes(dbBytes)));
@@ -62,21 +63,25 @@ record StartedMember(Node node, ClientProbe.Responder member) {
     }
     // A restore point is compared with the quota of the old cluster before the member is built.
     if (dbBytes >= DbUsage.WARNING_SHARE * quota.get()
-        && !QuotaCheck.of(node.backups().catalog()).quotaBytes().equals(quota)) {
-      node.waiter()
+        && !QuotaCheck.of(context.backups().catalog()).quotaBytes().equals(quota)) {
+      context
+          .waiter()
           .warn(finding(" is nearly full: " + sizes + "; at the quota, etcd refuses new writes"));
     }
     return Optional.empty();
   }
 
   private Optional<Long> findQuotaBytes() {
-    return Optional.of(node.network().askQuotaBytes(member, node.client()))
+    return Optional.of(context.network().askQuotaBytes(member, context.client()))
         .filter(bytes -> bytes != 0)
-        .or(() -> new LocalQuota(node.machine().place()).findBytes(member.clusterId(), member.id()))
-        .or(node.machine().cluster()::quotaBytes);
+        .or(
+            () ->
+                new LocalQuota(context.machine().place())
+                    .findBytes(member.clusterId(), member.id()))
+        .or(context.machine().cluster()::quotaBytes);
   }
 
   private Finding finding(String afterName) {
-    return new Finding(Code.DB_NEAR_QUOTA, node.machine().name() + afterName, QuotaCheck.HINT);
+    return new Finding(Code.DB_NEAR_QUOTA, context.machine().name() + afterName, QuotaCheck.HINT);
   }
 }

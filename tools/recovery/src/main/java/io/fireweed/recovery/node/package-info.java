@@ -8,8 +8,8 @@
 /// [MemberWait] waits until clients may come in.
 /// [PlanCommand] and [AbandonCommand] write and give up a plan for the operator.
 ///
-/// `ARCHITECTURE.md` lists the packages that these commands use. [LocalNode] connects them to the
-/// real machine, and the tests connect them to a model.
+/// `ARCHITECTURE.md` lists the packages that these commands use. [LocalContext] connects them to
+/// the real machine, and the tests connect them to a model.
 @NullMarked
 package io.fireweed.recovery.node;
 

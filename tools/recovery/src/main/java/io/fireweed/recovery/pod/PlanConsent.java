@@ -35,14 +35,14 @@ record PlanConsent(Plan plan, Peer pod, PodSurvey.Local local) {
 
   private boolean hasPartLeft() throws IOException {
     Optional<Long> cluster = local.member().map(WalMetadata::clusterId);
-    if (isThisPod(plan.opening().findMember(pod.name()))) {
+    if (isThisPod(plan.definition().findMember(pod.name()))) {
       return !(plan.has(Step.IN, pod.name())
           && local.volume().isStartable()
           && cluster.equals(plan.findClusterId()));
     }
     // The plan may need the report of a member that it drops, or that it does not know yet.
     return !plan.has(Step.POINT, "")
-        && cluster.filter(plan.opening().oldClusters()::contains).isPresent();
+        && cluster.filter(plan.definition().oldClusters()::contains).isPresent();
   }
 
   private boolean isThisPod(Optional<Peer> member) {
@@ -58,7 +58,7 @@ record PlanConsent(Plan plan, Peer pod, PodSurvey.Local local) {
     }
     List<Instant> signs = new ArrayList<>();
     if (plan.find(Step.OPEN, "").flatMap(step -> step.find("by")).isPresent()) {
-      signs.add(plan.opening().time());
+      signs.add(plan.definition().time());
     }
     for (String name : plan.having(Step.DOWN)) {
       plan.findRenewed(Step.DOWN, name)
@@ -66,7 +66,7 @@ record PlanConsent(Plan plan, Peer pod, PodSurvey.Local local) {
           .ifPresent(step -> signs.add(step.time("time")));
     }
     Instant lastQuorum =
-        PodSurvey.findLastHead(catalog, plan.opening().cluster())
+        PodSurvey.findLastHead(catalog, plan.definition().cluster())
             .map(Head::reached)
             .orElse(Instant.EPOCH);
     return signs.stream().anyMatch(lastQuorum.minus(GracePeriods.LATE_BACKUP)::isBefore);

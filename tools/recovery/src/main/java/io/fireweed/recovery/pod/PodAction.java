@@ -1,9 +1,9 @@
 package io.fireweed.recovery.pod;
 
+import io.fireweed.recovery.pod.PodFacts.OwnAddress;
 import io.fireweed.recovery.pod.PodFacts.Permit;
 import io.fireweed.recovery.pod.PodFacts.Quorum;
 import io.fireweed.recovery.pod.PodFacts.Recovery;
-import io.fireweed.recovery.pod.PodFacts.Seat;
 import io.fireweed.recovery.pod.PodFacts.Stored;
 import io.fireweed.recovery.pod.PodFacts.Volume;
 
@@ -62,7 +62,7 @@ public sealed interface PodAction {
       return Work.STOP;
     }
     if (facts.recovery() == Recovery.BEGUN) {
-      return facts.seat() == Seat.UNCONFIRMED ? Wait.OWN_ADDRESS : Work.FOLLOW_PLAN;
+      return facts.ownAddress() == OwnAddress.UNCONFIRMED ? Wait.OWN_ADDRESS : Work.FOLLOW_PLAN;
     }
     if (facts.permit() == Permit.WITHHELD) {
       return Wait.OPERATOR;
@@ -72,7 +72,7 @@ public sealed interface PodAction {
         && facts.quorum() != Quorum.OTHER) {
       return withMember(facts);
     }
-    return facts.seat() == Seat.UNCONFIRMED ? Wait.OWN_ADDRESS : withoutMember(facts);
+    return facts.ownAddress() == OwnAddress.UNCONFIRMED ? Wait.OWN_ADDRESS : withoutMember(facts);
   }
 
   private static boolean hasOutdatedPermit(PodFacts facts) {
@@ -115,7 +115,7 @@ public sealed interface PodAction {
     if (facts.volume() != Volume.BLANK) {
       return Wait.QUORUM;
     }
-    return facts.seat() == Seat.FIRST_OF_IDLE_PODS ? Work.FOUND : Wait.FOUNDER;
+    return facts.ownAddress() == OwnAddress.FIRST_OF_IDLE_PODS ? Work.FOUND : Wait.FOUNDER;
   }
 
   private static PodAction withBackups(PodFacts facts) {

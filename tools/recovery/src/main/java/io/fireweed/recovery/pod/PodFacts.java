@@ -2,7 +2,12 @@ package io.fireweed.recovery.pod;
 
 /// All that [PodAction#choose] decides by.
 public record PodFacts(
-    Volume volume, Permit permit, Quorum quorum, Stored stored, Recovery recovery, Seat seat) {
+    Volume volume,
+    Permit permit,
+    Quorum quorum,
+    Stored stored,
+    Recovery recovery,
+    OwnAddress ownAddress) {
   /// What the data directory holds.
   public enum Volume {
     BLANK,
@@ -72,7 +77,7 @@ public record PodFacts(
   }
 
   /// This pod among the others.
-  public enum Seat {
+  public enum OwnAddress {
     /// Its name does not lead to its address. It is very new, or another pod has replaced it.
     UNCONFIRMED,
     /// It is the first pod, and all others are up and run no etcd.

@@ -267,7 +267,8 @@ public final class PodLoop {
           new Finding(
               Code.WRITES_MISSING,
               Stream.concat(
-                      outcome.verdict().stream().flatMap(point -> point.offer().losses().stream()),
+                      outcome.recoveryPoint().stream()
+                          .flatMap(point -> point.candidate().losses().stream()),
                       outcome.missing().stream().map(Advice::text))
                   .collect(Collectors.joining("; ", "left out of the recovered cluster: ", "")),
               Advice.of("to end this alarm: ")

@@ -5,10 +5,10 @@ import io.fireweed.archive.object.Head;
 import io.fireweed.format.wal.WalMetadata;
 import io.fireweed.recovery.directory.Directories;
 import io.fireweed.recovery.machine.Machine;
+import io.fireweed.recovery.pod.PodFacts.OwnAddress;
 import io.fireweed.recovery.pod.PodFacts.Permit;
 import io.fireweed.recovery.pod.PodFacts.Quorum;
 import io.fireweed.recovery.pod.PodFacts.Recovery;
-import io.fireweed.recovery.pod.PodFacts.Seat;
 import io.fireweed.recovery.pod.PodFacts.Stored;
 import io.fireweed.recovery.pod.PodFacts.Volume;
 import io.fireweed.recovery.probe.ClientProbe;
@@ -111,7 +111,7 @@ public record PodSurvey(
             .orElse(Stored.UNKNOWN);
     return new PodSurvey(
         new PodFacts(
-            volume, local.permit(), quorum, stored, recovery, seat(machine, network, ports)),
+            volume, local.permit(), quorum, stored, recovery, ownAddress(machine, network, ports)),
         ports,
         plans.map(Plans::all).orElse(List.of()),
         plan,
@@ -184,13 +184,14 @@ public record PodSurvey(
         .anyMatch(saved::contains);
   }
 
-  private static Seat seat(Machine machine, Network network, Map<Peer, Network.Port> ports) {
+  private static OwnAddress ownAddress(
+      Machine machine, Network network, Map<Peer, Network.Port> ports) {
     if (!network.isLocal(machine.ownPod())) {
-      return Seat.UNCONFIRMED;
+      return OwnAddress.UNCONFIRMED;
     }
     return machine.pods().getFirst().equals(machine.ownPod())
             && ports.values().stream().allMatch(Network.Port.CLOSED::equals)
-        ? Seat.FIRST_OF_IDLE_PODS
-        : Seat.CONFIRMED;
+        ? OwnAddress.FIRST_OF_IDLE_PODS
+        : OwnAddress.CONFIRMED;
   }
 }

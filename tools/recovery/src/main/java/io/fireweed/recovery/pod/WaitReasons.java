@@ -178,7 +178,7 @@ record WaitReasons(
           Advice.of(
               "read the logs of the other pods first, which may name a full volume or a service mesh"));
     }
-    if (survey.plan().flatMap(plan -> plan.opening().at()).isPresent()) {
+    if (survey.plan().flatMap(plan -> plan.definition().at()).isPresent()) {
       hints.add(
           Advice.of("to keep the writes after that revision, first: ")
               .run("fireweed recover cancel REPO"));
@@ -223,7 +223,7 @@ record WaitReasons(
   private static String describe(Plan plan) {
     return "; a recovery would follow the open plan "
         + plan.id()
-        + plan.opening()
+        + plan.definition()
             .at()
             .map(revision -> ", which goes back to revision " + revision)
             .orElse("");

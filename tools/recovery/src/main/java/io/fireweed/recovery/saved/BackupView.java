@@ -12,9 +12,9 @@ import io.fireweed.archive.object.Repository;
 import io.fireweed.archive.standby.StandbyPoint;
 import io.fireweed.format.fault.Advice;
 import io.fireweed.format.schema.MemberRow;
-import io.fireweed.restore.plan.Offer;
-import io.fireweed.restore.plan.Opening;
+import io.fireweed.restore.plan.Candidate;
 import io.fireweed.restore.plan.Plan;
+import io.fireweed.restore.plan.PlanDefinition;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
@@ -57,13 +57,13 @@ public interface BackupView {
   Saved read(Moment moment, Optional<String> history) throws IOException;
 
   /// Builds the point of a plan from the backups alone, without what disks have added.
-  Saved read(Opening opening) throws IOException;
+  Saved read(PlanDefinition definition) throws IOException;
 
   /// {@return the objects of an offer, from its base on}
-  List<ObjectName> objects(Offer offer) throws IOException;
+  List<ObjectName> objects(Candidate candidate) throws IOException;
 
   /// {@return whether the tail of an offer is shown to have the rows with which the backups end}
-  default boolean hasSavedEnd(Plan plan, Offer offer) throws IOException {
+  default boolean hasSavedEnd(Plan plan, Candidate candidate) throws IOException {
     return false;
   }
 

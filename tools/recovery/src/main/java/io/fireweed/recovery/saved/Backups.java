@@ -35,9 +35,9 @@ import io.fireweed.restore.locks.DroppedLocks;
 import io.fireweed.restore.locks.LockPolicy;
 import io.fireweed.restore.locks.LockSearch;
 import io.fireweed.restore.locks.StaleLocks;
-import io.fireweed.restore.plan.Offer;
-import io.fireweed.restore.plan.Opening;
+import io.fireweed.restore.plan.Candidate;
 import io.fireweed.restore.plan.Plan;
+import io.fireweed.restore.plan.PlanDefinition;
 import io.fireweed.restore.plan.Rewind;
 import java.io.IOException;
 import java.io.InputStream;
@@ -155,8 +155,8 @@ public final class Backups implements BackupView {
   }
 
   @Override
-  public Saved read(Opening opening) throws IOException {
-    return saved(build(opening));
+  public Saved read(PlanDefinition definition) throws IOException {
+    return saved(build(definition));
   }
 
   private static Saved saved(BuiltPoint point) {
@@ -166,7 +166,7 @@ public final class Backups implements BackupView {
         point.contents().status().sizeBytes(),
         point.chain().folder().id(),
         point.generation().folders().stream().map(Folder::id).toList(),
-        point.surroundings().members(),
+        point.metadata().members(),
         List.of(point.chain().base(), point.chain().needed().getLast()),
         point.losses());
   }
@@ -214,13 +214,13 @@ public final class Backups implements BackupView {
   }
 
   /// {@return the point of a plan from the backups alone, without what disks have added}
-  public BuiltPoint build(Opening opening) throws IOException {
-    Moment moment = opening.at().<Moment>map(Moment.AtRevision::new).orElse(new Moment.Latest());
+  public BuiltPoint build(PlanDefinition definition) throws IOException {
+    Moment moment = definition.at().<Moment>map(Moment.AtRevision::new).orElse(new Moment.Latest());
     catalog = catalog.reaching(moment);
-    Optional<String> history = opening.findHistoryToName(new ClusterGenerations(catalog));
+    Optional<String> history = definition.findHistoryToName(new ClusterGenerations(catalog));
     if (history.isEmpty()) {
       try {
-        return build(opening, moment, history);
+        return build(definition, moment, history);
       } catch (RefusedException refusal) {
         // Rows of another cluster may have arrived since the plan was opened for this one.
         if (!refusal.code().equals(Optional.of(Code.SEVERAL_HISTORIES))) {
@@ -228,18 +228,19 @@ public final class Backups implements BackupView {
         }
       }
     }
-    return build(opening, moment, Optional.of(opening.history()));
+    return build(definition, moment, Optional.of(definition.history()));
   }
 
-  private BuiltPoint build(Opening opening, Moment moment, Optional<String> history)
+  private BuiltPoint build(PlanDefinition definition, Moment moment, Optional<String> history)
       throws IOException {
     ClusterGeneration generation = new ClusterGenerations(catalog).choose(moment, history);
-    Optional<Pin> pin = opening.rewind().flatMap(rewind -> findPin(opening, rewind, generation));
+    Optional<Pin> pin =
+        definition.rewind().flatMap(rewind -> findPin(definition, rewind, generation));
     Optional<BuiltPoint> kept =
         findUnused()
             .filter(
                 point ->
-                    point.revision() == opening.at().orElse(generation.lastRevision())
+                    point.revision() == definition.at().orElse(generation.lastRevision())
                         && pin.stream()
                             .allMatch(one -> one.objects().contains(point.chain().base()))
                         && point
@@ -249,52 +250,53 @@ public final class Backups implements BackupView {
                             .equals(generation.data().collect(Collectors.toSet())));
     BuiltPoint point = kept.isPresent() ? kept.get() : build(catalog, moment, history, pin);
     return point.lacking(
-        opening.rewind().map(Rewind::losses).orElse(List.of()).stream()
+        definition.rewind().map(Rewind::losses).orElse(List.of()).stream()
             .map(StoredAdvice::read)
             .toList());
   }
 
   /// {@return whether a plan goes back to before a change of users, roles or passwords}
-  public boolean undoesChangeOfUsers(Opening opening) throws IOException {
-    if (opening.at().isEmpty()) {
+  public boolean undoesChangeOfUsers(PlanDefinition definition) throws IOException {
+    if (definition.at().isEmpty()) {
       return false;
     }
-    BuiltPoint point = build(opening);
+    BuiltPoint point = build(definition);
     return new StaleUsersCheck(catalog, point.generation()).haveChangedSince(point.chain());
   }
 
   /// {@return the stale locks in the point of a plan} The newest point has none.
-  public StaleLocks staleLocks(Opening opening, LockPolicy policy) throws IOException {
-    if (opening.at().isEmpty()) {
+  public StaleLocks staleLocks(PlanDefinition definition, LockPolicy policy) throws IOException {
+    if (definition.at().isEmpty()) {
       return StaleLocks.NONE;
     }
-    BuiltPoint point = build(opening);
+    BuiltPoint point = build(definition);
     return LockSearch.ofAllKeys(policy).inBackups(catalog, point, scratch, progress);
   }
 
   /// {@return the stale locks that recent changes show in the point of a plan}
-  public StaleLocks recentStaleLocks(Opening opening) throws IOException {
-    if (opening.at().isEmpty()) {
+  public StaleLocks recentStaleLocks(PlanDefinition definition) throws IOException {
+    if (definition.at().isEmpty()) {
       return StaleLocks.NONE;
     }
-    BuiltPoint point = build(opening);
-    return LockSearch.inRecentChanges(catalog, point, opening.time(), scratch, progress);
+    BuiltPoint point = build(definition);
+    return LockSearch.inRecentChanges(catalog, point, definition.time(), scratch, progress);
   }
 
   /// {@return the rows that a plan leaves out of its point}
-  public Set<Revision> droppedRows(Opening opening, BuiltPoint point) throws IOException {
-    Optional<DroppedLocks> locks = opening.findDroppedLocks();
+  public Set<Revision> droppedRows(PlanDefinition definition, BuiltPoint point) throws IOException {
+    Optional<DroppedLocks> locks = definition.findDroppedLocks();
     return locks.isPresent() ? locks.get().rowsIn(scratch.disk(), point) : Set.of();
   }
 
   /// {@return a pin on the objects that made up a plan's point when the plan was written}
-  private Optional<Pin> findPin(Opening opening, Rewind rewind, ClusterGeneration generation) {
+  private Optional<Pin> findPin(
+      PlanDefinition definition, Rewind rewind, ClusterGeneration generation) {
     List<ObjectName> objects = rewind.objectsIn(generation);
     if (objects.size() < rewind.digests().size()) {
       throw new CorruptException(
           Code.BACKUP_DAMAGED,
           "%s: some backups of revision %d have expired or been lost since plan %s was written"
-              .formatted(repository().store().location(), rewind.revision(), opening.id()),
+              .formatted(repository().store().location(), rewind.revision(), definition.id()),
           Advice.of("see what is left: ")
               .run("fireweed points REPO")
               .and("; for a new plan, first: ")
@@ -305,9 +307,9 @@ public final class Backups implements BackupView {
         : Optional.of(
             new Pin(
                 cluster,
-                opening.id(),
+                definition.id(),
                 Pin.Maker.OPERATOR,
-                opening.history(),
+                definition.history(),
                 rewind.revision(),
                 objects.getLast().timeOrEpoch(),
                 Optional.empty(),
@@ -317,32 +319,34 @@ public final class Backups implements BackupView {
   /// {@return the fixed point of a plan, from exactly its objects}
   ///
   /// What a surviving disk has added becomes part of the history now that it was chosen.
-  public BuiltPoint build(Plan plan, Offer offer) throws IOException {
+  public BuiltPoint build(Plan plan, Candidate candidate) throws IOException {
     Optional<BuiltPoint> kept =
         findUnused()
             .filter(
                 point ->
-                    point.revision() == offer.revision()
+                    point.revision() == candidate.revision()
                         && point
                             .chain()
                             .needed()
                             .getLast()
-                            .equals(offer.tail().orElse(offer.last()))
-                        && (offer.tail().isPresent() || point.chain().base().equals(offer.base())));
+                            .equals(candidate.tail().orElse(candidate.last()))
+                        && (candidate.tail().isPresent()
+                            || point.chain().base().equals(candidate.base())));
     if (kept.isPresent()) {
       return kept.get();
     }
     refresh();
-    if (offer.tail().isPresent() && !folderOf(offer).objects().containsKey(offer.tail().get())) {
-      adopt(plan, offer, offer.tail().orElseThrow());
+    if (candidate.tail().isPresent()
+        && !folderOf(candidate).objects().containsKey(candidate.tail().get())) {
+      adopt(plan, candidate, candidate.tail().orElseThrow());
     }
-    Folder folder = folderOf(offer);
+    Folder folder = folderOf(candidate);
     NavigableMap<ObjectName, Long> objects = new TreeMap<>(ObjectName.ORDER);
     // A base from a disk may have the same revision as the backups, but different users.
     List<ObjectName> needed =
-        offer.tail().filter(tail -> tail.kind() == ObjectKind.BASE).isPresent()
-            ? offer.tail().stream().toList()
-            : objects(offer);
+        candidate.tail().filter(tail -> tail.kind() == ObjectKind.BASE).isPresent()
+            ? candidate.tail().stream().toList()
+            : objects(candidate);
     Stream.concat(
             needed.stream(),
             folder.objects().keySet().stream().filter(name -> name.kind().isHash()))
@@ -357,7 +361,7 @@ public final class Backups implements BackupView {
                       new Folder(
                           folder.path(), folder.id(), objects, folder.record(), Optional.empty())),
                   List.of()),
-              new Moment.AtRevision(offer.revision()),
+              new Moment.AtRevision(candidate.revision()),
               Optional.empty());
     } catch (CorruptException damaged) {
       throw new CorruptException(
@@ -367,34 +371,36 @@ public final class Backups implements BackupView {
               .run("fireweed recover cancel REPO")
               .and("; then this command on each machine"));
     }
-    if (!point.chain().needed().getLast().equals(offer.tail().orElse(offer.last()))) {
-      throw lacking(offer.tail().orElse(offer.last()));
+    if (!point.chain().needed().getLast().equals(candidate.tail().orElse(candidate.last()))) {
+      throw lacking(candidate.tail().orElse(candidate.last()));
     }
     return point;
   }
 
   @Override
-  public List<ObjectName> objects(Offer offer) throws IOException {
+  public List<ObjectName> objects(Candidate candidate) throws IOException {
     ChainIndex reach =
         new ChainIndex(
-            folderOf(offer)
-                .without(name -> name.kind() == ObjectKind.BASE && !name.equals(offer.base())));
-    if (!reach.objects().contains(offer.last())) {
-      throw lacking(offer.last());
+            folderOf(candidate)
+                .without(name -> name.kind() == ObjectKind.BASE && !name.equals(candidate.base())));
+    if (!reach.objects().contains(candidate.last())) {
+      throw lacking(candidate.last());
     }
-    return Stream.concat(reach.chainTo(offer.last()).needed().stream(), offer.tail().stream())
+    return Stream.concat(
+            reach.chainTo(candidate.last()).needed().stream(), candidate.tail().stream())
         .toList();
   }
 
-  private Folder folderOf(Offer offer) throws IOException {
+  private Folder folderOf(Candidate candidate) throws IOException {
     return catalog.folders().stream()
-        .filter(folder -> folder.objects().containsKey(offer.base()))
+        .filter(folder -> folder.objects().containsKey(candidate.base()))
         .findFirst()
-        .orElseThrow(() -> lacking(offer.base()))
+        .orElseThrow(() -> lacking(candidate.base()))
         .withChains(
             repository().store(),
             chain ->
-                chain.next().to() > offer.base().to() || chain.base().to() == offer.base().to());
+                chain.next().to() > candidate.base().to()
+                    || chain.base().to() == candidate.base().to());
   }
 
   private CorruptException lacking(ObjectName name) {
@@ -409,9 +415,9 @@ public final class Backups implements BackupView {
             .and(" for a new plan"));
   }
 
-  private void adopt(Plan plan, Offer offer, ObjectName tail) throws IOException {
-    String folder = folderOf(offer).path();
-    if (tail.from() > offer.last().to()) {
+  private void adopt(Plan plan, Candidate candidate, ObjectName tail) throws IOException {
+    String folder = folderOf(candidate).path();
+    if (tail.from() > candidate.last().to()) {
       repository().readBack(plan.tailPrefix(), tail);
       ObjectName _ =
           repository()
@@ -419,10 +425,10 @@ public final class Backups implements BackupView {
                   folder,
                   Label.of(
                           ObjectKind.HOLE,
-                          offer.last().to(),
+                          candidate.last().to(),
                           tail.from(),
-                          offer.last().serial(),
-                          plan.opening().time())
+                          candidate.last().serial(),
+                          plan.definition().time())
                       .with("cause", "the disk that survived had compacted them"));
     }
     copy(plan.tailPrefix(), folder, tail);
@@ -457,10 +463,10 @@ public final class Backups implements BackupView {
   }
 
   @Override
-  public boolean hasSavedEnd(Plan plan, Offer offer) throws IOException {
-    ReplayPlan saved = build(plan.opening()).plan();
+  public boolean hasSavedEnd(Plan plan, Candidate candidate) throws IOException {
+    ReplayPlan saved = build(plan.definition()).plan();
     Optional<ObjectName> tail =
-        offer
+        candidate
             .tail()
             .filter(name -> name.kind() == ObjectKind.SEGMENT && name.to() >= saved.revision());
     if (tail.isEmpty()) {
@@ -482,7 +488,8 @@ public final class Backups implements BackupView {
     Position offered = catalog.position(survivors, tail.get(), saved.revision());
     // Within one chain, compare the links, which cover all earlier rows. The last rows alone may
     // match by chance, for example if they are a heartbeat.
-    boolean isOneChain = saved.ticks().isEmpty() && saved.chain().needed().contains(offer.last());
+    boolean isOneChain =
+        saved.ticks().isEmpty() && saved.chain().needed().contains(candidate.last());
     return isOneChain
         ? offered.link().equals(end.link())
         : offered.compareRows(end) == Agreement.SAME;

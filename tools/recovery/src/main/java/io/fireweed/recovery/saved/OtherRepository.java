@@ -66,7 +66,7 @@ public final class OtherRepository implements Closeable {
   /// How long it is not asked again after it has failed to answer.
   private static final Duration RETRY_AFTER = Duration.ofMinutes(1);
 
-  private final Optional<Callable<Repository>> opening;
+  private final Optional<Callable<Repository>> definition;
   private final String cluster;
   private final String switching;
   private final Consumer<String> warnings;
@@ -121,16 +121,19 @@ public final class OtherRepository implements Closeable {
 
   /// @param switching how a command is made to use it: `with` or `without` the flag
   public OtherRepository(
-      Callable<Repository> opening, String cluster, String switching, Consumer<String> warnings) {
-    this(Optional.of(opening), cluster, switching, warnings);
-  }
-
-  private OtherRepository(
-      Optional<Callable<Repository>> opening,
+      Callable<Repository> definition,
       String cluster,
       String switching,
       Consumer<String> warnings) {
-    this.opening = opening;
+    this(Optional.of(definition), cluster, switching, warnings);
+  }
+
+  private OtherRepository(
+      Optional<Callable<Repository>> definition,
+      String cluster,
+      String switching,
+      Consumer<String> warnings) {
+    this.definition = definition;
     this.cluster = cluster;
     this.switching = switching;
     this.warnings = warnings;
@@ -362,7 +365,7 @@ public final class OtherRepository implements Closeable {
     private long askedNanos;
 
     Optional<T> find(Duration limit, Question<T> question) throws IOException {
-      if (opening.isPresent()
+      if (definition.isPresent()
           && (last.isEmpty() || System.nanoTime() - askedNanos > CACHE_TIME.toNanos())) {
         last = ask(limit, question).or(() -> last);
         askedNanos = System.nanoTime();
@@ -409,7 +412,7 @@ public final class OtherRepository implements Closeable {
 
   private Repository repository() throws Exception {
     if (opened.get().isEmpty()) {
-      opened.set(Optional.of(opening.orElseThrow().call()));
+      opened.set(Optional.of(definition.orElseThrow().call()));
     }
     Repository repository = opened.get().orElseThrow();
     // A disk that is not mounted is empty too.

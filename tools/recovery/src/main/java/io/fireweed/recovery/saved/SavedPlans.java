@@ -40,7 +40,7 @@ public final class SavedPlans {
   public static List<Plan> inOrder(Collection<List<Plan>> byRepository) {
     return byRepository.stream()
         .filter(some -> !some.isEmpty())
-        .sorted(Comparator.comparing(some -> some.getLast().opening().time()))
+        .sorted(Comparator.comparing(some -> some.getLast().definition().time()))
         .flatMap(List::stream)
         .toList();
   }
@@ -53,7 +53,7 @@ public final class SavedPlans {
     public boolean isSavedBy(Head head) {
       return revision
           .map(last -> head.revision() >= last)
-          .orElseGet(() -> head.reached().isAfter(plan.opening().time()));
+          .orElseGet(() -> head.reached().isAfter(plan.definition().time()));
     }
   }
 

@@ -5,7 +5,7 @@ import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Finding;
 import io.fireweed.format.fault.RefusedException;
-import io.fireweed.recovery.context.Node;
+import io.fireweed.recovery.context.CommandContext;
 import io.fireweed.recovery.directory.Directories;
 import io.fireweed.recovery.machine.LastSeenMember;
 import io.fireweed.recovery.probe.ClientProbe;
@@ -27,7 +27,7 @@ import java.util.stream.Stream;
 /// backups show that it is that member's. The machine of a new member needs the address that the
 /// plan has for it, or `--peer-urls`, unless it has built that member or a backup has seen it there
 /// behind NAT.
-public record IdentityCheck(Node node) {
+public record IdentityCheck(CommandContext context) {
   /// A member that is starting listens a moment before it has locked its files.
   private static final int ATTEMPTS = 4;
 
@@ -42,23 +42,24 @@ public record IdentityCheck(Node node) {
 
   /// Refuses a `member.release` that is not the release of the running member.
   public void requireReleaseOfRunningMember() throws IOException {
-    if (node.machine().member().release().isPresent()
-        && node.machine().findKubeadm().isEmpty()
-        && node.directories().isInUse()) {
+    if (context.machine().member().release().isPresent()
+        && context.machine().findKubeadm().isEmpty()
+        && context.directories().isInUse()) {
       requireRelease();
     }
   }
 
   private void requireRelease() throws IOException {
-    try (ClientProbe probe = node.probeClients(List.of(), ClientProbe.Wait.BRIEFLY)) {
+    try (ClientProbe probe = context.probeClients(List.of(), ClientProbe.Wait.BRIEFLY)) {
       Optional<Finding> flaw =
-          node.directories()
+          context
+              .directories()
               .findIdentity()
               .flatMap(own -> probe.find(own.clusterId(), own.nodeId()))
               .flatMap(
                   responder ->
                       MemberCheck.findOtherRelease(
-                          node.machine(), responder.status().getVersion()));
+                          context.machine(), responder.status().getVersion()));
       if (flaw.isPresent()) {
         throw flaw.get()
             .withHint(
@@ -93,7 +94,7 @@ public record IdentityCheck(Node node) {
     if (isHere(planned)) {
       return;
     }
-    List<String> givenUrls = node.options().peerUrls();
+    List<String> givenUrls = context.options().peerUrls();
     if (!givenUrls.isEmpty()) {
       throw new Finding(
               Code.WRONG_SETTING,
@@ -107,7 +108,7 @@ public record IdentityCheck(Node node) {
     }
     Optional<String> builder =
         plan.find(Step.BUILT, planned.name()).flatMap(step -> step.find("machine"));
-    if (builder.filter(id -> !id.equals(node.machine().id())).isPresent()) {
+    if (builder.filter(id -> !id.equals(context.machine().id())).isPresent()) {
       throw elsewhere(planned, "the machine " + builder.get() + " has built that member");
     }
     if (builder.isEmpty()
@@ -122,7 +123,7 @@ public record IdentityCheck(Node node) {
   /// configurations get copied.
   public void requireOwn(Peer own, List<Peer> members) throws IOException {
     requireNoOther(own, members);
-    List<String> givenUrls = node.options().peerUrls();
+    List<String> givenUrls = context.options().peerUrls();
     if (!givenUrls.isEmpty()) {
       if (!isHere(own) && !isKnownAs(own)) {
         throw new Finding(
@@ -144,7 +145,7 @@ public record IdentityCheck(Node node) {
       boolean isDirect =
           Stream.concat(
                   mine.filter(found -> found.name().equals(own.name())).stream(),
-                  LastSeenMember.all(node.backups().catalog()).values().stream()
+                  LastSeenMember.all(context.backups().catalog()).values().stream()
                       .filter(found -> found.isOf(own)))
               .findFirst()
               .filter(found -> found.reach() == LastSeenMember.Reach.DIRECT)
@@ -164,11 +165,11 @@ public record IdentityCheck(Node node) {
         mine.filter(
                 seen ->
                     members.stream().anyMatch(seen::isOf)
-                        && seen.place().equals(node.machine().place()))
+                        && seen.place().equals(context.machine().place()))
             .map(seen -> seen.name() + " here")
             .or(
                 () ->
-                    LastSeenMember.all(node.backups().catalog()).entrySet().stream()
+                    LastSeenMember.all(context.backups().catalog()).entrySet().stream()
                         .filter(seen -> seen.getValue().isOf(own))
                         .map(seen -> own.name() + " on the machine " + seen.getKey())
                         .findFirst());
@@ -181,7 +182,8 @@ public record IdentityCheck(Node node) {
   /// here}
   public boolean isKnownAs(Peer member) throws IOException {
     return findLastSeenHere().filter(found -> found.isOf(member)).isPresent()
-        || node.directories()
+        || context
+            .directories()
             .findIdentity()
             .filter(found -> found.nodeId() == member.id())
             .isPresent();
@@ -189,16 +191,16 @@ public record IdentityCheck(Node node) {
 
   /// {@return whether this machine has that member's address, or `--peer-urls` says so}
   boolean isHere(Peer member) {
-    List<String> givenUrls = node.options().peerUrls();
+    List<String> givenUrls = context.options().peerUrls();
     return givenUrls.isEmpty()
-        ? node.network().isLocal(member)
+        ? context.network().isLocal(member)
         : member.peerUrls().equals(givenUrls.stream().sorted().toList());
   }
 
   /// {@return the member that the backups last saw on this machine}
   public Optional<LastSeenMember> findLastSeenHere() {
     return Optional.ofNullable(
-        LastSeenMember.all(node.backups().catalog()).get(node.machine().id()));
+        LastSeenMember.all(context.backups().catalog()).get(context.machine().id()));
   }
 
   private static RefusedException elsewhere(Peer own, String reason) {
@@ -212,7 +214,7 @@ public record IdentityCheck(Node node) {
 
   /// Refuses directories that are not those on which this machine's member runs, or last ran.
   public void requireDirectories(Peer own) throws IOException {
-    switch (node.options().directory()) {
+    switch (context.options().directory()) {
       case ASK -> requireNoFlaw(own);
       case USE -> requireNoneElsewhere(own);
       case IGNORE -> {}
@@ -222,12 +224,12 @@ public record IdentityCheck(Node node) {
   /// `--directory use` may have been given for another reason. It overrides a doubt, but not the
   /// proof that the member's data is in another directory.
   private void requireNoneElsewhere(Peer own) throws IOException {
-    Directories directories = node.directories();
+    Directories directories = context.directories();
     if (directories.findWholeIdentity().isPresent()) {
       return;
     }
     Optional<MemberDir> other =
-        new DirectoryCheck(directories, node.process()::running)
+        new DirectoryCheck(directories, context.process()::running)
             .findProcess(own)
             .map(RunningMember::place)
             .or(() -> findLastSeenHere().map(LastSeenMember::place))
@@ -254,12 +256,12 @@ public record IdentityCheck(Node node) {
       if (look == ATTEMPTS) {
         throw overridableRefusal(flaw.get());
       }
-      node.waiter().sleep(PAUSE);
+      context.waiter().sleep(PAUSE);
     }
-    Directories directories = node.directories();
+    Directories directories = context.directories();
     Optional<MemberDir> before =
         findLastSeenHere()
-            .filter(found -> found.name().equals(node.machine().name()))
+            .filter(found -> found.name().equals(context.machine().name()))
             .map(LastSeenMember::place);
     if (before.isPresent()
         && directories.findWholeIdentity().isEmpty()
@@ -281,16 +283,17 @@ public record IdentityCheck(Node node) {
   /// {@return a finding if etcd's own flags name other directories than the configuration} Paths
   /// differ inside a container, so the flags count only if the member's log is really there.
   public Optional<Finding> findStartedElsewhere(long member) throws IOException {
-    Directories directories = node.directories();
+    Directories directories = context.directories();
     MemberDir place = directories.place();
     for (MemberDir named :
-        directories.isInUse() ? List.<MemberDir>of() : node.process().configuredDirectories()) {
+        directories.isInUse() ? List.<MemberDir>of() : context.process().configuredDirectories()) {
       if (directories.findIdentity(named).filter(one -> one.nodeId() == member).isPresent()
           && !(Files.exists(place.walDir()) && Files.isSameFile(named.walDir(), place.walDir()))) {
         return Optional.of(
             new Finding(
                 Code.WRONG_SETTING,
-                describeOtherPlace("member.start starts " + node.machine().name() + " on", named),
+                describeOtherPlace(
+                    "member.start starts " + context.machine().name() + " on", named),
                 "set them as etcd's --data-dir and --wal-dir"));
       }
     }
@@ -298,14 +301,14 @@ public record IdentityCheck(Node node) {
   }
 
   private Optional<Finding> findWhileRunning(Peer own) throws IOException {
-    DirectoryCheck check = new DirectoryCheck(node.directories(), node.process()::running);
-    return node.network().listens(own) && !check.isDeleted()
+    DirectoryCheck check = new DirectoryCheck(context.directories(), context.process()::running);
+    return context.network().listens(own) && !check.isDeleted()
         ? check.findFlaw(own)
         : Optional.empty();
   }
 
   private String describeOtherPlace(String evidence, MemberDir other) {
-    MemberDir place = node.directories().place();
+    MemberDir place = context.directories().place();
     return "member.data-dir and member.wal-dir are %s and %s, but %s %s and %s"
         .formatted(place.dataDir(), place.walDir(), evidence, other.dataDir(), other.walDir());
   }

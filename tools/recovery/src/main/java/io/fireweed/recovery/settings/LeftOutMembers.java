@@ -47,12 +47,12 @@ public record LeftOutMembers(SortedMap<String, String> namesByUrl) {
     List<Peer> unjoined = new ArrayList<>();
     for (Plan plan : plans) {
       if (plan.hasReplaced()) {
-        List<String> names = Peer.names(plan.opening().members());
+        List<String> names = Peer.names(plan.definition().members());
         // Members that the operator has given have no client URLs.
-        Stream.concat(plan.opening().members().stream(), plan.opening().oldVoters().stream())
+        Stream.concat(plan.definition().members().stream(), plan.definition().oldVoters().stream())
             .filter(member -> names.contains(member.name()) && !plan.has(Step.IN, member.name()))
             .forEach(unjoined::add);
-        plan.opening().learners().stream()
+        plan.definition().learners().stream()
             .filter(learner -> !names.contains(learner.name()))
             .forEach(unjoined::add);
       }

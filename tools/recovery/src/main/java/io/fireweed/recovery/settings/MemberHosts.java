@@ -6,7 +6,7 @@ import io.fireweed.archive.object.Head;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.FailureText;
 import io.fireweed.format.wal.WalMetadata;
-import io.fireweed.recovery.context.Node;
+import io.fireweed.recovery.context.CommandContext;
 import io.fireweed.recovery.machine.LastSeenMember;
 import io.fireweed.restore.plan.Peer;
 import io.fireweed.restore.plan.Plan;
@@ -25,7 +25,7 @@ import java.util.Set;
 ///
 /// @param placements sorted by revision. Unlike time, that order survives wrong clocks, and
 ///     restores keep it by their bump.
-record MemberHosts(Node node, List<Placement> placements) {
+record MemberHosts(CommandContext context, List<Placement> placements) {
   /// @param index of the raft log; 0 if it is not known
   record Placement(String machine, List<String> peerUrls, long cluster, long revision, long index) {
     boolean isAt(Peer member) {
@@ -33,17 +33,17 @@ record MemberHosts(Node node, List<Placement> placements) {
     }
   }
 
-  static MemberHosts of(Node node) throws IOException {
-    Set<Long> givenUp = Plans.abandoned(node.plans().all()).keySet();
+  static MemberHosts of(CommandContext context) throws IOException {
+    Set<Long> givenUp = Plans.abandoned(context.plans().all()).keySet();
     return new MemberHosts(
-        node,
-        node
+        context,
+        context
             .backups()
             .other()
             .listFromBoth(
-                node.backups().catalog(),
-                node.plans().all(),
-                (listed, plans) -> placements(node, listed, plans))
+                context.backups().catalog(),
+                context.plans().all(),
+                (listed, plans) -> placements(context, listed, plans))
             .stream()
             .filter(placement -> !givenUp.contains(placement.cluster()))
             .sorted(
@@ -51,9 +51,9 @@ record MemberHosts(Node node, List<Placement> placements) {
             .toList());
   }
 
-  private static List<Placement> placements(Node node, Catalog catalog, List<Plan> plans)
-      throws IOException {
-    String name = node.machine().name();
+  private static List<Placement> placements(
+      CommandContext context, Catalog catalog, List<Plan> plans) throws IOException {
+    String name = context.machine().name();
     List<Placement> placements = new ArrayList<>();
     for (Folder folder : catalog.folders()) {
       Optional<LastSeenMember> seen =
@@ -73,7 +73,8 @@ record MemberHosts(Node node, List<Placement> placements) {
       try {
         findPlanned(name, plan).ifPresent(placements::add);
       } catch (CorruptException damaged) {
-        node.waiter()
+        context
+            .waiter()
             .warnSkipped(
                 "cannot read on which machine plan %s has put %s: %s"
                     .formatted(plan.id(), name, FailureText.of(damaged)));
@@ -89,9 +90,9 @@ record MemberHosts(Node node, List<Placement> placements) {
     }
     Optional<String> machine =
         plan.find(isBuilt ? Step.BUILT : Step.REPORT, name).flatMap(step -> step.find("machine"));
-    Optional<Peer> member = plan.opening().findMember(name);
+    Optional<Peer> member = plan.definition().findMember(name);
     Optional<Long> cluster = plan.findClusterId();
-    return plan.findVerdict()
+    return plan.findRecoveryPoint()
         .filter(_ -> machine.isPresent() && member.isPresent() && cluster.isPresent())
         .map(
             point ->
@@ -130,8 +131,8 @@ record MemberHosts(Node node, List<Placement> placements) {
                     && placement.index() == last.index())) {
       return Optional.empty();
     }
-    Optional<WalMetadata> disk = node.directories().findIdentity();
-    long revision = node.directories().findRoster().map(Roster::revision).orElse(1L);
+    Optional<WalMetadata> disk = context.directories().findIdentity();
+    long revision = context.directories().findRoster().map(Roster::revision).orElse(1L);
     boolean hadName =
         placements.stream().anyMatch(this::isHere)
             || (revision > 1
@@ -141,11 +142,11 @@ record MemberHosts(Node node, List<Placement> placements) {
             && (disk.get().nodeId() == voter.id()
                 || revision > last.revision()
                 || (disk.get().clusterId() == last.cluster()
-                    && node.directories().logEnd() >= last.index()));
+                    && context.directories().logEnd() >= last.index()));
     return Optional.of(last.machine()).filter(_ -> hadName && !hasMember);
   }
 
   private boolean isHere(Placement placement) {
-    return placement.machine().equals(node.machine().id());
+    return placement.machine().equals(context.machine().id());
   }
 }

@@ -6,7 +6,7 @@ import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Finding;
 import io.fireweed.host.MountTable;
 import io.fireweed.host.RunsIn;
-import io.fireweed.recovery.context.Node;
+import io.fireweed.recovery.context.CommandContext;
 import io.fireweed.recovery.machine.LastSeenMember;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -43,11 +43,11 @@ public final class Mounts {
   }
 
   /// Refuses a directory that lacks what the backups have, where a disk was mounted for it.
-  public static void requireMounted(Node node) throws IOException {
-    MemberDir place = node.machine().place();
+  public static void requireMounted(CommandContext context) throws IOException {
+    MemberDir place = context.machine().place();
     Optional<Head> last =
-        node.backups().catalog().folders().stream()
-            .filter(folder -> folder.machine().equals(node.machine().id()))
+        context.backups().catalog().folders().stream()
+            .filter(folder -> folder.machine().equals(context.machine().id()))
             .flatMap(folder -> folder.head().stream())
             .max(Comparator.comparing(Head::reached))
             .filter(
@@ -62,7 +62,8 @@ public final class Mounts {
             .findFirst();
     // A backup in a container sees other mounts than its machine, so the data has the last word.
     if (gone.isPresent()
-        && node.directories()
+        && context
+            .directories()
             .findRoster()
             .filter(db -> db.revision() >= last.orElseThrow().revision())
             .isEmpty()) {

@@ -6,10 +6,10 @@ import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Finding;
 import io.fireweed.format.text.ShellWord;
-import io.fireweed.recovery.context.Node;
+import io.fireweed.recovery.context.CommandContext;
 import io.fireweed.recovery.machine.LastSeenMember;
-import io.fireweed.restore.plan.Opening;
 import io.fireweed.restore.plan.Peer;
+import io.fireweed.restore.plan.PlanDefinition;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.List;
@@ -23,14 +23,14 @@ import java.util.TreeMap;
 ///
 /// The machine may speak for the member again if it has the member's directory back, or with
 /// `--history`.
-public record MovedMember(Node node) {
+public record MovedMember(CommandContext context) {
   /// Refuses to report for a moved member in a recovery, unless `--lost` names it.
-  public void requireHere(Opening opening) throws IOException {
-    Optional<Peer> own = opening.findVoter(node.machine().name());
-    if (own.isPresent() && !node.options().decisions().callsLost(own.get())) {
-      Optional<String> machine = find(opening.oldClusters(), own.get(), opening.oldVoters());
-      if (machine.isEmpty() && node.options().history().isEmpty()) {
-        machine = MemberHosts.of(node).findLaterHost(own.get(), opening.oldClusters());
+  public void requireHere(PlanDefinition definition) throws IOException {
+    Optional<Peer> own = definition.findVoter(context.machine().name());
+    if (own.isPresent() && !context.options().decisions().callsLost(own.get())) {
+      Optional<String> machine = find(definition.oldClusters(), own.get(), definition.oldVoters());
+      if (machine.isEmpty() && context.options().history().isEmpty()) {
+        machine = MemberHosts.of(context).findLaterHost(own.get(), definition.oldClusters());
       }
       require(
           machine,
@@ -55,7 +55,7 @@ public record MovedMember(Node node) {
       throw new Finding(
               Code.WRONG_MACHINE,
               "%s has moved away from this machine: the backups have seen it since on the machine %s"
-                  .formatted(node.machine().name(), machine.get()),
+                  .formatted(context.machine().name(), machine.get()),
               Advice.of("run the command there. ").and(overruling))
           .refusal();
     }
@@ -64,7 +64,7 @@ public record MovedMember(Node node) {
   private Optional<String> find(Collection<Long> clusters, Peer own, List<Peer> voters)
       throws IOException {
     SortedMap<String, Head> heads = new TreeMap<>();
-    for (Folder folder : node.backups().catalog().folders()) {
+    for (Folder folder : context.backups().catalog().folders()) {
       folder
           .head()
           .filter(head -> clusters.contains(head.clusterId()))
@@ -75,14 +75,14 @@ public record MovedMember(Node node) {
                       .isPresent())
           .ifPresent(head -> heads.put(folder.machine(), head));
     }
-    Head here = heads.remove(node.machine().id());
+    Head here = heads.remove(context.machine().id());
     // With `--history`, the operator has said that the other is a clone.
-    if (here == null || heads.isEmpty() || node.options().history().isPresent()) {
+    if (here == null || heads.isEmpty() || context.options().history().isPresent()) {
       return Optional.empty();
     }
     // If the member has moved back, the log here has everything that was saved on the other
     // machine.
-    long end = node.directories().logEnd();
+    long end = context.directories().logEnd();
     heads
         .values()
         .removeIf(there -> there.clusterId() != here.clusterId() || there.appliedIndex() <= end);

@@ -6,11 +6,11 @@ import io.fireweed.format.fault.Finding;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.wal.WalMetadata;
 import io.fireweed.format.wire.Bytes;
-import io.fireweed.recovery.context.Node;
+import io.fireweed.recovery.context.CommandContext;
 import io.fireweed.recovery.context.NodeOptions;
-import io.fireweed.restore.plan.Opening;
 import io.fireweed.restore.plan.Peer;
 import io.fireweed.restore.plan.Plan;
+import io.fireweed.restore.plan.PlanDefinition;
 import io.fireweed.restore.plan.Step;
 import java.io.IOException;
 import java.util.Optional;
@@ -33,33 +33,33 @@ public record PlanRole(String name, Optional<Peer> voter) {
 
   /// {@return this machine's role} Refuses if the machine is evidently not the one that its
   /// configuration says.
-  public static PlanRole determine(Node node, Plan plan) throws IOException {
-    requireNoFormerPod(node, plan);
-    String name = node.machine().name();
-    Opening opening = plan.opening();
-    Optional<Peer> named = opening.findVoter(name);
-    long id = node.directories().findIdentity().map(WalMetadata::nodeId).orElse(0L);
+  public static PlanRole determine(CommandContext context, Plan plan) throws IOException {
+    requireNoFormerPod(context, plan);
+    String name = context.machine().name();
+    PlanDefinition definition = plan.definition();
+    Optional<Peer> named = definition.findVoter(name);
+    long id = context.directories().findIdentity().map(WalMetadata::nodeId).orElse(0L);
     Optional<Peer> held =
-        opening.oldVoters().stream().filter(voter -> voter.id() == id).findFirst();
+        definition.oldVoters().stream().filter(voter -> voter.id() == id).findFirst();
     if (named.isPresent()
         && held.isPresent()
         && !held.get().name().equals(name)
-        && node.options().directory() == NodeOptions.Directory.ASK) {
+        && context.options().directory() == NodeOptions.Directory.ASK) {
       throw new RefusedException(
           Code.WRONG_MACHINE,
           "member.name is %s, but %s is the directory of %s"
-              .formatted(name, node.machine().place().dataDir(), held.get().name()),
+              .formatted(name, context.machine().place().dataDir(), held.get().name()),
           "correct member.name; if that is right, run the command again with --directory use; or with --directory ignore, which loses the writes that only this directory has");
     }
     PlanRole role =
-        opening.moved().contains(name)
-            ? ofMoved(node, named.orElseThrow(), opening.findMember(name).orElseThrow(), held)
+        definition.moved().contains(name)
+            ? ofMoved(context, named.orElseThrow(), definition.findMember(name).orElseThrow(), held)
             : new PlanRole(name, named);
     if (role.voter().isPresent() && !plan.has(Step.POINT, "") && !plan.isLost(name)) {
-      new MovedMember(node).requireHere(opening);
+      new MovedMember(context).requireHere(definition);
     }
-    role.requireOwn(new IdentityCheck(node), plan, held);
-    role.requireOnlyOne(node, plan);
+    role.requireOwn(new IdentityCheck(context), plan, held);
+    role.requireOnlyOne(context, plan);
     return role;
   }
 
@@ -70,7 +70,9 @@ public record PlanRole(String name, Optional<Peer> voter) {
   /// member is stopped.
   public static boolean maySpeakForOldMember(Plan plan, Peer pod, Optional<WalMetadata> onVolume) {
     Optional<Peer> voter =
-        plan.opening().findVoter(pod.name()).filter(old -> old.peerUrls().equals(pod.peerUrls()));
+        plan.definition()
+            .findVoter(pod.name())
+            .filter(old -> old.peerUrls().equals(pod.peerUrls()));
     return voter.isEmpty()
         || voter.map(Peer::id).equals(onVolume.map(WalMetadata::nodeId))
         || plan.isLost(pod.name())
@@ -78,13 +80,13 @@ public record PlanRole(String name, Optional<Peer> voter) {
         || plan.has(Step.POINT, "");
   }
 
-  private static void requireNoFormerPod(Node node, Plan plan) throws IOException {
-    if (!node.machine().isPod()) {
+  private static void requireNoFormerPod(CommandContext context, Plan plan) throws IOException {
+    if (!context.machine().isPod()) {
       return;
     }
-    Peer pod = node.machine().ownPod();
-    if (!node.options().decisions().callsLost(pod)
-        && !maySpeakForOldMember(plan, pod, node.directories().findIdentity())) {
+    Peer pod = context.machine().ownPod();
+    if (!context.options().decisions().callsLost(pod)
+        && !maySpeakForOldMember(plan, pod, context.directories().findIdentity())) {
       throw new Finding(
               Code.WRONG_MACHINE,
               "the volume of %s lacks its old member, so a former pod of that name may still be running"
@@ -97,24 +99,24 @@ public record PlanRole(String name, Optional<Peer> voter) {
 
   /// If a plan moves a member, two machines may have its name. The new machine must not report the
   /// old one's member as stopped.
-  private static PlanRole ofMoved(Node node, Peer old, Peer fresh, Optional<Peer> held)
+  private static PlanRole ofMoved(CommandContext context, Peer old, Peer fresh, Optional<Peer> held)
       throws IOException {
-    IdentityCheck check = new IdentityCheck(node);
-    MemberHosts hosts = MemberHosts.of(node);
+    IdentityCheck check = new IdentityCheck(context);
+    MemberHosts hosts = MemberHosts.of(context);
     boolean hasDisk = held.equals(Optional.of(old));
     // A disk from another machine may be a copy, whose original runs on.
     boolean wasHere = hosts.wasHere(old) || (hasDisk && !hosts.wasElsewhere(old));
     if (check.isHere(fresh) || (!wasHere && !hasDisk && !check.isHere(old))) {
       if (wasHere
           && !hosts.wasHere(old)
-          && !node.network().isLocal(old)
-          && !node.options().decisions().callsLost(old)) {
-        warnOfPossibleCopy(node, old);
+          && !context.network().isLocal(old)
+          && !context.options().decisions().callsLost(old)) {
+        warnOfPossibleCopy(context, old);
       }
       return new PlanRole(fresh.name(), Optional.of(old).filter(_ -> wasHere));
     }
     if (check.isHere(old)) {
-      return new PlanRole(Opening.formerSeat(old.name()), Optional.of(old));
+      return new PlanRole(PlanDefinition.formerName(old.name()), Optional.of(old));
     }
     throw new RefusedException(
         Code.WRONG_MACHINE,
@@ -125,8 +127,9 @@ public record PlanRole(String name, Optional<Peer> voter) {
   }
 
   /// A machine with a new address cannot be told from another machine with a copy of its disk.
-  private static void warnOfPossibleCopy(Node node, Peer old) {
-    node.waiter()
+  private static void warnOfPossibleCopy(CommandContext context, Peer old) {
+    context
+        .waiter()
         .warn(
             Code.OLD_CLUSTER_MAY_BE_RUNNING,
             "%s counts as stopped only because its data directory is here; if that is a copy, make sure that etcd is off at %s"
@@ -135,19 +138,19 @@ public record PlanRole(String name, Optional<Peer> voter) {
 
   /// A disk that is rescued may be read on any machine, as long as no member is built there.
   private void requireOwn(IdentityCheck check, Plan plan, Optional<Peer> held) throws IOException {
-    Opening opening = plan.opening();
-    Optional<Peer> member = opening.findMember(name);
+    PlanDefinition definition = plan.definition();
+    Optional<Peer> member = definition.findMember(name);
     if (member.isPresent()) {
-      check.requireNoOther(member.get(), opening.members());
+      check.requireNoOther(member.get(), definition.members());
       if (voter.isEmpty()) {
         check.requireAsPlanned(member.get(), plan);
       }
     }
-    if (voter.isPresent() && !opening.moved().contains(Opening.memberOf(name))) {
+    if (voter.isPresent() && !definition.moved().contains(PlanDefinition.memberOf(name))) {
       if (member.isEmpty() && held.equals(voter)) {
-        requireNoCopy(check.node(), plan, voter.get());
+        requireNoCopy(check.context(), plan, voter.get());
       } else {
-        check.requireOwn(voter.get(), opening.oldVoters());
+        check.requireOwn(voter.get(), definition.oldVoters());
       }
     }
     // The machine of a member that was removed since the last backup stops its etcd too.
@@ -160,14 +163,15 @@ public record PlanRole(String name, Optional<Peer> voter) {
   }
 
   /// A rescued disk may be a copy, whose original has more writes or is still running.
-  private static void requireNoCopy(Node node, Plan plan, Peer voter) throws IOException {
+  private static void requireNoCopy(CommandContext context, Plan plan, Peer voter)
+      throws IOException {
     if (plan.has(Step.POINT, "")
         || plan.isLost(voter.name())
-        || node.options().decisions().callsLost(voter)
-        || new IdentityCheck(node).isHere(voter)) {
+        || context.options().decisions().callsLost(voter)
+        || new IdentityCheck(context).isHere(voter)) {
       return;
     }
-    MemberHosts hosts = MemberHosts.of(node);
+    MemberHosts hosts = MemberHosts.of(context);
     if (hosts.wasElsewhere(voter) && !hosts.wasHere(voter)) {
       throw new Finding(
               Code.WRONG_MACHINE,
@@ -180,9 +184,9 @@ public record PlanRole(String name, Optional<Peer> voter) {
   }
 
   /// If one machine reported two members as stopped, a running quorum could seem to be gone.
-  private void requireOnlyOne(Node node, Plan plan) throws IOException {
-    String before = node.files().find(FILE).flatMap(Bytes::findUtf8).orElse("");
-    for (String other : plan.opening().names()) {
+  private void requireOnlyOne(CommandContext context, Plan plan) throws IOException {
+    String before = context.files().find(FILE).flatMap(Bytes::findUtf8).orElse("");
+    for (String other : plan.definition().names()) {
       if (!other.equals(name)
           && before.equals(plan.path(Step.DOWN, other))
           && !plan.has(Step.POINT, "")
@@ -196,6 +200,6 @@ public record PlanRole(String name, Optional<Peer> voter) {
                 .and("; then this command on each machine"));
       }
     }
-    node.files().write(FILE, Bytes.ofUtf8(plan.path(Step.DOWN, name)));
+    context.files().write(FILE, Bytes.ofUtf8(plan.path(Step.DOWN, name)));
   }
 }

@@ -7,10 +7,10 @@ import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Finding;
 import io.fireweed.host.Room;
-import io.fireweed.recovery.context.Node;
+import io.fireweed.recovery.context.CommandContext;
 import io.fireweed.recovery.context.NodeOptions;
-import io.fireweed.restore.plan.Opening;
 import io.fireweed.restore.plan.Plan;
+import io.fireweed.restore.plan.PlanDefinition;
 import io.fireweed.restore.plan.Step;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -53,18 +53,18 @@ public final class SharedStoreCheck {
 
   /// {@return advice to append to a wait for other machines, if they may not see this repository;
   /// otherwise an empty text}
-  public static String adviceIfUnshared(Node node, Plan plan) throws IOException {
+  public static String adviceIfUnshared(CommandContext context, Plan plan) throws IOException {
     boolean isHeard =
         Stream.of(Step.ADDRESSES, Step.VOTERS, Step.DOWN, Step.REPORT)
                 .flatMap(step -> plan.having(step).stream())
-                .anyMatch(name -> !Opening.memberOf(name).equals(node.machine().name()))
+                .anyMatch(name -> !PlanDefinition.memberOf(name).equals(context.machine().name()))
             || plan.find(Step.OPEN, "")
                 .flatMap(label -> label.find("by"))
-                .filter(name -> !name.equals(node.machine().name()))
+                .filter(name -> !name.equals(context.machine().name()))
                 .isPresent();
     return !isHeard
-            && node.options().access() == NodeOptions.Access.SHARED
-            && mayBeUnshared(node.backups().catalog())
+            && context.options().access() == NodeOptions.Access.SHARED
+            && mayBeUnshared(context.backups().catalog())
         ? ". The repository is on this machine's own disk, and no other has saved to it: if they have one each, they must all use the same, or a copy with --from"
         : "";
   }

@@ -47,13 +47,14 @@ class AmendedPlanGoldenTest {
   void thePlanHasTheVotersThatADiskKnew() throws Exception {
     Plan plan = new Plans(repository(), "prod").all().getFirst();
     assertThat(plan.first().names()).containsExactly("m1", "m2", "m3");
-    assertThat(Peer.names(plan.opening().members())).containsExactly("m1", "m2", "n1");
+    assertThat(Peer.names(plan.definition().members())).containsExactly("m1", "m2", "n1");
     assertThat(plan.first().withVoters(plan.findRoster().orElseThrow().voters()))
-        .isEqualTo(plan.opening());
+        .isEqualTo(plan.definition());
     assertThat(plan.addresses()).containsExactly("http://h4:2379");
     assertThat(plan.has(Step.LOST, "h3:2379")).isTrue();
-    assertThat(plan.stoppedBy(Step.REPORT, plan.opening().oldVoters())).containsExactly("m2", "n1");
-    assertThat(plan.state(plan.opening().time())).isEqualTo(Plan.State.FINISHED);
+    assertThat(plan.stoppedBy(Step.REPORT, plan.definition().oldVoters()))
+        .containsExactly("m2", "n1");
+    assertThat(plan.state(plan.definition().time())).isEqualTo(Plan.State.FINISHED);
   }
 
   @Test

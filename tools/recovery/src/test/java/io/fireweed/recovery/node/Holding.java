@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// What a member of the model holds. It has only committed entries; `VerdictPropertyTest` is about
-/// the others.
+/// What a member of the model holds. It has only committed entries; `RecoveryPointPropertyTest` is
+/// about the others.
 ///
 /// @param life the founding that it comes from; members of two lives never agree, whatever their
 ///     ids

@@ -19,10 +19,10 @@ import io.fireweed.recovery.evidence.BackupLineage;
 import io.fireweed.recovery.machine.LastSeenMember;
 import io.fireweed.recovery.probe.KnownEndpoint;
 import io.fireweed.recovery.saved.BackupView;
-import io.fireweed.restore.plan.Offer;
-import io.fireweed.restore.plan.Opening;
+import io.fireweed.restore.plan.Candidate;
 import io.fireweed.restore.plan.Plan;
-import io.fireweed.restore.plan.Verdict;
+import io.fireweed.restore.plan.PlanDefinition;
+import io.fireweed.restore.plan.RecoveryPoint;
 import io.fireweed.restore.salvage.LogPosition;
 import java.io.IOException;
 import java.time.Duration;
@@ -136,25 +136,25 @@ final class ModelBackups implements BackupView {
   }
 
   /// Adds to the backups what a disk has given a plan.
-  void adopt(Offer offer) {
-    if (offer.revision() > saved.revision()) {
-      saved = of(offer);
+  void adopt(Candidate candidate) {
+    if (candidate.revision() > saved.revision()) {
+      saved = of(candidate);
       base = name("base", saved.revision());
       bases.put(base, saved);
     }
   }
 
   /// Records a plan's cluster, unless another machine has.
-  void record(Plan plan, Verdict verdict, long cluster) throws IOException {
+  void record(Plan plan, RecoveryPoint recoveryPoint, long cluster) throws IOException {
     if (catalog.restores().values().stream().anyMatch(one -> one.clusterId() == cluster)) {
       return;
     }
     Folder origin =
         catalog.folders().stream()
-            .filter(one -> one.id().equals(plan.opening().history()))
+            .filter(one -> one.id().equals(plan.definition().history()))
             .findFirst()
             .orElseThrow();
-    long revision = verdict.offer().revision();
+    long revision = recoveryPoint.candidate().revision();
     Map<String, Long> ends =
         catalog.folders().stream().collect(Collectors.toMap(Folder::id, Folder::lastRevision));
     ObjectName _ =
@@ -163,9 +163,9 @@ final class ModelBackups implements BackupView {
             new RestoreRecord(
                     origin.id(),
                     revision,
-                    verdict.startRevision(),
+                    recoveryPoint.startRevision(),
                     cluster,
-                    plan.opening().time(),
+                    plan.definition().time(),
                     List.copyOf(ends.keySet()),
                     ends,
                     revision,
@@ -210,14 +210,15 @@ final class ModelBackups implements BackupView {
         .orElseThrow();
   }
 
-  Offer offer() {
-    return new Offer(saved.revision(), base, base, Optional.empty(), LogPosition.START, List.of());
+  Candidate candidate() {
+    return new Candidate(
+        saved.revision(), base, base, Optional.empty(), LogPosition.START, List.of());
   }
 
-  Offer offer(Holding disk) {
+  Candidate candidate(Holding disk) {
     ObjectName tail = name("segment", disk.revision());
     tails.put(tail, disk);
-    return new Offer(
+    return new Candidate(
         disk.revision(),
         base,
         base,
@@ -226,8 +227,8 @@ final class ModelBackups implements BackupView {
         List.of());
   }
 
-  Holding of(Offer offer) {
-    return offer.tail().map(tails::get).orElse(bases.get(offer.base()));
+  Holding of(Candidate candidate) {
+    return candidate.tail().map(tails::get).orElse(bases.get(candidate.base()));
   }
 
   @Override
@@ -270,12 +271,12 @@ final class ModelBackups implements BackupView {
   }
 
   @Override
-  public Saved read(Opening opening) {
+  public Saved read(PlanDefinition definition) {
     return read(new Moment.Latest(), Optional.empty());
   }
 
   @Override
-  public List<ObjectName> objects(Offer offer) {
+  public List<ObjectName> objects(Candidate candidate) {
     return List.of(base);
   }
 }

@@ -8,7 +8,7 @@ import io.fireweed.format.datadir.RecoveryMark;
 import io.fireweed.format.fault.UnavailableException;
 import io.fireweed.format.wal.WalMetadata;
 import io.fireweed.format.wire.Bytes;
-import io.fireweed.recovery.context.Node;
+import io.fireweed.recovery.context.CommandContext;
 import io.fireweed.recovery.context.NodeOptions;
 import io.fireweed.recovery.control.Clients;
 import io.fireweed.recovery.control.MemberProcess;
@@ -135,8 +135,9 @@ final class ModelMachine {
         Map.of());
   }
 
-  Node node(NodeOptions options, Plans plans, Optional<Clients> clients, Waiter waiter) {
-    return new Node(
+  CommandContext context(
+      NodeOptions options, Plans plans, Optional<Clients> clients, Waiter waiter) {
+    return new CommandContext(
         machine(),
         options,
         world.backups,
@@ -146,7 +147,7 @@ final class ModelMachine {
         process(),
         clients,
         new ModelNetwork(this),
-        node -> new ModelWorkshop(node, this),
+        context -> new ModelWorkshop(context, this),
         waiter,
         world::now);
   }

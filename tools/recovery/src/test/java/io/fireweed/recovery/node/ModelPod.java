@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.format.wal.WalMetadata;
-import io.fireweed.recovery.context.Node;
+import io.fireweed.recovery.context.CommandContext;
 import io.fireweed.recovery.context.NodeOptions;
 import io.fireweed.recovery.context.OperatorDecisions;
 import io.fireweed.recovery.control.MemberProcess;
@@ -115,7 +115,7 @@ final class ModelPod implements MemberProcess, PodSurvey.Source {
             NodeOptions.Access.SHARED,
             NodeOptions.ClusterChoice.OF_THE_BACKUPS);
     return new NodeRecovery(
-        new Node(
+        new CommandContext(
             machine.machine(),
             options,
             world.backups,
@@ -125,7 +125,7 @@ final class ModelPod implements MemberProcess, PodSurvey.Source {
             this,
             Optional.empty(),
             new ModelNetwork(machine),
-            node -> new ModelWorkshop(node, machine),
+            context -> new ModelWorkshop(context, machine),
             waiter,
             world::now));
   }

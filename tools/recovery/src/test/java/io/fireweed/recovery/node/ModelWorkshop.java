@@ -14,17 +14,17 @@ import io.fireweed.format.schema.ClusterId;
 import io.fireweed.format.schema.EtcdRelease;
 import io.fireweed.format.wal.WalMetadata;
 import io.fireweed.recovery.context.ClientNotes;
+import io.fireweed.recovery.context.CommandContext;
 import io.fireweed.recovery.context.DbOperations;
-import io.fireweed.recovery.context.Node;
 import io.fireweed.recovery.directory.Revisions;
 import io.fireweed.recovery.probe.ClientProbe;
-import io.fireweed.restore.plan.Offer;
+import io.fireweed.restore.plan.Candidate;
 import io.fireweed.restore.plan.Peer;
 import io.fireweed.restore.plan.Plan;
+import io.fireweed.restore.plan.RecoveryPoint;
 import io.fireweed.restore.plan.Report;
 import io.fireweed.restore.plan.Trace;
 import io.fireweed.restore.plan.Traits;
-import io.fireweed.restore.plan.Verdict;
 import io.fireweed.restore.salvage.UncommittedTail;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -37,7 +37,7 @@ import java.util.stream.Collectors;
 
 /// Salvage and restore, on holdings. The model has no spool, locks, users, damaged files or
 /// Kubernetes, and does not compare two directories with each other.
-record ModelWorkshop(Node node, ModelMachine machine) implements DbOperations {
+record ModelWorkshop(CommandContext context, ModelMachine machine) implements DbOperations {
   private ModelBackups backups() {
     return machine.world.backups;
   }
@@ -60,27 +60,27 @@ record ModelWorkshop(Node node, ModelMachine machine) implements DbOperations {
     Holding disk = folder.map(found -> found.holding).orElse(Holding.BLANK);
     long cluster = folder.map(found -> found.identity.clusterId()).orElse(0L);
     Holding saved = backups().saved;
-    boolean isKnown = plan.opening().oldClusters().contains(cluster);
+    boolean isKnown = plan.definition().oldClusters().contains(cluster);
     boolean continues = isKnown && disk.continues(saved);
     boolean isNewer =
         continues && disk.revision() == saved.revision() && disk.index() >= saved.index()
             || continues && disk.revision() > saved.revision();
     boolean isUnused =
         !disk.writes().isEmpty() && !continues && !(isKnown && saved.continues(disk));
-    Offer offer = isNewer ? backups().offer(disk) : backups().offer();
+    Candidate candidate = isNewer ? backups().candidate(disk) : backups().candidate();
     return new Report(
         stopped,
         "revision " + disk.revision(),
-        node.directories().logEnd(),
-        offer,
-        offer,
-        plan.opening().oldVoters().stream()
+        context.directories().logEnd(),
+        candidate,
+        candidate,
+        plan.definition().oldVoters().stream()
             .filter(voter -> continues && voter.id() == folder.orElseThrow().identity.nodeId())
             .map(Peer::name)
             .findFirst(),
         isUnused ? List.of("not used") : List.of(),
         EtcdRelease.V3_5,
-        AutoBump.of(backups().catalog(), disk.revision(), node.now()).revision(),
+        AutoBump.of(backups().catalog(), disk.revision(), context.now()).revision(),
         new Trace(
             cluster,
             isNewer ? disk.voters() : List.of(),
@@ -106,8 +106,8 @@ record ModelWorkshop(Node node, ModelMachine machine) implements DbOperations {
   }
 
   @Override
-  public Later later(Plan plan, Verdict verdict) {
-    return later(backups().of(verdict.offer()));
+  public Later later(Plan plan, RecoveryPoint recoveryPoint) {
+    return later(backups().of(recoveryPoint.candidate()));
   }
 
   @Override
@@ -117,7 +117,7 @@ record ModelWorkshop(Node node, ModelMachine machine) implements DbOperations {
   }
 
   @Override
-  public Later later(Plan plan, Verdict verdict, ClientProbe.Responder serving) {
+  public Later later(Plan plan, RecoveryPoint recoveryPoint, ClientProbe.Responder serving) {
     return later(ModelNetwork.holdingOf(serving));
   }
 
@@ -139,22 +139,23 @@ record ModelWorkshop(Node node, ModelMachine machine) implements DbOperations {
   }
 
   @Override
-  public long prepare(Plan plan, Verdict verdict) {
-    backups().adopt(verdict.offer());
+  public long prepare(Plan plan, RecoveryPoint recoveryPoint) {
+    backups().adopt(recoveryPoint.candidate());
     return 0;
   }
 
   @Override
-  public Staged stage(Plan plan, Verdict verdict, NewCluster cluster, NewMember member) {
-    backups().adopt(verdict.offer());
-    List<Integer> writes = backups().of(verdict.offer()).writes();
+  public Staged stage(
+      Plan plan, RecoveryPoint recoveryPoint, NewCluster cluster, NewMember member) {
+    backups().adopt(recoveryPoint.candidate());
+    List<Integer> writes = backups().of(recoveryPoint.candidate()).writes();
     ModelMachine.Folder folder =
         new ModelMachine.Folder(
             new WalMetadata(member.id().value(), cluster.id().value()),
             new Holding(
-                "plan" + plan.opening().number(),
+                "plan" + plan.definition().number(),
                 writes,
-                verdict.startRevision(),
+                recoveryPoint.startRevision(),
                 1,
                 cluster.members().stream()
                     .map(
@@ -164,7 +165,7 @@ record ModelWorkshop(Node node, ModelMachine machine) implements DbOperations {
                 Set.of()));
     folder.mark =
         Optional.of(
-            new RecoveryMark(plan.id(), node.machine().name(), machine.id, plan.expected()));
+            new RecoveryMark(plan.id(), context.machine().name(), machine.id, plan.expected()));
     long hash = Integer.toUnsignedLong(writes.hashCode());
     return new Staged(put(folder), hash, hash, 0);
   }
@@ -181,12 +182,13 @@ record ModelWorkshop(Node node, ModelMachine machine) implements DbOperations {
   }
 
   @Override
-  public void recordRestore(Plan plan, Verdict verdict, ClusterId made) throws IOException {
-    backups().record(plan, verdict, made.value());
+  public void recordRestore(Plan plan, RecoveryPoint recoveryPoint, ClusterId made)
+      throws IOException {
+    backups().record(plan, recoveryPoint, made.value());
   }
 
   @Override
-  public Users users(Plan plan, Verdict verdict) {
+  public Users users(Plan plan, RecoveryPoint recoveryPoint) {
     return new Users(1, false, Map.of(), Map.of());
   }
 
@@ -210,20 +212,21 @@ record ModelWorkshop(Node node, ModelMachine machine) implements DbOperations {
   public void carryOver(Plan earlier, Plan plan, ObjectName tail) {}
 
   @Override
-  public void requireUnchanged(Verdict verdict, long hash, OptionalLong usersAndLeases) {}
+  public void requireUnchanged(
+      RecoveryPoint recoveryPoint, long hash, OptionalLong usersAndLeases) {}
 
   @Override
-  public Optional<Finding> checkSecrets(Plan plan, Verdict verdict) {
+  public Optional<Finding> checkSecrets(Plan plan, RecoveryPoint recoveryPoint) {
     return Optional.empty();
   }
 
   @Override
-  public ClientNotes review(Plan plan, Verdict verdict, Optional<MemberDir> late) {
+  public ClientNotes review(Plan plan, RecoveryPoint recoveryPoint, Optional<MemberDir> late) {
     return ClientNotes.NONE;
   }
 
   @Override
-  public boolean hasLaterUsers(MemberDir built, Plan plan, Verdict verdict) {
+  public boolean hasLaterUsers(MemberDir built, Plan plan, RecoveryPoint recoveryPoint) {
     return false;
   }
 

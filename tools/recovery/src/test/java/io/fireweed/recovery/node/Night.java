@@ -263,7 +263,7 @@ final class Night {
                 knows
                     && machine.folders.isEmpty()
                     && plan.hasReplaced()
-                    && plan.opening().names().contains(machine.name))
+                    && plan.definition().names().contains(machine.name))
             .as("%s starts empty after a recovery", machine)
             .isFalse();
       }
@@ -409,7 +409,7 @@ final class Night {
               takesAny ? NodeOptions.ClusterChoice.ANY : NodeOptions.ClusterChoice.OF_THE_BACKUPS);
       RecoveryOutcome outcome =
           new NodeRecovery(
-                  machine.node(
+                  machine.context(
                       options,
                       new Plans(world.repository, ModelWorld.CLUSTER),
                       clients.of(machine),
@@ -502,13 +502,19 @@ final class Night {
     tell(machine + " is done: " + outcome.missing());
     machine.isDone |= outcome.plan().isPresent() && outcome.agreement().isPresent();
     if (!outcome.missing().isEmpty()
-        || outcome.verdict().filter(verdict -> !verdict.offer().losses().isEmpty()).isPresent()) {
+        || outcome
+            .recoveryPoint()
+            .filter(verdict -> !verdict.candidate().losses().isEmpty())
+            .isPresent()) {
       machine.folders.values().forEach(folder -> folder.isTold = true);
     } else if (options.clusterChoice() == NodeOptions.ClusterChoice.OF_THE_BACKUPS) {
       Holding result =
           outcome.agreement().isPresent() && machine.running.isPresent()
               ? ModelWorld.holding(machine)
-              : outcome.verdict().map(verdict -> world.backups.of(verdict.offer())).orElseThrow();
+              : outcome
+                  .recoveryPoint()
+                  .map(verdict -> world.backups.of(verdict.candidate()))
+                  .orElseThrow();
       assertThat(result.continues(world.backups.saved))
           .as("%s is in the cluster of the backups", machine)
           .isTrue();

@@ -143,7 +143,7 @@ final class PodNight {
                   Optional.empty(),
                   Optional.empty(),
                   world.now())
-              .opening(),
+              .definition(),
           Optional.empty());
     }
   }

@@ -182,7 +182,7 @@ final class Relocations {
     if (findOpen().isEmpty() && !oneIn(3)) {
       writePlan();
     }
-    List<Peer> planned = findOpen().map(plan -> plan.opening().members()).orElse(List.of());
+    List<Peer> planned = findOpen().map(plan -> plan.definition().members()).orElse(List.of());
     List<ModelMachine> waiting = shuffled(world.living());
     waiting.removeIf(
         machine ->
@@ -217,7 +217,7 @@ final class Relocations {
   /// mistakes, and [MovedMembersTest] checks that each alone is safe.
   private boolean overlooksMovedMember(Plan plan) throws IOException {
     List<String> awaited = plan.unreported();
-    List<Peer> newMembers = plan.opening().unknown(plan.opening().members());
+    List<Peer> newMembers = plan.definition().unknown(plan.definition().members());
     return sites.serving().stream()
         .anyMatch(one -> Sites.isAmong(one, newMembers) && !awaited.contains(one.name));
   }

@@ -10,9 +10,9 @@ import io.fireweed.format.fault.Fault;
 import io.fireweed.recovery.context.NodeOptions;
 import io.fireweed.recovery.context.OperatorDecisions;
 import io.fireweed.recovery.machine.Waiter;
-import io.fireweed.restore.plan.Opening;
 import io.fireweed.restore.plan.Peer;
 import io.fireweed.restore.plan.Plan;
+import io.fireweed.restore.plan.PlanDefinition;
 import io.fireweed.restore.plan.Plans;
 import io.fireweed.restore.plan.Step;
 import io.fireweed.restore.salvage.UncommittedTail;
@@ -122,7 +122,7 @@ final class Sites {
 
   /// Gives up the cluster of a plan, unless that has served.
   void abandon(Plan plan) throws IOException {
-    if (plan.hasReplaced() && plan.opening().number() > judgedCount) {
+    if (plan.hasReplaced() && plan.definition().number() > judgedCount) {
       world.story.add("abandoned " + plan.id());
       long cluster = plan.findClusterId().orElseThrow();
       world.machines.forEach(
@@ -181,18 +181,18 @@ final class Sites {
             .map(one -> new Peer(one.name(), 0, one.peerUrls(), List.of()))
             .toList();
     Plans plans = plans();
-    Opening opening =
+    PlanDefinition definition =
         new OpenPhase(world.backups, plans)
             .draft(moment, Optional.empty(), Optional.of(members), founder, world.now())
-            .opening();
+            .definition();
     world.story.add(
         "plan %s at %s from %s to %s"
             .formatted(
-                opening.id(),
+                definition.id(),
                 moment.word(),
-                opening.oldVoters().stream().map(Peer::peerUrls).toList(),
+                definition.oldVoters().stream().map(Peer::peerUrls).toList(),
                 target));
-    return plans.open(opening, Optional.empty());
+    return plans.open(definition, Optional.empty());
   }
 
   /// {@return its error; nothing if it ended with 0 or 3}
@@ -215,7 +215,7 @@ final class Sites {
     Optional<String> error = Optional.empty();
     try {
       RecoveryOutcome outcome =
-          new NodeRecovery(machine.node(options, plans(), Optional.empty(), patience(machine)))
+          new NodeRecovery(machine.context(options, plans(), Optional.empty(), patience(machine)))
               .carryOut();
       world.story.add(machine + " is done: " + outcome.missing());
       machine.folders.values().forEach(folder -> folder.isTold |= !outcome.missing().isEmpty());
@@ -252,8 +252,10 @@ final class Sites {
     judgedCount = plans.size();
     for (Plan plan : since) {
       if (!plan.having(Step.WITHOUT).isEmpty()
-          || plan.opening().at().isPresent()
-          || plan.findVerdict().filter(point -> !point.offer().losses().isEmpty()).isPresent()) {
+          || plan.definition().at().isPresent()
+          || plan.findRecoveryPoint()
+              .filter(point -> !point.candidate().losses().isEmpty())
+              .isPresent()) {
         return;
       }
     }

@@ -43,7 +43,7 @@ class StartCheckTest {
             NodeOptions.ClusterChoice.OF_THE_BACKUPS);
     machine.logFailure = Optional.of(failure);
     return new StartCheck(
-        machine.node(
+        machine.context(
             options,
             new Plans(world.repository, ModelWorld.CLUSTER),
             Optional.empty(),

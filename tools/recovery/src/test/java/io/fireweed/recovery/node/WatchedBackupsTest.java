@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fireweed.format.fault.RefusedException;
-import io.fireweed.recovery.context.Node;
+import io.fireweed.recovery.context.CommandContext;
 import io.fireweed.recovery.context.NodeOptions;
 import io.fireweed.recovery.context.OperatorDecisions;
 import io.fireweed.recovery.machine.Waiter;
@@ -72,7 +72,7 @@ class WatchedBackupsTest {
             });
     RecoveryOutcome _ =
         new NodeRecovery(
-                new Node(
+                new CommandContext(
                     machine.machine(),
                     new NodeOptions(
                         NodeOptions.Verb.RECOVER,
@@ -90,7 +90,7 @@ class WatchedBackupsTest {
                     machine.process(),
                     Optional.empty(),
                     new ModelNetwork(machine),
-                    node -> new ModelWorkshop(node, machine),
+                    context -> new ModelWorkshop(context, machine),
                     waiter,
                     world::now))
             .carryOut();

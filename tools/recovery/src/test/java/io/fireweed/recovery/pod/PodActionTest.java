@@ -3,10 +3,10 @@ package io.fireweed.recovery.pod;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.recovery.pod.PodAction.Work;
+import io.fireweed.recovery.pod.PodFacts.OwnAddress;
 import io.fireweed.recovery.pod.PodFacts.Permit;
 import io.fireweed.recovery.pod.PodFacts.Quorum;
 import io.fireweed.recovery.pod.PodFacts.Recovery;
-import io.fireweed.recovery.pod.PodFacts.Seat;
 import io.fireweed.recovery.pod.PodFacts.Stored;
 import io.fireweed.recovery.pod.PodFacts.Volume;
 import java.util.ArrayList;
@@ -60,7 +60,7 @@ class PodActionTest {
       String action) {
     assertThat(
             PodAction.choose(
-                new PodFacts(volume, permit, quorum, stored, recovery, Seat.CONFIRMED)))
+                new PodFacts(volume, permit, quorum, stored, recovery, OwnAddress.CONFIRMED)))
         .hasToString(action);
   }
 
@@ -77,7 +77,7 @@ class PodActionTest {
                         Quorum.NONE,
                         Stored.NOTHING,
                         facts.recovery(),
-                        Seat.FIRST_OF_IDLE_PODS)));
+                        OwnAddress.FIRST_OF_IDLE_PODS)));
   }
 
   @Test
@@ -91,7 +91,7 @@ class PodActionTest {
   @Test
   void aPodWithoutItsAddressSpeaksForNoMember() {
     assertThat(leadingTo(Work.JOIN, Work.FOLLOW_PLAN))
-        .noneMatch(facts -> facts.seat() == Seat.UNCONFIRMED);
+        .noneMatch(facts -> facts.ownAddress() == OwnAddress.UNCONFIRMED);
   }
 
   @Test
@@ -114,8 +114,8 @@ class PodActionTest {
         for (Quorum quorum : Quorum.values()) {
           for (Stored stored : Stored.values()) {
             for (Recovery recovery : Recovery.values()) {
-              for (Seat seat : Seat.values()) {
-                all.add(new PodFacts(volume, permit, quorum, stored, recovery, seat));
+              for (OwnAddress ownAddress : OwnAddress.values()) {
+                all.add(new PodFacts(volume, permit, quorum, stored, recovery, ownAddress));
               }
             }
           }

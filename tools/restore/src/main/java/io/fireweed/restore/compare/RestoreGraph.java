@@ -50,7 +50,7 @@ public final class RestoreGraph {
   /// before any member is built.
   public static boolean isPlanned(RestoreRecord restore, List<Plan> plans) {
     return plans.stream()
-        .anyMatch(plan -> plan.opening().time().toEpochMilli() == restore.time().toEpochMilli());
+        .anyMatch(plan -> plan.definition().time().toEpochMilli() == restore.time().toEpochMilli());
   }
 
   public List<RestoreRecord> all() {

@@ -1,6 +1,6 @@
 package io.fireweed.restore.history;
 
-import io.fireweed.archive.rows.Surroundings;
+import io.fireweed.archive.rows.ClusterMetadata;
 import io.fireweed.format.bbolt.Bucket;
 import io.fireweed.format.bbolt.Cursor;
 import io.fireweed.format.bbolt.LeafPage;
@@ -126,7 +126,7 @@ public final class History implements AutoCloseable {
 
   /// {@return the ids of the members that it lists}
   public List<Long> memberIds() {
-    return Surroundings.of(tx).members().stream().map(member -> member.id().value()).toList();
+    return ClusterMetadata.of(tx).members().stream().map(member -> member.id().value()).toList();
   }
 
   /// {@return why what is shown may be wrong, or not the newest state of the file}

@@ -17,7 +17,7 @@ public final class BannedExtract {
       throws IOException {
     List<Folder> own = foldersOf(catalog, clusterId);
     return catalog.extracts().stream()
-        .filter(extract -> extract.time().isAfter(replacing.opening().time()))
+        .filter(extract -> extract.time().isAfter(replacing.definition().time()))
         .filter(extract -> extract.startRevision() <= revision)
         .anyMatch(
             extract ->

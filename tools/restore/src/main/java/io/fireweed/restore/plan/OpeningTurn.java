@@ -27,7 +27,7 @@ public final class OpeningTurn {
 
   private final Plans plans;
   private final ObjectStore store;
-  private final Opening wanted;
+  private final PlanDefinition wanted;
   private final String member;
   private final String prefix;
   private final String own;
@@ -40,7 +40,7 @@ public final class OpeningTurn {
   }
 
   /// @param machine the id of the member's machine
-  public OpeningTurn(Plans plans, Opening wanted, String member, String machine) {
+  public OpeningTurn(Plans plans, PlanDefinition wanted, String member, String machine) {
     this.plans = plans;
     this.store = plans.repository().store();
     this.wanted = wanted;

@@ -16,10 +16,10 @@ import java.util.Optional;
 /// @param time when the plan was written
 public record PendingRewind(String planId, long revision, Instant time) {
   public static Optional<PendingRewind> find(Plan plan) throws IOException {
-    Opening opening = plan.opening();
-    return opening.at().isEmpty() || plan.hasReplaced()
+    PlanDefinition definition = plan.definition();
+    return definition.at().isEmpty() || plan.hasReplaced()
         ? Optional.empty()
-        : Optional.of(new PendingRewind(plan.id(), opening.at().get(), opening.time()));
+        : Optional.of(new PendingRewind(plan.id(), definition.at().get(), definition.time()));
   }
 
   /// {@return those among the open plans} There are several only if two were written at once.

@@ -37,7 +37,7 @@ public final class Plan {
   private static final int FORMAT_WITHOUT_LOCKS = 3;
 
   private final Plans files;
-  private final Opening first;
+  private final PlanDefinition first;
 
   /// Whether machines may still act on it.
   public enum State {
@@ -51,7 +51,7 @@ public final class Plan {
     }
   }
 
-  Plan(Plans files, Opening first) {
+  Plan(Plans files, PlanDefinition first) {
     this.files = files;
     this.first = first;
   }
@@ -62,22 +62,22 @@ public final class Plan {
   }
 
   /// {@return what it is about, with the voters that machines have found since it was opened}
-  public Opening opening() {
+  public PlanDefinition definition() {
     return files.findAmended(id()).orElse(first);
   }
 
   /// {@return what it was about when it was opened}
-  public Opening first() {
+  public PlanDefinition first() {
     return first;
   }
 
   /// {@return the opening by its steps, if that may be another than the first}
   ///
   /// The point ends all amendments, and holds the opening that it was fixed for.
-  Optional<Opening> readAmended() throws IOException {
+  Optional<PlanDefinition> readAmended() throws IOException {
     Optional<Roster> roster = findRoster();
     if (has(Step.POINT, "") && (roster.isPresent() || files.hasRead(path(Step.POINT, "")))) {
-      return files.findOpening(path(Step.POINT, ""));
+      return files.findDefinition(path(Step.POINT, ""));
     }
     return roster.map(found -> first.withVoters(found.voters()));
   }
@@ -104,7 +104,7 @@ public final class Plan {
   /// {@return whether the operator has called an old member lost, by its name or an address}
   public boolean isLost(String name) {
     return has(Step.LOST, name)
-        || opening().findVoter(name).stream()
+        || definition().findVoter(name).stream()
             .flatMap(voter -> Stream.of(voter.clientUrls(), voter.peerUrls()))
             .flatMap(urls -> Address.all(urls).stream())
             .anyMatch(address -> has(Step.LOST, address.toString()));
@@ -121,7 +121,7 @@ public final class Plan {
     if (!having(Step.IN).isEmpty() && having(Step.IN).containsAll(expected())) {
       return State.FINISHED;
     }
-    return Duration.between(opening().time(), now).abs().compareTo(GracePeriods.OPEN_PLAN) < 0
+    return Duration.between(definition().time(), now).abs().compareTo(GracePeriods.OPEN_PLAN) < 0
         ? State.OPEN
         : State.EXPIRED;
   }
@@ -129,10 +129,10 @@ public final class Plan {
   /// {@return the machines to show} One that a name moves away from is shown only if it takes part.
   public List<String> machines() throws IOException {
     List<String> unreported = unreported();
-    return opening().names().stream()
+    return definition().names().stream()
         .filter(
             name ->
-                name.equals(Opening.memberOf(name))
+                name.equals(PlanDefinition.memberOf(name))
                     || has(Step.REPORT, name)
                     || unreported.contains(name))
         .toList();
@@ -158,7 +158,7 @@ public final class Plan {
 
   /// {@return the members that were not left out}
   public List<String> expected() {
-    return Peer.names(opening().members()).stream()
+    return Peer.names(definition().members()).stream()
         .filter(name -> !has(Step.WITHOUT, name))
         .toList();
   }
@@ -168,14 +168,14 @@ public final class Plan {
   /// One that is lost is waited for only if the cluster is to start with it.
   public List<String> unreported() throws IOException {
     List<String> starters = starters();
-    Set<String> stopped = stoppedBy(Step.REPORT, opening().oldVoters());
-    return opening().names().stream()
+    Set<String> stopped = stoppedBy(Step.REPORT, definition().oldVoters());
+    return definition().names().stream()
         .filter(name -> !has(Step.REPORT, name) && !has(Step.WITHOUT, name))
         .filter(
             name ->
                 starters.contains(name)
-                    || !(isLost(Opening.memberOf(name))
-                        || stopped.contains(Opening.memberOf(name))))
+                    || !(isLost(PlanDefinition.memberOf(name))
+                        || stopped.contains(PlanDefinition.memberOf(name))))
         .toList();
   }
 
@@ -184,7 +184,7 @@ public final class Plan {
   /// A machine that works from a copy cannot record that it was built, so it joins afterwards.
   public List<String> starters() throws IOException {
     List<String> starters = new ArrayList<>();
-    for (String name : opening().founder().map(List::of).orElseGet(this::expected)) {
+    for (String name : definition().founder().map(List::of).orElseGet(this::expected)) {
       if (find(Step.REPORT, name)
           .flatMap(label -> label.find("access"))
           .filter("copy"::equals)
@@ -202,12 +202,12 @@ public final class Plan {
     }
     return !having(Step.IN).isEmpty()
         || having(Step.BUILT).size()
-            > findVerdict().map(verdict -> verdict.voters().size()).orElse(0) / 2;
+            > findRecoveryPoint().map(recoveryPoint -> recoveryPoint.voters().size()).orElse(0) / 2;
   }
 
   /// {@return whether it seems expired only because it was opened after `now`}
   public boolean isAheadOf(Instant now) {
-    return state(now) == State.EXPIRED && opening().time().isAfter(now);
+    return state(now) == State.EXPIRED && definition().time().isAfter(now);
   }
 
   /// Gives its cluster up.
@@ -234,7 +234,7 @@ public final class Plan {
 
   /// {@return the names of the members that it has built, or that have joined}
   public List<String> made() {
-    return opening().names().stream()
+    return definition().names().stream()
         .filter(name -> has(Step.BUILT, name) || has(Step.IN, name))
         .toList();
   }
@@ -242,7 +242,7 @@ public final class Plan {
   /// {@return the voters of the furthest disk, if the plan lacks one of them and it has that
   /// revision}
   public Optional<List<Peer>> findLaterVoters(long revision) throws IOException {
-    return findDiskVoters(revision).filter(voters -> !opening().unknown(voters).isEmpty());
+    return findDiskVoters(revision).filter(voters -> !definition().unknown(voters).isEmpty());
   }
 
   /// {@return the voters of the furthest disk, if it has that revision}
@@ -257,9 +257,9 @@ public final class Plan {
             .max(
                 Comparator.comparing(
                     Report::committed,
-                    Comparator.comparingLong(Offer::revision).thenComparing(Offer::end)))
+                    Comparator.comparingLong(Candidate::revision).thenComparing(Candidate::end)))
             .map(Report::roster);
-    return furthest.isEmpty() || files.knewBetter(opening(), furthest.get())
+    return furthest.isEmpty() || files.knewBetter(definition(), furthest.get())
         ? Optional.empty()
         : furthest.map(Roster::voters);
   }
@@ -271,7 +271,7 @@ public final class Plan {
 
   public List<String> having(Step step) {
     return files.hasAny(prefix(step))
-        ? opening().names().stream().filter(name -> has(step, name)).toList()
+        ? definition().names().stream().filter(name -> has(step, name)).toList()
         : List.of();
   }
 
@@ -350,8 +350,8 @@ public final class Plan {
           .filter(
               label ->
                   label.all("stopped").stream()
-                          .anyMatch(Peer.names(opening().oldVoters())::contains)
-                      && stoppedBy(label, opening().oldVoters()).isEmpty())
+                          .anyMatch(Peer.names(definition().oldVoters())::contains)
+                      && stoppedBy(label, definition().oldVoters()).isEmpty())
           .isPresent()) {
         names.add(name);
       }
@@ -372,13 +372,13 @@ public final class Plan {
   ///
   /// A store without a conditional write lets two machines do it. So each also leaves the digest of
   /// what it has found, and lists those before it acts: of two, at least one sees the other.
-  public void fix(Verdict verdict, List<ObjectName> objects) throws IOException {
+  public void fix(RecoveryPoint recoveryPoint, List<ObjectName> objects) throws IOException {
     Label _ =
         write(
             Step.POINT,
             "",
-            verdict
-                .into(opening().label())
+            recoveryPoint
+                .into(definition().label())
                 .withAll("object", objects.stream().map(ObjectName::text).toList()));
   }
 
@@ -392,17 +392,17 @@ public final class Plan {
     }
   }
 
-  public Optional<Verdict> findVerdict() throws IOException {
-    return find(Step.POINT, "").map(Verdict::of);
+  public Optional<RecoveryPoint> findRecoveryPoint() throws IOException {
+    return find(Step.POINT, "").map(RecoveryPoint::of);
   }
 
   /// {@return the verdict, once it is certain that no machine acts on another}
-  public Verdict confirmVerdict() throws IOException {
-    Verdict verdict = findVerdict().orElseThrow();
-    Opening fixed = files.findOpening(path(Step.POINT, "")).orElseThrow();
+  public RecoveryPoint confirmRecoveryPoint() throws IOException {
+    RecoveryPoint recoveryPoint = findRecoveryPoint().orElseThrow();
+    PlanDefinition fixed = files.findDefinition(path(Step.POINT, "")).orElseThrow();
     note(
         Step.POINT,
-        verdict.digest()
+        recoveryPoint.digest()
             + (fixed.members().equals(first.members())
                 ? ""
                 : Sha256Trailer.of(fixed.terms().encode(Keys.NONE).segment())
@@ -417,7 +417,7 @@ public final class Plan {
               .run("fireweed recover cancel REPO")
               .and("; then this command on each machine"));
     }
-    return verdict;
+    return recoveryPoint;
   }
 
   /// {@return the id of the new cluster, once a member of it was built}
@@ -455,6 +455,6 @@ public final class Plan {
   /// {@return the backups that it restores}
   public ClusterGeneration generationIn(Catalog catalog) throws IOException {
     ClusterGenerations generations = new ClusterGenerations(catalog);
-    return generations.choose(new Moment.Latest(), opening().findHistoryToName(generations));
+    return generations.choose(new Moment.Latest(), definition().findHistoryToName(generations));
   }
 }

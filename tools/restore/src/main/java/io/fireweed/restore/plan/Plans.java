@@ -55,8 +55,8 @@ public final class Plans {
 
   private final List<Plan> plans = new ArrayList<>();
   private final List<Plan> ofOtherNames = new ArrayList<>();
-  private final Map<String, Opening> parsed = new HashMap<>();
-  private final Map<String, Opening> amended = new HashMap<>();
+  private final Map<String, PlanDefinition> parsed = new HashMap<>();
+  private final Map<String, PlanDefinition> amended = new HashMap<>();
 
   public Plans(Repository repository, String cluster) throws IOException {
     this.repository = repository;
@@ -68,22 +68,22 @@ public final class Plans {
     List<ObjectStore.Entry> entries = repository.store().list(FOLDER);
     listed.retainAll(written);
     entries.forEach(entry -> listed.add(entry.name()));
-    Map<String, Opening> openings = new TreeMap<>();
+    Map<String, PlanDefinition> definitions = new TreeMap<>();
     for (String path : listed) {
       if (path.endsWith("-open.txt") && OPEN.matcher(path).matches()) {
-        findOpening(path).ifPresent(opening -> openings.put(opening.id(), opening));
+        findDefinition(path).ifPresent(definition -> definitions.put(definition.id(), definition));
       }
     }
     plans.clear();
     ofOtherNames.clear();
-    openings.values().stream()
-        .sorted(Comparator.comparingLong(Opening::number))
+    definitions.values().stream()
+        .sorted(Comparator.comparingLong(PlanDefinition::number))
         .forEach(
-            opening ->
-                (opening.cluster().equals(cluster) ? plans : ofOtherNames)
-                    .add(new Plan(this, opening)));
+            definition ->
+                (definition.cluster().equals(cluster) ? plans : ofOtherNames)
+                    .add(new Plan(this, definition)));
     for (Plan plan : plans) {
-      plan.readAmended().ifPresent(opening -> amended.put(plan.id(), opening));
+      plan.readAmended().ifPresent(definition -> amended.put(plan.id(), definition));
     }
   }
 
@@ -131,7 +131,7 @@ public final class Plans {
     Map<Long, Plan> replaced = new HashMap<>();
     for (Plan plan : plans) {
       if (plan.hasReplaced()) {
-        plan.opening().oldClusters().forEach(id -> replaced.put(id, plan));
+        plan.definition().oldClusters().forEach(id -> replaced.put(id, plan));
       }
     }
     return replaced;
@@ -141,9 +141,9 @@ public final class Plans {
   ///
   /// A member that was removed keeps its directory, which may be beyond the backups all the same.
   /// Voters that share fewer than two names with it may come from a forced member.
-  public boolean knewBetter(Opening opening, Roster roster) throws IOException {
+  public boolean knewBetter(PlanDefinition definition, Roster roster) throws IOException {
     for (Plan plan : plans) {
-      if (plan.opening().number() < opening.number()
+      if (plan.definition().number() < definition.number()
           && plan.findRoster()
               .filter(
                   told ->
@@ -197,7 +197,8 @@ public final class Plans {
     return plans.stream()
         .filter(
             plan ->
-                plan.state(now) == Plan.State.OPEN && plan.opening().number() == nextNumber() - 1)
+                plan.state(now) == Plan.State.OPEN
+                    && plan.definition().number() == nextNumber() - 1)
         .toList();
   }
 
@@ -227,7 +228,7 @@ public final class Plans {
         "plan "
             + plan.id()
             + " of "
-            + plan.opening().time()
+            + plan.definition().time()
             + " is no longer open: it is "
             + (plan.state(now) == Plan.State.OPEN
                 ? "superseded by a later one"
@@ -285,13 +286,13 @@ public final class Plans {
               .collect(Collectors.joining("\n", "", "\n"));
       label = Label.decode(Bytes.ofUtf8(text), Plan.KIND, repository.keys(), file.toString());
     }
-    Plan plan = new Plan(this, Opening.of(label));
-    if (!plan.opening().cluster().equals(cluster)) {
+    Plan plan = new Plan(this, PlanDefinition.of(label));
+    if (!plan.definition().cluster().equals(cluster)) {
       throw new RefusedException(
           Code.PLAN_NOT_OPEN,
           file
               + " is a plan for the cluster "
-              + Bytes.ofUtf8(plan.opening().cluster())
+              + Bytes.ofUtf8(plan.definition().cluster())
               + ", not for "
               + cluster,
           Advice.of("see its plans with: ").run("fireweed recover status REPO"));
@@ -303,18 +304,18 @@ public final class Plans {
   }
 
   public long nextNumber() {
-    return plans.isEmpty() ? 1 : plans.getLast().opening().number() + 1;
+    return plans.isEmpty() ? 1 : plans.getLast().definition().number() + 1;
   }
 
   /// Opens a plan. {@return it, or the one that another machine opened in its place}
   ///
   /// @param by the member whose machine opens it; nothing for an operator
-  public Plan open(Opening wanted, Optional<String> by) throws IOException {
+  public Plan open(PlanDefinition wanted, Optional<String> by) throws IOException {
     if (!plans.isEmpty() && plans.getLast().isAheadOf(wanted.time())) {
       throw new RefusedException(
           Code.CLOCKS_DIFFER,
           "cannot open a new plan: plan %s was opened at %s, which is after this machine's time, %s"
-              .formatted(plans.getLast().id(), plans.getLast().opening().time(), wanted.time()),
+              .formatted(plans.getLast().id(), plans.getLast().definition().time(), wanted.time()),
           Advice.of("set this machine's clock; if the other was wrong: ")
               .run("fireweed recover cancel REPO --id " + plans.getLast().id()));
     }
@@ -324,23 +325,23 @@ public final class Plans {
         write(
             slotPrefix(wanted) + LocalDate.ofInstant(wanted.time(), ZoneOffset.UTC) + ".txt",
             wanted.label().withAll("by", by.stream().toList()));
-    Plan plan = new Plan(this, Opening.of(label));
+    Plan plan = new Plan(this, PlanDefinition.of(label));
     Label _ = plan.write(Step.OPEN, "", label);
     refresh();
     return plan;
   }
 
   /// {@return how the files begin by which machines compete to open the plan with that number}
-  String slotPrefix(Opening opening) {
-    return FOLDER + "slot-" + cluster + "-" + opening.number() + "-";
+  String slotPrefix(PlanDefinition definition) {
+    return FOLDER + "slot-" + cluster + "-" + definition.number() + "-";
   }
 
   /// {@return what an `open` or `point` file says of its plan}
-  Optional<Opening> findOpening(String path) throws IOException {
-    return find(path).map(label -> parsed.computeIfAbsent(path, _ -> Opening.of(label)));
+  Optional<PlanDefinition> findDefinition(String path) throws IOException {
+    return find(path).map(label -> parsed.computeIfAbsent(path, _ -> PlanDefinition.of(label)));
   }
 
-  Optional<Opening> findAmended(String id) {
+  Optional<PlanDefinition> findAmended(String id) {
     return Optional.ofNullable(amended.get(id));
   }
 
@@ -450,6 +451,7 @@ public final class Plans {
   public static boolean isGivenBack(List<Plan> plans, long cluster) {
     return plans.stream()
         .anyMatch(
-            plan -> plan.has(Step.ABANDONED, "") && plan.opening().oldClusters().contains(cluster));
+            plan ->
+                plan.has(Step.ABANDONED, "") && plan.definition().oldClusters().contains(cluster));
   }
 }

@@ -33,7 +33,7 @@ public record RenamedPlan(Plan plan) {
     Set<Long> clusters = new HashSet<>(onDisk.stream().toList());
     own.folders().forEach(folder -> folder.findClusterId().ifPresent(clusters::add));
     for (Plan plan : plans.ofOtherNames().reversed()) {
-      if (!Collections.disjoint(plan.opening().oldClusters(), clusters)
+      if (!Collections.disjoint(plan.definition().oldClusters(), clusters)
           && (plan.hasReplaced() || plan.state(now) == Plan.State.OPEN)
           && !hasGoneOn(plans, own, plan)
           && !hasOtherRows(own, plan)) {
@@ -45,7 +45,7 @@ public record RenamedPlan(Plan plan) {
 
   private static boolean hasGoneOn(Plans plans, Catalog own, Plan renamed) throws IOException {
     for (Plan later : plans.all()) {
-      if (later.opening().time().isAfter(renamed.opening().time())
+      if (later.definition().time().isAfter(renamed.definition().time())
           && (later.hasReplaced() || !later.has(Step.CANCELLED, ""))) {
         return true;
       }
@@ -59,10 +59,10 @@ public record RenamedPlan(Plan plan) {
   }
 
   private static boolean hasOtherRows(Catalog own, Plan renamed) throws IOException {
-    Opening opening = renamed.opening();
+    PlanDefinition definition = renamed.definition();
     List<Folder> restored =
-        Catalog.readRecent(own.repository(), opening.cluster() + "/").folders().stream()
-            .filter(folder -> folder.id().equals(opening.history()))
+        Catalog.readRecent(own.repository(), definition.cluster() + "/").folders().stream()
+            .filter(folder -> folder.id().equals(definition.history()))
             .toList();
     ClusterGenerations both =
         new ClusterGenerations(
@@ -83,7 +83,7 @@ public record RenamedPlan(Plan plan) {
   }
 
   public String name() {
-    return plan.opening().cluster();
+    return plan.definition().cluster();
   }
 
   public String told() {

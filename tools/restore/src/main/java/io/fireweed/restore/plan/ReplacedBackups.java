@@ -121,7 +121,7 @@ public record ReplacedBackups(Code code, String text, Advice hint) {
         reports.stream()
             .map(report -> report.time("time"))
             .max(Comparator.naturalOrder())
-            .orElse(plan.opening().time());
+            .orElse(plan.definition().time());
     return head.reached().isAfter(stopped.plus(GracePeriods.LATE_BACKUP))
         && reports.stream().noneMatch(report -> report.all("read").contains(readOf(head)));
   }

@@ -21,8 +21,8 @@ public record Report(
     Optional<String> stopped,
     String disk,
     long logEnd,
-    Offer committed,
-    Offer whole,
+    Candidate committed,
+    Candidate whole,
     Optional<String> witness,
     List<String> doubts,
     EtcdRelease release,
@@ -38,8 +38,8 @@ public record Report(
         label.find("stopped"),
         label.text("disk"),
         label.number("log-end"),
-        Offer.of(label, "committed-"),
-        Offer.of(label, ""),
+        Candidate.of(label, "committed-"),
+        Candidate.of(label, ""),
         label.find("witness"),
         label.all("doubt"),
         ReleaseFields.read(label),
@@ -63,7 +63,7 @@ public record Report(
   }
 
   /// {@return this with what an earlier report has offered} No log vouches for that any more.
-  public Report withOffersOf(Report earlier, String words) {
+  public Report withCandidatesOf(Report earlier, String words) {
     return new Report(
         stopped,
         words,

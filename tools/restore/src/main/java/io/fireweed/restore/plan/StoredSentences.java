@@ -8,8 +8,8 @@ import java.util.List;
 /// Writes and parses the sentences that are part of the stored format of plans.
 ///
 /// Machines of different releases work on one plan. They search each other's reports for these
-/// phrases, and each computes the [Verdict], whose digest covers the sentences about losses. So
-/// none may be reworded. No other class decides anything by the words of a report.
+/// phrases, and each computes the [RecoveryPoint], whose digest covers the sentences about losses.
+/// So none may be reworded. No other class decides anything by the words of a report.
 public final class StoredSentences {
   /// In a doubt: the disk has committed other writes than the backups hold.
   public static final String CONTRADICTION = "contradicts the backups";
@@ -54,8 +54,9 @@ public final class StoredSentences {
   }
 
   /// {@return whether a verdict already lists a loss from that member's disk}
-  public static boolean hasLossOf(Verdict verdict, String member) {
-    return verdict.offer().losses().stream().anyMatch(loss -> loss.startsWith(lossOf(member, "")));
+  public static boolean hasLossOf(RecoveryPoint recoveryPoint, String member) {
+    return recoveryPoint.candidate().losses().stream()
+        .anyMatch(loss -> loss.startsWith(lossOf(member, "")));
   }
 
   static String writesOfOtherCluster(long revision) {

@@ -23,13 +23,14 @@ import java.util.Optional;
 ///
 /// If old copies pass those writes, monitoring, `restore @latest` and `node wait` report that for a
 /// day, provided that a segment holds their revisions.
-public record UnusedReport(Plan plan, String seat, Report report) {
+public record UnusedReport(Plan plan, String nameInPlan, Report report) {
   /// {@return those of some plans, the furthest first}
   public static List<UnusedReport> all(List<Plan> plans) throws IOException {
     List<UnusedReport> found = new ArrayList<>();
     for (Plan plan : plans) {
       if (!plan.hasReplaced()) {
-        plan.reports().forEach((seat, report) -> found.add(new UnusedReport(plan, seat, report)));
+        plan.reports()
+            .forEach((nameInPlan, report) -> found.add(new UnusedReport(plan, nameInPlan, report)));
       }
     }
     found.removeIf(one -> one.report.committed().tail().isEmpty());
@@ -45,7 +46,7 @@ public record UnusedReport(Plan plan, String seat, Report report) {
   /// {@return whether its plan was for those backups, in the same repository}
   public boolean isFor(ClusterGeneration generation) {
     return generation.folders().stream()
-        .anyMatch(folder -> folder.id().equals(plan.opening().history()));
+        .anyMatch(folder -> folder.id().equals(plan.definition().history()));
   }
 
   /// {@return whether its disk was of the cluster of some backups} Histories have other ids in the
@@ -127,6 +128,6 @@ public record UnusedReport(Plan plan, String seat, Report report) {
   }
 
   public String told() {
-    return StoredSentences.reportedEarlier(seat, revision(), plan.id());
+    return StoredSentences.reportedEarlier(nameInPlan, revision(), plan.id());
   }
 }

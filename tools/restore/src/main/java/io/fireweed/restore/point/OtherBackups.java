@@ -6,8 +6,8 @@ import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.object.HistoryRecord;
 import io.fireweed.archive.object.RestoreRecord;
 import io.fireweed.restore.compare.RestoreGraph;
-import io.fireweed.restore.plan.Opening;
 import io.fireweed.restore.plan.Plan;
+import io.fireweed.restore.plan.PlanDefinition;
 import io.fireweed.restore.plan.Plans;
 import io.fireweed.restore.plan.UnusedReport;
 import java.io.IOException;
@@ -36,7 +36,7 @@ public record OtherBackups(
     List<UnusedReport> reported,
     Map<Long, String> abandoned) {
   /// A plan, and the id of the cluster that it has created.
-  public record Replacing(Opening opening, Optional<Long> clusterId) {}
+  public record Replacing(PlanDefinition definition, Optional<Long> clusterId) {}
 
   public OtherBackups {
     reported = List.copyOf(reported);
@@ -52,7 +52,7 @@ public record OtherBackups(
     List<Replacing> replacing = new ArrayList<>();
     for (Plan plan : plans) {
       if (plan.hasReplaced()) {
-        replacing.add(new Replacing(plan.opening(), plan.findClusterId()));
+        replacing.add(new Replacing(plan.definition(), plan.findClusterId()));
       }
     }
 
@@ -90,7 +90,7 @@ public record OtherBackups(
                         .filter(restore -> restore.isAfter(time))
                         .isEmpty())
             .toList(),
-        replacing.stream().filter(plan -> !plan.opening().time().isAfter(time)).toList(),
+        replacing.stream().filter(plan -> !plan.definition().time().isAfter(time)).toList(),
         restores.stream().filter(restore -> !restore.time().isAfter(time)).toList(),
         reported,
         abandoned);

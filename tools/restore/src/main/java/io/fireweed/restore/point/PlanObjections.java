@@ -17,8 +17,8 @@ import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.fault.UnsupportedException;
 import io.fireweed.format.text.ShellWord;
 import io.fireweed.restore.compare.RestoreGraph;
-import io.fireweed.restore.plan.Opening;
 import io.fireweed.restore.plan.Plan;
+import io.fireweed.restore.plan.PlanDefinition;
 import io.fireweed.restore.plan.Plans;
 import io.fireweed.restore.plan.RenamedPlan;
 import io.fireweed.restore.plan.UnusedReport;
@@ -89,7 +89,7 @@ public final class PlanObjections {
       Optional<Plan> plan = folder.findClusterId().map(plans().replaced()::get);
       return plan.isEmpty() || plan.get().findClusterId().filter(catalog::hasBackupsOf).isPresent()
           ? Optional.empty()
-          : findReplacedMoment(plan.get().opening(), moment);
+          : findReplacedMoment(plan.get().definition(), moment);
     } catch (CorruptException
         | NotFoundException
         | RefusedException
@@ -159,7 +159,7 @@ public final class PlanObjections {
     Optional<String> before =
         plans()
             .findAbandoned(folder.findClusterId())
-            .map(own -> own.opening().history())
+            .map(own -> own.definition().history())
             .or(() -> folder.record().flatMap(HistoryRecord::continues));
     return "this is the cluster that was given up with plan %s; for the one before it, add --history %s; for this one after all, --history %s"
         .formatted(plan, before.orElse("ID"), folder.id());
@@ -197,7 +197,7 @@ public final class PlanObjections {
                     .formatted(old.findLaterWrites().orElseThrow(), old.point(), revision));
   }
 
-  private Optional<String> findReplacedMoment(Opening plan, Moment moment) {
+  private Optional<String> findReplacedMoment(PlanDefinition plan, Moment moment) {
     if (moment instanceof Moment.AtTime(Instant time) && !time.isAfter(plan.time())) {
       return Optional.empty();
     }

@@ -93,10 +93,10 @@ public final class PointCheck {
     String advice =
         "for those writes, restore " + ShellWord.of(other.location() + "@" + other.moment());
     for (OtherBackups.Replacing plan : other.replacing()) {
-      if (plan.opening().oldClusters().stream().anyMatch(point::isOfCluster)
+      if (plan.definition().oldClusters().stream().anyMatch(point::isOfCluster)
           && plan.clusterId().filter(point.catalog()::hasBackupsOf).isEmpty()) {
         String message =
-            "plan " + plan.opening().id() + " of the other repository has replaced this cluster";
+            "plan " + plan.definition().id() + " of the other repository has replaced this cluster";
         return Optional.of(new Lack(0, message, Advice.of(advice)));
       }
     }

@@ -37,13 +37,13 @@ class DroppedLocksGoldenTest {
     Path recorded = Path.of(getClass().getResource("/plan-3-locks").toURI());
     try (ObjectStore store = Stores.open("file:" + recorded, Map.of())) {
       Plan plan = new Plans(new Repository(store, Keys.NONE), "prod").all().getFirst();
-      DroppedLocks dropped = plan.opening().findDroppedLocks().orElseThrow();
+      DroppedLocks dropped = plan.definition().findDroppedLocks().orElseThrow();
 
-      assertThat(plan.state(plan.opening().time())).isEqualTo(Plan.State.FINISHED);
+      assertThat(plan.state(plan.definition().time())).isEqualTo(Plan.State.FINISHED);
       assertThat(IntStream.range(0, 20).filter(position -> dropped.has(lock(position))))
           .containsExactly(0, 2, 5);
-      assertThat(plan.findVerdict().orElseThrow().offer().revision())
-          .isEqualTo(plan.opening().at().orElseThrow());
+      assertThat(plan.findRecoveryPoint().orElseThrow().candidate().revision())
+          .isEqualTo(plan.definition().at().orElseThrow());
       assertThat(plan.addresses()).isEmpty();
       assertThat(plan.find(Step.OPEN, "").orElseThrow().format()).isOne();
       assertThat(plan.find(Step.ADDRESSES, "locks@plan").orElseThrow().format()).isEqualTo(3);

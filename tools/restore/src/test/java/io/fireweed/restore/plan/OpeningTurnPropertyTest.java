@@ -111,8 +111,8 @@ class OpeningTurnPropertyTest {
             () -> {
               Plans plans = new Plans(new Repository(store(awaitTurn), Keys.NONE), "prod");
               return takesTurns
-                  ? new OpeningTurn(plans, opening(), name, "box").open(_ -> {}).id()
-                  : plans.open(opening(), Optional.of(name)).id();
+                  ? new OpeningTurn(plans, definition(), name, "box").open(_ -> {}).id()
+                  : plans.open(definition(), Optional.of(name)).id();
             });
     Thread.ofVirtual()
         .start(
@@ -123,22 +123,22 @@ class OpeningTurnPropertyTest {
     return new Machine(turn, plan);
   }
 
-  private static Opening opening() {
+  private static PlanDefinition definition() {
     List<Peer> members = List.of(new Peer("m1", 1, List.of("http://m1:2380"), List.of()));
-    return new Opening(
+    return new PlanDefinition(
         HistoryRecord.newId(),
         "prod",
         1,
         Instant.EPOCH,
         HistoryRecord.newId(),
-        Opening.Scope.NAMED_HISTORY,
+        PlanDefinition.Scope.NAMED_HISTORY,
         Optional.empty(),
         List.of(1L),
         members,
         List.of(),
         List.of(),
         Peer.toBeMade(members),
-        Opening.Choice.AS_THEY_WERE,
+        PlanDefinition.Choice.AS_THEY_WERE,
         Optional.empty(),
         Optional.empty());
   }

@@ -23,7 +23,7 @@ class SeenRestoresGoldenTest {
   @ParameterizedTest
   @CsvSource({"none, false", "1798552954075, false", "1798552960000 1798552954076, true"})
   void itIsReadAndLeftOutOfWhatMachinesCompare(String text, boolean hasSeen) {
-    Opening read = Opening.of(OLDEST.with("saw-restores", text));
+    PlanDefinition read = PlanDefinition.of(OLDEST.with("saw-restores", text));
 
     assertThat(read.sawRestores().orElseThrow().has(RESTORED)).isEqualTo(hasSeen);
     assertThat(read.label().text("saw-restores")).isEqualTo(text);
@@ -32,6 +32,6 @@ class SeenRestoresGoldenTest {
 
   @Test
   void aPlanWithoutItDoesNotTell() {
-    assertThat(Opening.of(OLDEST).sawRestores()).isEmpty();
+    assertThat(PlanDefinition.of(OLDEST).sawRestores()).isEmpty();
   }
 }

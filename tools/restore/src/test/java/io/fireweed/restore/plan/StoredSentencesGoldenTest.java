@@ -20,8 +20,8 @@ class StoredSentencesGoldenTest {
   private static final ObjectName BASE =
       ObjectName.parse("base-000000000001-000000000001-0-0-a-" + "0".repeat(32) + ".zst")
           .orElseThrow();
-  private static final Offer OFFER =
-      new Offer(9, BASE, BASE, Optional.empty(), new LogPosition(2, 12), List.of());
+  private static final Candidate CANDIDATE =
+      new Candidate(9, BASE, BASE, Optional.empty(), new LogPosition(2, 12), List.of());
 
   @ParameterizedTest
   @ValueSource(
@@ -31,16 +31,16 @@ class StoredSentencesGoldenTest {
         "/var/lib/etcd.bak has later revisions, and is not used"
       })
   void theseDoubtsRemainBesideAQuorumOfLogs(String doubt) {
-    Verdict verdict = besideAQuorum(doubt);
+    RecoveryPoint recoveryPoint = besideAQuorum(doubt);
 
-    assertThat(verdict.offer().losses()).containsExactly("c: " + doubt);
-    assertThat(StoredSentences.hasLossOf(verdict, "c")).isTrue();
-    assertThat(StoredSentences.hasLossOf(verdict, "a")).isFalse();
+    assertThat(recoveryPoint.candidate().losses()).containsExactly("c: " + doubt);
+    assertThat(StoredSentences.hasLossOf(recoveryPoint, "c")).isTrue();
+    assertThat(StoredSentences.hasLossOf(recoveryPoint, "a")).isFalse();
   }
 
   @Test
   void otherDoubtsDoNot() {
-    assertThat(besideAQuorum("its directory is too damaged to be read alone").offer().losses())
+    assertThat(besideAQuorum("its directory is too damaged to be read alone").candidate().losses())
         .isEmpty();
   }
 
@@ -96,8 +96,8 @@ class StoredSentencesGoldenTest {
         .isTrue();
   }
 
-  private static Verdict besideAQuorum(String doubt) {
-    return Verdict.of(
+  private static RecoveryPoint besideAQuorum(String doubt) {
+    return RecoveryPoint.of(
         new TreeMap<>(
             Map.of("a", report("a", ""), "b", report("b", ""), "c", report("c", "", doubt))),
         3,
@@ -110,8 +110,8 @@ class StoredSentencesGoldenTest {
         Optional.of(member),
         disk,
         12,
-        OFFER,
-        OFFER,
+        CANDIDATE,
+        CANDIDATE,
         Optional.of(member).filter(_ -> doubts.length == 0),
         List.of(doubts),
         EtcdRelease.V3_4,

@@ -172,7 +172,7 @@ public final class PutBack {
   /// Refuses the cluster of a preview if a recovery has made another in its place.
   public static void requireNotReplaced(Preview preview, List<Plan> plans) throws IOException {
     for (Plan plan : plans) {
-      if (plan.opening().oldClusters().contains(preview.clusterId()) && plan.hasReplaced()) {
+      if (plan.definition().oldClusters().contains(preview.clusterId()) && plan.hasReplaced()) {
         throw new RefusedException(
             Code.OTHER_CLUSTER,
             "cluster %x was replaced by recovery plan %s; nothing was written"

@@ -13,7 +13,7 @@ import io.fireweed.it.cluster.Kind;
 import io.fireweed.it.node.site.Box;
 import io.fireweed.it.node.site.Scenarios;
 import io.fireweed.it.node.site.Site;
-import io.fireweed.restore.plan.Opening;
+import io.fireweed.restore.plan.PlanDefinition;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -73,8 +73,9 @@ class SimultaneousAgentsIT extends Scenarios {
 
     site.recover();
 
-    assertThat(site.plan().opening().scope()).isEqualTo(Opening.Scope.WHOLE_CLUSTER);
-    assertThat(site.plan().findVerdict().orElseThrow().offer().revision()).isEqualTo(ticked);
+    assertThat(site.plan().definition().scope()).isEqualTo(PlanDefinition.Scope.WHOLE_CLUSTER);
+    assertThat(site.plan().findRecoveryPoint().orElseThrow().candidate().revision())
+        .isEqualTo(ticked);
     site.requireRecovered();
     site.requireBackupsGoOn();
   }

@@ -156,7 +156,8 @@ public class SurvivorsIT extends Scenarios {
     compactAndLoseTwo();
     site.recover();
     Folder saved = site.catalog().folders().getFirst();
-    ObjectName tail = site.plan().findVerdict().orElseThrow().offer().tail().orElseThrow();
+    ObjectName tail =
+        site.plan().findRecoveryPoint().orElseThrow().candidate().tail().orElseThrow();
     assertThat(site.catalog().repository().label(saved.path(), tail).find("history"))
         .contains(saved.history());
     site.requireRecovered();

@@ -28,7 +28,7 @@ import io.fireweed.it.node.site.Scenarios;
 import io.fireweed.it.node.site.Site;
 import io.fireweed.recovery.node.OpenPhase;
 import io.fireweed.recovery.saved.Backups;
-import io.fireweed.restore.plan.Opening;
+import io.fireweed.restore.plan.PlanDefinition;
 import io.fireweed.restore.plan.Plans;
 import io.fireweed.restore.plan.Traits;
 import io.fireweed.restore.point.RepositoryRestore;
@@ -442,11 +442,11 @@ class OtherWritesIT extends Scenarios {
   private void openPlan(Moment moment, Instant time) throws IOException {
     Plans plans = site.plans();
     try (Scratch scratch = new Scratch(site.folder)) {
-      Opening opening =
+      PlanDefinition definition =
           new OpenPhase(new Backups(site.catalog(), "prod", scratch, Progress.NONE), plans)
               .draft(moment, Optional.empty(), Optional.empty(), Optional.empty(), time)
-              .opening();
-      plans.open(opening, Optional.empty());
+              .definition();
+      plans.open(definition, Optional.empty());
     }
   }
 

@@ -83,7 +83,7 @@ public class QuorumIT extends Scenarios {
     site.awaitStaleBackup();
     List<Call> calls = List.of(m1.node("recover"), m2.node("recover"));
     calls.forEach(call -> call.says("--without m3"));
-    assertThat(site.plan().findVerdict()).isEmpty();
+    assertThat(site.plan().findRecoveryPoint()).isEmpty();
     m1.fireweed("recover --without m3").ends(0, "left out");
     site.finish(calls, 0);
     reconnect(m3);

@@ -72,7 +72,7 @@ class FormerClustersIT extends Scenarios {
     m1.fireweed("recover --at rev:5").ends(0);
     m1.node("recover").ends(0);
     site.backup();
-    String history = site.plan().opening().history();
+    String history = site.plan().definition().history();
     m1.kill();
     m1.fireweed("recover cancel --lost m1").ends(0);
     m1.start();
@@ -289,7 +289,7 @@ class FormerClustersIT extends Scenarios {
     site.backup();
 
     m1.fireweed("recover " + old).ends(0, "has gone on in history", "goes on all the same");
-    assertThat(site.plans().all().getLast().opening().oldVoters())
+    assertThat(site.plans().all().getLast().definition().oldVoters())
         .extracting(Peer::id)
         .containsExactly(heir);
   }
@@ -364,7 +364,7 @@ class FormerClustersIT extends Scenarios {
     site.backup();
     m1.kill();
     m1.fireweed("recover cancel --lost m1").ends(0);
-    String history = "--history " + site.plan().opening().history();
+    String history = "--history " + site.plan().definition().history();
     assertThat(
             m1.fireweed(
                     "restore @latest --plan %s --members m1=%s --output-dir %s"

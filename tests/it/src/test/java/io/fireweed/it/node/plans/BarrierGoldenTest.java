@@ -6,8 +6,8 @@ import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.object.Repository;
 import io.fireweed.restore.plan.Plan;
 import io.fireweed.restore.plan.Plans;
+import io.fireweed.restore.plan.RecoveryPoint;
 import io.fireweed.restore.plan.Step;
-import io.fireweed.restore.plan.Verdict;
 import io.fireweed.restore.salvage.UncommittedTail;
 import io.fireweed.store.ObjectStore;
 import io.fireweed.store.open.Stores;
@@ -24,10 +24,10 @@ class BarrierGoldenTest {
     try (ObjectStore store = Stores.open("file:" + recorded, Map.of())) {
       Plan plan = new Plans(new Repository(store, Keys.NONE), "prod").all().getFirst();
 
-      assertThat(plan.state(plan.opening().time())).isEqualTo(Plan.State.FINISHED);
-      assertThat(plan.findVerdict())
-          .contains(Verdict.of(plan.reports(), 3, plan.starters(), UncommittedTail.KEEP));
-      assertThat(plan.stoppedBy(Step.DOWN, plan.opening().oldVoters()))
+      assertThat(plan.state(plan.definition().time())).isEqualTo(Plan.State.FINISHED);
+      assertThat(plan.findRecoveryPoint())
+          .contains(RecoveryPoint.of(plan.reports(), 3, plan.starters(), UncommittedTail.KEEP));
+      assertThat(plan.stoppedBy(Step.DOWN, plan.definition().oldVoters()))
           .containsExactly("m1", "m2", "m3");
       assertThat(plan.find(Step.DOWN, "m1").orElseThrow().format()).isEqualTo(2);
       assertThat(plan.find(Step.REPORT, "m1").orElseThrow().format()).isEqualTo(2);

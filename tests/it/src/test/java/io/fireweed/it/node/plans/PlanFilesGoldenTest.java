@@ -14,12 +14,12 @@ import io.fireweed.format.schema.EtcdRelease;
 import io.fireweed.it.node.site.Site;
 import io.fireweed.recovery.guard.Guard;
 import io.fireweed.recovery.machine.Machine;
-import io.fireweed.restore.plan.Opening;
 import io.fireweed.restore.plan.Peer;
 import io.fireweed.restore.plan.Plan;
+import io.fireweed.restore.plan.PlanDefinition;
 import io.fireweed.restore.plan.Plans;
+import io.fireweed.restore.plan.RecoveryPoint;
 import io.fireweed.restore.plan.Step;
-import io.fireweed.restore.plan.Verdict;
 import io.fireweed.restore.salvage.UncommittedTail;
 import io.fireweed.settings.Settings;
 import io.fireweed.store.ObjectStore;
@@ -49,7 +49,7 @@ class PlanFilesGoldenTest {
     Site.run("cp", "-r", Path.of(getClass().getResource("/plan-1").toURI()) + "/.", folder);
     store = Stores.open("file:" + folder, Map.of());
     plan = read().all().getFirst();
-    then = plan.opening().time();
+    then = plan.definition().time();
   }
 
   private Plans read() throws IOException {
@@ -59,21 +59,22 @@ class PlanFilesGoldenTest {
   @Test
   void theReportsGiveThePointThatWasFixed() throws IOException {
     assertThat(plan.state(then)).isEqualTo(Plan.State.FINISHED);
-    assertThat(plan.opening().scope()).isEqualTo(Opening.Scope.NAMED_HISTORY);
-    assertThat(Peer.names(plan.opening().oldVoters())).containsExactlyInAnyOrder("m1", "m2", "m3");
-    Verdict verdict = plan.confirmVerdict();
-    assertThat(verdict)
-        .isEqualTo(Verdict.of(plan.reports(), 3, plan.starters(), UncommittedTail.KEEP));
-    assertThat(verdict.offer().revision()).isEqualTo(3);
-    assertThat(verdict.source()).isEqualTo("m1");
+    assertThat(plan.definition().scope()).isEqualTo(PlanDefinition.Scope.NAMED_HISTORY);
+    assertThat(Peer.names(plan.definition().oldVoters()))
+        .containsExactlyInAnyOrder("m1", "m2", "m3");
+    RecoveryPoint recoveryPoint = plan.confirmRecoveryPoint();
+    assertThat(recoveryPoint)
+        .isEqualTo(RecoveryPoint.of(plan.reports(), 3, plan.starters(), UncommittedTail.KEEP));
+    assertThat(recoveryPoint.candidate().revision()).isEqualTo(3);
+    assertThat(recoveryPoint.source()).isEqualTo("m1");
     assertThat(plan.findClusterId())
-        .contains(plan.opening().clusterOf(List.of("m1", "m2")).id().value());
+        .contains(plan.definition().clusterOf(List.of("m1", "m2")).id().value());
   }
 
   @Test
   void aNewerEtcdChangesNothingThatEarlierReleasesRead() throws IOException {
-    Verdict known = withRelease(plan.confirmVerdict(), EtcdRelease.V3_7);
-    Verdict newer = withRelease(known, new EtcdRelease(3, 8));
+    RecoveryPoint known = withRelease(plan.confirmRecoveryPoint(), EtcdRelease.V3_7);
+    RecoveryPoint newer = withRelease(known, new EtcdRelease(3, 8));
     store.delete(plan.path(Step.POINT, ""));
     read().all().getFirst().fix(newer, List.of());
 
@@ -81,13 +82,13 @@ class PlanFilesGoldenTest {
     Label label = stored.find(Step.POINT, "").orElseThrow();
     assertThat(label.text("release")).isEqualTo("3.7");
     assertThat(label.text("newer-release")).isEqualTo("3.8");
-    assertThat(stored.findVerdict()).contains(newer);
+    assertThat(stored.findRecoveryPoint()).contains(newer);
     assertThat(newer.digest()).isEqualTo(known.digest());
   }
 
-  private static Verdict withRelease(Verdict old, EtcdRelease release) {
-    return new Verdict(
-        old.offer(),
+  private static RecoveryPoint withRelease(RecoveryPoint old, EtcdRelease release) {
+    return new RecoveryPoint(
+        old.candidate(),
         old.source(),
         old.committedRevision(),
         old.droppedRevision(),
@@ -136,8 +137,8 @@ class PlanFilesGoldenTest {
   void aPointThatAnotherMachineOverwroteIsRefused() throws IOException {
     store.delete(plan.path(Step.POINT, ""));
     Plan rival = read().all().getFirst();
-    rival.fix(Verdict.of(plan.reports(), 3, List.of("m2"), UncommittedTail.KEEP), List.of());
-    assertThatThrownBy(rival::confirmVerdict)
+    rival.fix(RecoveryPoint.of(plan.reports(), 3, List.of("m2"), UncommittedTail.KEEP), List.of());
+    assertThatThrownBy(rival::confirmRecoveryPoint)
         .isInstanceOf(RefusedException.class)
         .isInstanceOfSatisfying(
             RefusedException.class,

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.object.Repository;
-import io.fireweed.restore.plan.Opening;
 import io.fireweed.restore.plan.Plan;
+import io.fireweed.restore.plan.PlanDefinition;
 import io.fireweed.restore.plan.Plans;
 import io.fireweed.restore.plan.Step;
 import io.fireweed.store.ObjectStore;
@@ -23,9 +23,9 @@ class PlanScopeGoldenTest {
     try (ObjectStore store = Stores.open("file:" + recorded, Map.of())) {
       Plan plan = new Plans(new Repository(store, Keys.NONE), "prod").all().getFirst();
 
-      assertThat(plan.opening().scope()).isEqualTo(Opening.Scope.WHOLE_CLUSTER);
-      assertThat(plan.state(plan.opening().time())).isEqualTo(Plan.State.FINISHED);
-      assertThat(plan.confirmVerdict().offer().revision()).isEqualTo(17);
+      assertThat(plan.definition().scope()).isEqualTo(PlanDefinition.Scope.WHOLE_CLUSTER);
+      assertThat(plan.state(plan.definition().time())).isEqualTo(Plan.State.FINISHED);
+      assertThat(plan.confirmRecoveryPoint().candidate().revision()).isEqualTo(17);
       assertThat(plan.find(Step.BUILT, "m1").orElseThrow().number("users-and-leases")).isPositive();
     }
   }

@@ -16,8 +16,8 @@ import io.fireweed.it.node.site.Scenarios;
 import io.fireweed.it.node.site.Site;
 import io.fireweed.recovery.node.OpenPhase;
 import io.fireweed.recovery.saved.Backups;
-import io.fireweed.restore.plan.Opening;
 import io.fireweed.restore.plan.Plan;
+import io.fireweed.restore.plan.PlanDefinition;
 import io.fireweed.restore.plan.Step;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -69,7 +69,7 @@ public class PlansIT extends Scenarios {
     site.awaitStaleBackup();
     site.repository = "rclone:here:" + site.store();
     site.settings = "environment: {RCLONE_CONFIG_HERE_TYPE: local, RCLONE_CONFIG: /dev/null}";
-    Opening rival = draft(site.now());
+    PlanDefinition rival = draft(site.now());
     Call first = m1.node("recover").says("waiting for");
     String id = site.plan().id();
     try (Stream<Path> files = Files.list(site.store().resolve("plans"))) {
@@ -139,16 +139,16 @@ public class PlansIT extends Scenarios {
     site.requireBackupsGoOn();
   }
 
-  private Opening draft(Instant now) throws IOException {
+  private PlanDefinition draft(Instant now) throws IOException {
     try (Scratch scratch = new Scratch(site.folder)) {
       return new OpenPhase(
               new Backups(site.catalog(), "prod", scratch, Progress.NONE), site.plans())
           .draft(new Moment.Latest(), Optional.empty(), Optional.empty(), Optional.empty(), now)
-          .opening();
+          .definition();
     }
   }
 
-  private Plan open(Opening opening) throws IOException {
-    return site.plans().open(opening, Optional.empty());
+  private Plan open(PlanDefinition definition) throws IOException {
+    return site.plans().open(definition, Optional.empty());
   }
 }

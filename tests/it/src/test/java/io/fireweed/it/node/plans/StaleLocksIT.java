@@ -121,7 +121,7 @@ class StaleLocksIT extends Scenarios {
     site.forgetAllBut(pinned);
     site.requireRecovered();
     assertThat(site.plan().has(Step.ADDRESSES, "locks@plan")).isFalse();
-    assertThat(site.plan().opening().findDroppedLocks()).isEmpty();
+    assertThat(site.plan().definition().findDroppedLocks()).isEmpty();
   }
 
   @Test

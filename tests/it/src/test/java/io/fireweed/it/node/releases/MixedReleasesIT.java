@@ -42,7 +42,7 @@ class MixedReleasesIT extends Scenarios {
         List.of(opener, (isSurvivorUpgraded ? m1 : m2).node("recover"), m3.node("recover")), 0);
 
     requireFinished(opened);
-    assertThat(site.plan().findVerdict().orElseThrow().source()).isEqualTo("m1");
+    assertThat(site.plan().findRecoveryPoint().orElseThrow().source()).isEqualTo("m1");
     site.requireRecovered();
     site.requireBackupsGoOn();
   }

@@ -44,12 +44,12 @@ class ImportedClusterIT extends SuccessorScenarios {
     site.lose(m1, m2);
     assertThat(site.onEach(site.all(), "recover" + identity, 0))
         .contains(Code.OLD_CLUSTER_NOT_GUARDED.tag(), m1.peerUrl);
-    assertThat(site.plan().findVerdict().orElseThrow().release().label())
+    assertThat(site.plan().findRecoveryPoint().orElseThrow().release().label())
         .isEqualTo(site.kind.programs().version().substring(0, 3));
     site.requireRecovered();
     requireQuiet();
     requireOperable(m2, m3);
-    assertThat(site.plan().opening().findUnguarded()).isEmpty();
+    assertThat(site.plan().definition().findUnguarded()).isEmpty();
   }
 
   /// The plan has no id of the old cluster, and its point is fixed while that is down.

@@ -9,10 +9,10 @@ import io.fireweed.archive.object.Repository;
 import io.fireweed.archive.point.PointBuilder;
 import io.fireweed.archive.point.choose.PointRequest;
 import io.fireweed.format.fault.Fault;
-import io.fireweed.restore.plan.Opening;
 import io.fireweed.restore.plan.Plan;
+import io.fireweed.restore.plan.PlanDefinition;
 import io.fireweed.restore.plan.Plans;
-import io.fireweed.restore.plan.Verdict;
+import io.fireweed.restore.plan.RecoveryPoint;
 import io.fireweed.store.open.Stores;
 import java.io.IOException;
 import java.util.HashSet;
@@ -53,7 +53,7 @@ record NewestPoint(Repository repository, long revision, Set<String> decidedPlan
       Repository repository = new Repository(Stores.open("file:" + site.store(), Map.of()), keys);
       Set<String> decided = new HashSet<>();
       for (Plan plan : new Plans(repository, CLUSTER).all()) {
-        if (plan.findVerdict().isPresent()) {
+        if (plan.findRecoveryPoint().isPresent()) {
           decided.add(plan.id());
         }
       }
@@ -67,11 +67,11 @@ record NewestPoint(Repository repository, long revision, Set<String> decidedPlan
 
   private void requireReached() throws IOException {
     for (Plan plan : new Plans(repository, CLUSTER).all()) {
-      Optional<Verdict> verdict = plan.findVerdict();
-      if (verdict.isPresent()
-          && plan.opening().scope() == Opening.Scope.WHOLE_CLUSTER
+      Optional<RecoveryPoint> recoveryPoint = plan.findRecoveryPoint();
+      if (recoveryPoint.isPresent()
+          && plan.definition().scope() == PlanDefinition.Scope.WHOLE_CLUSTER
           && !decidedPlans.contains(plan.id())) {
-        assertThat(verdict.get().offer().revision())
+        assertThat(recoveryPoint.get().candidate().revision())
             .as("the point of plan %s, which has ended with exit code 0", plan.id())
             .isGreaterThanOrEqualTo(revision);
       }

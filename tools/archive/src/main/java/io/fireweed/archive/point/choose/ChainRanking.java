@@ -25,7 +25,7 @@ import java.util.Optional;
 /// @param timeMillis when that object was saved
 /// @param accounts the users and roles of the base, if its label can be read
 /// @param accountsSeen the users and roles that the cluster had at `readAt`
-/// @param surroundings the digest of leases and members at `readAt`, which only a segment has
+/// @param metadata the digest of leases and members at `readAt`, which only a segment has
 /// @param isInChange whether the next run found other users or roles than the base has
 record ChainRanking(
     BackupChain chain,
@@ -33,7 +33,7 @@ record ChainRanking(
     long timeMillis,
     Optional<String> accounts,
     Optional<String> accountsSeen,
-    Optional<String> surroundings,
+    Optional<String> metadata,
     boolean isInChange) {
   private static final Comparator<BackupChain> PROVEN_FIRST =
       Comparator.comparing((BackupChain chain) -> chain.provenByNames() == chain.revision())
@@ -92,9 +92,7 @@ record ChainRanking(
 
   private boolean hasReadTheSameAs(ChainRanking other) {
     return accountsSeen.equals(other.accountsSeen)
-        && (surroundings.isEmpty()
-            || other.surroundings.isEmpty()
-            || surroundings.equals(other.surroundings));
+        && (metadata.isEmpty() || other.metadata.isEmpty() || metadata.equals(other.metadata));
   }
 
   /// {@return the last segment of the run that saved a point's revision, if that run found other

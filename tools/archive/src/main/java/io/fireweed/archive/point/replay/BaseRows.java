@@ -6,9 +6,9 @@ import io.fireweed.archive.object.Position;
 import io.fireweed.archive.object.Repository;
 import io.fireweed.archive.point.choose.BaseCheck;
 import io.fireweed.archive.rows.BaseRest;
+import io.fireweed.archive.rows.ClusterMetadata;
 import io.fireweed.archive.rows.Row;
 import io.fireweed.archive.rows.RowSource;
-import io.fireweed.archive.rows.Surroundings;
 import io.fireweed.format.bbolt.Cursor;
 import io.fireweed.format.bbolt.ReadTx;
 import io.fireweed.format.fault.CorruptException;
@@ -69,8 +69,8 @@ public final class BaseRows implements AutoCloseable {
     return Position.of(base.label());
   }
 
-  public Surroundings surroundings() {
-    return Surroundings.of(tx);
+  public ClusterMetadata metadata() {
+    return ClusterMetadata.of(tx);
   }
 
   public BaseRest rest(ObjectName name) {

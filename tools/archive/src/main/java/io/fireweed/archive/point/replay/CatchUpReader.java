@@ -13,10 +13,10 @@ import io.fireweed.archive.object.Position;
 import io.fireweed.archive.object.Repository;
 import io.fireweed.archive.point.choose.ReplayPlan;
 import io.fireweed.archive.rows.BaseRest;
+import io.fireweed.archive.rows.ClusterMetadata;
 import io.fireweed.archive.rows.Row;
 import io.fireweed.archive.rows.RowLedger;
 import io.fireweed.archive.rows.SegmentReader;
-import io.fireweed.archive.rows.Surroundings;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.host.NamedOutput;
@@ -48,7 +48,7 @@ public final class CatchUpReader {
   public record Increment(Path rows, Position end, ReplayedMetadata metadata) {}
 
   /// What is remembered of an object that has been read.
-  private record Passed(Label label, Surroundings surroundings) {}
+  private record Passed(Label label, ClusterMetadata metadata) {}
 
   /// @param ledger has the rows of the db
   public CatchUpReader(RowLedger ledger) {
@@ -65,7 +65,7 @@ public final class CatchUpReader {
     BackupChain chain = plan.chain();
     List<ObjectName> recent =
         chain.segments().reversed().stream()
-            .limit(ReplayedMetadata.SURROUNDINGS_KEPT)
+            .limit(ReplayedMetadata.METADATA_KEPT)
             .toList()
             .reversed();
     List<ObjectName> ticks = plan.ticks().map(TickRun::ticks).orElse(List.of());
@@ -90,8 +90,8 @@ public final class CatchUpReader {
       reading.requireAt(end, folder);
     }
     ReplayedMetadata metadata = new ReplayedMetadata(base, chain.revision());
-    recent.forEach(name -> metadata.pass(name, passed(name).label(), passed(name)::surroundings));
-    ticks.forEach(name -> metadata.passTick(passed(name).surroundings().leases()));
+    recent.forEach(name -> metadata.pass(name, passed(name).label(), passed(name)::metadata));
+    ticks.forEach(name -> metadata.passTick(passed(name).metadata().leases()));
     passed
         .keySet()
         .retainAll(Stream.concat(recent.stream(), ticks.stream()).collect(Collectors.toSet()));
@@ -166,7 +166,7 @@ public final class CatchUpReader {
             } else {
               reader.finish(this::compare);
             }
-            passed.put(name, new Passed(object.label(), reader.surroundings()));
+            passed.put(name, new Passed(object.label(), reader.metadata()));
           }
         }
       }

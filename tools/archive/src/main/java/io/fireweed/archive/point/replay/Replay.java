@@ -115,7 +115,7 @@ public final class Replay implements AutoCloseable {
         revision > chain.base().to()
             ? all.stream().filter(name -> name.to() <= revision).count()
             : 0;
-    return all.subList((int) Math.max(0, covered - ReplayedMetadata.SURROUNDINGS_KEPT), all.size());
+    return all.subList((int) Math.max(0, covered - ReplayedMetadata.METADATA_KEPT), all.size());
   }
 
   /// @throws UnusableObject if a segment is damaged or gone
@@ -155,7 +155,7 @@ public final class Replay implements AutoCloseable {
                 .filter(next -> next.kind() == ObjectKind.PROOF)
                 .limit(1)
                 .mapToLong(ObjectName::from)
-                .reduce(metadata.surroundings().compactRevision(), Math::min));
+                .reduce(metadata.metadata().compactRevision(), Math::min));
         compactedCount = ledger.rowCount();
       }
       progress.update(
@@ -197,7 +197,7 @@ public final class Replay implements AutoCloseable {
           }
         });
     end = Position.of(object.label());
-    metadata.pass(name, object.label(), reader::surroundings);
+    metadata.pass(name, object.label(), reader::metadata);
   }
 
   private void compareWitnesses(ObjectName reached) throws IOException {

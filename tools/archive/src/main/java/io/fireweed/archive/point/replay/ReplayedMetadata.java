@@ -3,7 +3,7 @@ package io.fireweed.archive.point.replay;
 import io.fireweed.archive.object.Label;
 import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.rows.BaseRest;
-import io.fireweed.archive.rows.Surroundings;
+import io.fireweed.archive.rows.ClusterMetadata;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
@@ -14,13 +14,13 @@ import java.util.function.Supplier;
 public final class ReplayedMetadata {
   /// How many segments' leases are kept. If a lease was saved at all, it is in the segment just
   /// before or just after the revision.
-  static final int SURROUNDINGS_KEPT = 3;
+  static final int METADATA_KEPT = 3;
 
   private final BaseRest base;
   private final long revision;
-  private final Deque<Surroundings> recent = new ArrayDeque<>();
+  private final Deque<ClusterMetadata> recent = new ArrayDeque<>();
   private final Map<Long, Long> tickLeases = new HashMap<>();
-  private Surroundings surroundings;
+  private ClusterMetadata metadata;
   private String accounts;
 
   /// The users and roles that the cluster had at the end of the last segment before the point.
@@ -30,22 +30,22 @@ public final class ReplayedMetadata {
   ReplayedMetadata(BaseRest base, long revision) {
     this.base = base;
     this.revision = revision;
-    this.surroundings = base.surroundings();
+    this.metadata = base.metadata();
     this.accounts = base.accounts();
     this.accountsSeen = accounts;
-    recent.add(surroundings);
+    recent.add(metadata);
   }
 
-  /// Records the next segment. Only the last [#SURROUNDINGS_KEPT] segments affect the result.
-  void pass(ObjectName name, Label label, Supplier<Surroundings> around) {
+  /// Records the next segment. Only the last [#METADATA_KEPT] segments affect the result.
+  void pass(ObjectName name, Label label, Supplier<ClusterMetadata> around) {
     if (name.from() < revision || name.to() == revision) {
       accounts = label.text("accounts");
       recent.add(around.get());
-      if (recent.size() > SURROUNDINGS_KEPT) {
+      if (recent.size() > METADATA_KEPT) {
         recent.remove();
       }
       if (name.to() <= revision) {
-        surroundings = recent.getLast();
+        metadata = recent.getLast();
         accountsSeen = label.find("accounts-seen").orElse(accounts);
       }
     }
@@ -61,13 +61,13 @@ public final class ReplayedMetadata {
   }
 
   /// {@return the leases, members and alarms that were last read at or before the chain's revision}
-  public Surroundings surroundings() {
-    return surroundings;
+  public ClusterMetadata metadata() {
+    return metadata;
   }
 
   /// {@return the granted seconds of the leases around the chain's revision}
   public Map<Long, Long> knownLeases() {
-    Map<Long, Long> known = new HashMap<>(base.surroundings().leases());
+    Map<Long, Long> known = new HashMap<>(base.metadata().leases());
     recent.forEach(around -> known.putAll(around.leases()));
     known.putAll(tickLeases);
     return known;

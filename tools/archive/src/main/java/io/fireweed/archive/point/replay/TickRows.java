@@ -13,10 +13,10 @@ import io.fireweed.archive.object.RevisionTimes;
 import io.fireweed.archive.point.choose.ReplayPlan;
 import io.fireweed.archive.point.choose.UnusableObject;
 import io.fireweed.archive.rows.Chain;
+import io.fireweed.archive.rows.ClusterMetadata;
 import io.fireweed.archive.rows.RowSource;
 import io.fireweed.archive.rows.RowStream;
 import io.fireweed.archive.rows.SegmentReader;
-import io.fireweed.archive.rows.Surroundings;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.wire.Bytes;
@@ -107,7 +107,7 @@ public final class TickRows {
             row.writeTo(out);
           }
         });
-    leases.putAll(reader.surroundings().leases());
+    leases.putAll(reader.metadata().leases());
     member = label.number("member");
     if (from <= saved) {
       requireJoined(joint, folder, tick.where());
@@ -155,10 +155,11 @@ public final class TickRows {
   ///
   /// @param prefix precedes the name in the store
   /// @param around the leases, members and alarms at the end of the chain
-  public ObjectName store(String prefix, Surroundings around, Scratch scratch) throws IOException {
+  public ObjectName store(String prefix, ClusterMetadata around, Scratch scratch)
+      throws IOException {
     SortedMap<Long, Long> all = new TreeMap<>(around.leases());
     all.putAll(leases);
-    Surroundings surroundings = around.withLeases(all);
+    ClusterMetadata metadata = around.withLeases(all);
     ObjectName last = plan.chain().needed().getLast();
     NavigableMap<Long, Instant> times = new TreeMap<>();
     plan.ticks().orElseThrow().ticks().forEach(tick -> times.put(tick.to(), tick.timeOrEpoch()));
@@ -175,9 +176,9 @@ public final class TickRows {
             .with("member", member)
             .with("accounts", before.text("accounts"))
             .withAll("accounts-seen", before.all("accounts-seen"))
-            .with("content", surroundings.digest())
+            .with("content", metadata.digest())
             .with("bytes", Files.size(file));
-    try (InputStream body = SegmentReader.body(surroundings, Files.newInputStream(file))) {
+    try (InputStream body = SegmentReader.body(metadata, Files.newInputStream(file))) {
       return repository
           .put(
               prefix,

@@ -6,7 +6,7 @@ import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.point.choose.ReplayPlan;
 import io.fireweed.archive.point.replay.Scratch;
 import io.fireweed.archive.point.replay.TickRows;
-import io.fireweed.archive.rows.Surroundings;
+import io.fireweed.archive.rows.ClusterMetadata;
 import io.fireweed.format.fault.Advice;
 import io.fireweed.format.schema.EtcdVersion;
 import io.fireweed.host.verify.CheckedDb;
@@ -37,7 +37,7 @@ public record BuiltPoint(
     ReplayPlan plan,
     Optional<TickRows> ticks,
     CheckedDb db,
-    Surroundings surroundings,
+    ClusterMetadata metadata,
     String version,
     long provenRevision,
     long agreedRevision,
@@ -62,7 +62,7 @@ public record BuiltPoint(
         plan,
         ticks,
         db,
-        surroundings,
+        metadata,
         version,
         provenRevision,
         agreedRevision,
@@ -98,16 +98,16 @@ public record BuiltPoint(
   public Optional<ObjectName> storeTicks(String prefix, Scratch scratch) throws IOException {
     return ticks.isEmpty()
         ? Optional.empty()
-        : Optional.of(ticks.get().store(prefix, surroundings, scratch));
+        : Optional.of(ticks.get().store(prefix, metadata, scratch));
   }
 
   /// {@return the etcd version at the last run before this point, if all members that reported a
   /// version agreed}
   public Optional<EtcdVersion> findMembersVersion() {
     List<String> told =
-        surroundings.versions().isEmpty()
+        metadata.versions().isEmpty()
             ? List.of(version)
-            : surroundings.versions().values().stream().distinct().toList();
+            : metadata.versions().values().stream().distinct().toList();
     return told.size() == 1 ? EtcdVersion.find(told.getFirst()) : Optional.empty();
   }
 

@@ -142,7 +142,7 @@ public record PointWriter(
     ledger.compact(small.compactRevision());
     return new SizeRule(
         scratch,
-        QuotaCheck.wasFull(metadata.surroundings()),
+        QuotaCheck.wasFull(metadata.metadata()),
         PointDb.defragmentedBytes(ledger, small, revision));
   }
 
@@ -195,7 +195,7 @@ public record PointWriter(
             plan,
             made.ticks(),
             made.written(),
-            made.metadata().surroundings(),
+            made.metadata().metadata(),
             base.version(),
             confirmation.proven(),
             confirmation.agreed(),

@@ -2,7 +2,7 @@ package io.fireweed.archive.point.write;
 
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.object.DbUsage;
-import io.fireweed.archive.rows.Surroundings;
+import io.fireweed.archive.rows.ClusterMetadata;
 import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Finding;
@@ -30,11 +30,11 @@ public record QuotaCheck(Optional<Long> quotaBytes) {
 
   /// {@return whether the cluster refused writes for lack of room at a point}
   public static boolean wasFull(BuiltPoint point) {
-    return wasFull(point.surroundings());
+    return wasFull(point.metadata());
   }
 
-  static boolean wasFull(Surroundings surroundings) {
-    return surroundings.alarms().stream()
+  static boolean wasFull(ClusterMetadata metadata) {
+    return metadata.alarms().stream()
         .anyMatch(alarm -> alarm.type().equals(Optional.of(AlarmRow.Type.NOSPACE)));
   }
 

@@ -39,10 +39,10 @@ public final class SmallBuckets {
     this.compactRevision =
         switch (shape) {
           case WITH_HISTORY -> 0;
-          case AS_IT_WAS -> Math.min(revision, metadata.surroundings().compactRevision());
+          case AS_IT_WAS -> Math.min(revision, metadata.metadata().compactRevision());
           case COMPACTED -> compactedAt(revision);
         };
-    this.leases = new TreeMap<>(metadata.surroundings().leases());
+    this.leases = new TreeMap<>(metadata.metadata().leases());
     Map<Long, Long> known = metadata.knownLeases();
     long shortest = known.values().stream().min(Long::compare).orElse(FALLBACK_LEASE_SECONDS);
     for (long id : ledger.leases(revision)) {
@@ -81,12 +81,9 @@ public final class SmallBuckets {
           leases.forEach(
               (id, seconds) -> rows.put(Bytes.ofLong(id), new LeaseRow(id, seconds, 0).value()));
       case ALARM ->
-          metadata.surroundings().alarms().forEach(alarm -> rows.put(alarm.key(), alarm.value()));
+          metadata.metadata().alarms().forEach(alarm -> rows.put(alarm.key(), alarm.value()));
       case MEMBERS ->
-          metadata
-              .surroundings()
-              .members()
-              .forEach(member -> rows.put(member.key(), member.value()));
+          metadata.metadata().members().forEach(member -> rows.put(member.key(), member.value()));
       case META -> completeMeta(rows);
       case null, default -> {}
     }
@@ -94,7 +91,7 @@ public final class SmallBuckets {
   }
 
   private void completeMeta(SortedMap<Bytes, Bytes> rows) {
-    if (compactRevision > metadata.base().surroundings().compactRevision()) {
+    if (compactRevision > metadata.base().metadata().compactRevision()) {
       rows.put(MetaKey.SCHEDULED_COMPACT.bytes(), MetaRows.encodeCompact(compactRevision));
       rows.put(MetaKey.FINISHED_COMPACT.bytes(), MetaRows.encodeCompact(compactRevision));
     }

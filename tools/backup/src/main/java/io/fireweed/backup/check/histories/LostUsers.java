@@ -52,7 +52,7 @@ public final class LostUsers {
   /// missed. The check costs a call for each user and role, so it runs only if the cluster has
   /// shrunk to one member.
   private boolean differAtSameRevision(Head head, long saved) {
-    if (observed.surroundings().members().size() > 1
+    if (observed.metadata().members().size() > 1
         || head.addresses().size() < 2
         || !head.accountsSeen().equals(head.accounts())) {
       return false;

@@ -13,12 +13,12 @@ import io.fireweed.archive.object.RestoreRecord;
 import io.fireweed.archive.rows.Ancestry;
 import io.fireweed.archive.rows.BaseRest;
 import io.fireweed.archive.rows.Chain;
+import io.fireweed.archive.rows.ClusterMetadata;
 import io.fireweed.archive.rows.DbRows;
 import io.fireweed.archive.rows.LastWrites;
 import io.fireweed.archive.rows.LivingRows;
 import io.fireweed.archive.rows.RowLedger;
 import io.fireweed.archive.rows.RowSource;
-import io.fireweed.archive.rows.Surroundings;
 import io.fireweed.archive.rows.Users;
 import io.fireweed.backup.workdir.Workspace;
 import io.fireweed.format.bbolt.ReadTx;
@@ -218,8 +218,8 @@ public final class OpenedSnapshot implements AutoCloseable {
     return new DbRows(tx);
   }
 
-  public Surroundings surroundings() {
-    return Surroundings.of(tx);
+  public ClusterMetadata metadata() {
+    return ClusterMetadata.of(tx);
   }
 
   public Position tip(Keys keys, long revision) throws IOException {

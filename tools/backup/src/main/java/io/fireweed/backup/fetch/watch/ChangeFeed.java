@@ -8,7 +8,7 @@ import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.object.Position;
 import io.fireweed.archive.rows.Chain;
 import io.fireweed.archive.rows.Row;
-import io.fireweed.archive.tick.Journal;
+import io.fireweed.archive.tick.WatchBuffer;
 import io.fireweed.backup.connect.AnsweringMember;
 import io.fireweed.backup.connect.MemberFailure;
 import io.fireweed.client.EtcdClient;
@@ -38,8 +38,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
-/// A watch that stays open at one member and fills a [Journal]. It also makes one linearizable read
-/// a second, because a watch alone cannot distinguish an idle member from one that is cut off.
+/// A watch that stays open at one member and fills a [WatchBuffer]. It also makes one linearizable
+/// read a second, because a watch alone cannot distinguish an idle member from one that is cut off.
 ///
 /// The feed never reconnects, so all its rows come from one etcd process. Once a backup run has
 /// found that the member continues the saved history, that holds until the feed ends.
@@ -64,7 +64,7 @@ public final class ChangeFeed implements AutoCloseable {
 
   private final AnsweringMember member;
   private final GatheringWatch watch;
-  private final Journal journal;
+  private final WatchBuffer buffer;
   private final InstantSource clock;
   private final TickLeases leases;
   private final Consumer<String> whenEnded;
@@ -91,7 +91,7 @@ public final class ChangeFeed implements AutoCloseable {
     Read asked = new Read(clock.instant(), System.nanoTime());
     long revision = member.revision();
     reads.put(revision, asked);
-    this.journal = new Journal(directory, revision);
+    this.buffer = new WatchBuffer(directory, revision);
     WatchCreateRequest request =
         WatchCreateRequest.newBuilder()
             .setKey(AnsweringMember.LOWEST_KEY)
@@ -151,7 +151,7 @@ public final class ChangeFeed implements AutoCloseable {
         Waiting.sleep(GATHER);
       }
     } finally {
-      journal.end();
+      buffer.end();
     }
   }
 
@@ -166,11 +166,11 @@ public final class ChangeFeed implements AutoCloseable {
     }
   }
 
-  /// Appends the events of watch responses to the [Journal] that buffers them. If a response
+  /// Appends the events of watch responses to the [WatchBuffer] that buffers them. If a response
   /// cancels the watch, the events before it are still appended.
   private void take(List<WatchResponse> responses) throws IOException {
     List<Row> rows = new ArrayList<>();
-    long revision = journal.newest();
+    long revision = buffer.newest();
     long firstLate = 0;
     try {
       for (WatchResponse response : responses) {
@@ -196,7 +196,7 @@ public final class ChangeFeed implements AutoCloseable {
       if (!rows.isEmpty()) {
         Instant seen = clock.instant().plusNanos(999_999).truncatedTo(ChronoUnit.MILLIS);
         requireWhole(firstLate);
-        journal.append(rows, seen);
+        buffer.append(rows, seen);
       }
     }
   }
@@ -232,11 +232,11 @@ public final class ChangeFeed implements AutoCloseable {
   }
 
   private void keepReading() throws InterruptedException {
-    long before = journal.newest();
+    long before = buffer.newest();
     int stuckCount = 0;
     while (!ended.await(READ_EVERY.toMillis(), TimeUnit.MILLISECONDS)) {
       long revision = read();
-      long newest = journal.newest();
+      long newest = buffer.newest();
       stuckCount = newest < revision && newest == before ? stuckCount + 1 : 0;
       before = newest;
       if (stuckCount > MAX_STUCK_READS) {
@@ -247,7 +247,7 @@ public final class ChangeFeed implements AutoCloseable {
   }
 
   private long read() {
-    long known = journal.newest();
+    long known = buffer.newest();
     Read asked = new Read(clock.instant(), System.nanoTime());
     long revision = member.revision(READ_LIMIT);
     if (revision < known) {
@@ -263,14 +263,14 @@ public final class ChangeFeed implements AutoCloseable {
   /// {@return whether the cluster provably lacks a revision that an agent claims to have stored, or
   /// has other rows in that revision}
   public boolean lacks(Position claimed, Keys keys) throws IOException {
-    if (claimed.revision() > journal.newest()) {
+    if (claimed.revision() > buffer.newest()) {
       return findRevisionNow().filter(now -> now < claimed.revision()).isPresent();
     }
     try {
-      return Chain.tip(keys, journal.reader(Duration.ZERO), claimed.revision(), () -> 0)
+      return Chain.tip(keys, buffer.reader(Duration.ZERO), claimed.revision(), () -> 0)
               .compareRows(claimed)
           == Agreement.DIFFERENT;
-    } catch (Journal.Gone saved) {
+    } catch (WatchBuffer.Gone saved) {
       return false;
     }
   }
@@ -289,7 +289,7 @@ public final class ChangeFeed implements AutoCloseable {
     // The arrival time of a watch event is more exact than the reads, which come once a second. It
     // is ignored if the event arrived only after a read had already shown a newer revision.
     Optional<Instant> seen =
-        Optional.ofNullable(journal.times().times().floorEntry(revision))
+        Optional.ofNullable(buffer.times().times().floorEntry(revision))
             .map(Map.Entry::getValue)
             .filter(time -> next.map(Read::time).filter(time::isAfter).isEmpty());
     return Optional.ofNullable(reads.floorEntry(revision))
@@ -310,7 +310,7 @@ public final class ChangeFeed implements AutoCloseable {
   /// Frees the buffered rows of revisions that are now saved, and the times of all but the last
   /// [#MAX_SAVED_READS] linearizable reads that returned such revisions.
   void release(long saved) throws IOException {
-    journal.release(saved);
+    buffer.release(saved);
     NavigableMap<Long, Read> old = reads.headMap(saved, false);
     for (int count = old.size(); count > MAX_SAVED_READS; count--) {
       old.pollFirstEntry();
@@ -319,7 +319,7 @@ public final class ChangeFeed implements AutoCloseable {
 
   /// {@return the highest revision that the cluster is known to have}
   public long revision() {
-    return Math.max(journal.newest(), reads.lastKey());
+    return Math.max(buffer.newest(), reads.lastKey());
   }
 
   public boolean isAt(AnsweringMember other) {
@@ -336,8 +336,8 @@ public final class ChangeFeed implements AutoCloseable {
     return member.id();
   }
 
-  public Journal journal() {
-    return journal;
+  public WatchBuffer buffer() {
+    return buffer;
   }
 
   public TickLeases leases() {
@@ -363,7 +363,7 @@ public final class ChangeFeed implements AutoCloseable {
     return true;
   }
 
-  /// Ends the watch. The revisions that it has delivered can still be read from its [Journal].
+  /// Ends the watch. The revisions that it has delivered can still be read from its [WatchBuffer].
   @Override
   public void close() {
     boolean _ = end();

@@ -97,7 +97,7 @@ public final class SharedWatch {
     if (needed.isPresent()) {
       feed.release(needed.getAsLong());
     } else if (!current.equals(Optional.of(feed))) {
-      feed.journal().discard();
+      feed.buffer().discard();
     }
   }
 }

@@ -1,7 +1,7 @@
 package io.fireweed.backup.fetch.watch;
 
 import io.fireweed.api.rpc.LeaseTimeToLiveRequest;
-import io.fireweed.archive.tick.Anchor;
+import io.fireweed.archive.tick.TickStart;
 import io.fireweed.backup.connect.AnsweringMember;
 import io.fireweed.backup.connect.MemberFailure;
 import io.fireweed.client.Rpc;
@@ -26,7 +26,7 @@ import java.util.stream.Stream;
 /// Looks up the granted TTLs of the leases that the keys in a tick use. A tick waits only briefly
 /// for the member, so a late answer goes into the next tick. A restore guesses a missing TTL, and
 /// reports that it did.
-public final class TickLeases implements Anchor.LeaseTimes {
+public final class TickLeases implements TickStart.LeaseTimes {
   private static final int MAX_CALLS = 256;
   private static final int CALLS_AT_ONCE = 8;
   private static final Duration LIMIT = Duration.ofMillis(150);

@@ -3,7 +3,7 @@ package io.fireweed.backup.save.write;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.object.Label;
-import io.fireweed.archive.rows.Surroundings;
+import io.fireweed.archive.rows.ClusterMetadata;
 import io.fireweed.backup.connect.AnsweringMember;
 import io.fireweed.backup.connect.AuthState;
 import java.util.Comparator;
@@ -38,7 +38,7 @@ public record BaseFreshness(
       Optional<Long> authRevisionInMetrics,
       AnsweringMember member,
       Keys keys,
-      Surroundings around) {
+      ClusterMetadata around) {
     return new BaseFreshness(
         accounts,
         AuthState.findRoster(accounts, member, keys),

@@ -20,12 +20,12 @@ import io.fireweed.archive.object.RevisionTimes;
 import io.fireweed.archive.object.StoredObject;
 import io.fireweed.archive.object.Witness;
 import io.fireweed.archive.rows.Chain;
+import io.fireweed.archive.rows.ClusterMetadata;
 import io.fireweed.archive.rows.LastWrites;
 import io.fireweed.archive.rows.Row;
 import io.fireweed.archive.rows.RowLedger;
 import io.fireweed.archive.rows.RowSource;
 import io.fireweed.archive.rows.SegmentReader;
-import io.fireweed.archive.rows.Surroundings;
 import io.fireweed.archive.tick.OwnTicks;
 import io.fireweed.backup.check.continuity.SavedUsers;
 import io.fireweed.backup.connect.AnsweringMember;
@@ -125,7 +125,7 @@ public final class HistoryWriter {
       LinearizableRead now,
       long revision,
       Instant time,
-      SurroundingsSource surroundings,
+      MetadataSource metadata,
       LongSupplier compactRevision,
       Notes notes) {}
 
@@ -140,11 +140,11 @@ public final class HistoryWriter {
   /// Supplies the leases, members and alarms that are stored with a segment, once the segment's
   /// rows are known.
   @FunctionalInterface
-  public interface SurroundingsSource {
+  public interface MetadataSource {
     /// {@return the leases, members and alarms to store with a segment}
     ///
     /// @param leases the ids of the leases to which the segment's keys are attached
-    Surroundings of(Set<Long> leases) throws IOException;
+    ClusterMetadata of(Set<Long> leases) throws IOException;
   }
 
   /// Where backups are written: to the repository's store, or to the local spool while the store is
@@ -458,25 +458,24 @@ public final class HistoryWriter {
         throw SnapshotNeeded.by(compacted, before.revision());
       }
       Position after = piece.rowCount() == 0 ? before : chain.position();
-      Surroundings surroundings =
-          goal.surroundings().of(piece.leases(after.revision())).upTo(after.revision());
+      ClusterMetadata metadata =
+          goal.metadata().of(piece.leases(after.revision())).upTo(after.revision());
       Label label =
           goal.notes()
               .times()
               .into(segmentLabel(before, after, goal))
-              .with("content", surroundings.digest())
+              .with("content", metadata.digest())
               .with("bytes", spool.size());
       if (piece.rowCount() > 0) {
         workspace.extendLedger(before.link(), piece, after.link());
       }
-      try (InputStream body =
-          SegmentReader.body(surroundings, Files.newInputStream(spool.path()))) {
+      try (InputStream body = SegmentReader.body(metadata, Files.newInputStream(spool.path()))) {
         ObjectName name = put(label, body);
         change(
             last ->
                 last.after(name, label)
                     .withTips(chain.tips())
-                    .withSurroundings(label.bytes("content")));
+                    .withMetadata(label.bytes("content")));
         if (repository.keys().hasRecipient() && piece.rowCount() > 0) {
           change(
               LastWrites.of(repository.keys(), piece, before.revision(), after.revision())::into);

@@ -128,7 +128,7 @@ public record ImportedHistory(Repository repository, String cluster) {
               workspace,
               InstantSource.fixed(time),
               HistoryWriter.Place.STORE);
-      List<MemberRow> members = taken.surroundings().members();
+      List<MemberRow> members = taken.metadata().members();
       writer.saveBase(
           new HistoryWriter.Base(
               label(taken),

@@ -2,8 +2,8 @@ package io.fireweed.backup.state.agent;
 
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.Witness;
-import io.fireweed.archive.tick.Anchor;
 import io.fireweed.archive.tick.OwnTicks;
+import io.fireweed.archive.tick.TickStart;
 import io.fireweed.backup.connect.AnsweringMember;
 import io.fireweed.backup.connect.LiveCluster;
 import io.fireweed.backup.fetch.watch.ChangeFeed;
@@ -28,7 +28,7 @@ public final class AgentState {
   private volatile List<DivergedMember> divergedMembers = List.of();
 
   /// An open watch, together with the saved state that its revisions directly follow.
-  public record Joined(ChangeFeed feed, Anchor anchor) {}
+  public record Joined(ChangeFeed feed, TickStart tickStart) {}
 
   /// @param directory where the agent's watch will buffer the revisions that it delivers
   public AgentState(
@@ -58,7 +58,7 @@ public final class AgentState {
   public ChangeFeed attach(AnsweringMember member) throws IOException {
     ChangeFeed feed = watch.at(this, member, directory);
     if (joined.isEmpty()) {
-      watch.keep(this, feed, feed.journal().newest());
+      watch.keep(this, feed, feed.buffer().newest());
     }
     return feed;
   }
@@ -67,20 +67,22 @@ public final class AgentState {
   /// need not be compared with the backup again}
   public boolean goesOn(ChangeFeed feed, Head head) {
     return feed.isAlive()
-        && feed.journal().goesOnFrom(head.revision())
-        && joined.filter(last -> last.feed().equals(feed) && isAt(last.anchor(), head)).isPresent();
+        && feed.buffer().goesOnFrom(head.revision())
+        && joined
+            .filter(last -> last.feed().equals(feed) && isAt(last.tickStart(), head))
+            .isPresent();
   }
 
   /// Records that the watched member continues a stored head, so that ticks can follow that head.
   ///
   /// This stays true while the watch is open, since a restart of the member would end the watch.
   public void join(ChangeFeed feed, Head head, OwnTicks ticks) throws IOException {
-    if (feed.isAlive() && feed.journal().goesOnFrom(head.revision())) {
+    if (feed.isAlive() && feed.buffer().goesOnFrom(head.revision())) {
       ticks.turnTo(head.history());
       joined =
           Optional.of(
               new Joined(
-                  feed, new Anchor(ticks, head, feed.journal(), feed.member(), feed.leases())));
+                  feed, new TickStart(ticks, head, feed.buffer(), feed.member(), feed.leases())));
       watch.keep(this, feed, head.revision());
     }
   }
@@ -90,31 +92,31 @@ public final class AgentState {
   public void turnTo(OwnTicks ticks) throws IOException {
     Optional<Joined> last = joined;
     if (last.isPresent()) {
-      Anchor old = last.get().anchor();
+      TickStart old = last.get().tickStart();
       ticks.turnTo(old.head().history());
       joined =
           Optional.of(
               new Joined(
                   last.get().feed(),
-                  new Anchor(ticks, old.head(), old.journal(), old.member(), old.leases())));
+                  new TickStart(ticks, old.head(), old.buffer(), old.member(), old.leases())));
     }
   }
 
   /// {@return the watch that has delivered revisions after the given head, even if the watch has
   /// ended since}
-  public Optional<Anchor> findBeyond(Head head) {
+  public Optional<TickStart> findBeyond(Head head) {
     return joined
-        .map(Joined::anchor)
+        .map(Joined::tickStart)
         .filter(
             last ->
                 isAt(last, head)
-                    && last.journal().goesOnFrom(head.revision())
-                    && last.journal().newest() > head.revision());
+                    && last.buffer().goesOnFrom(head.revision())
+                    && last.buffer().newest() > head.revision());
   }
 
-  private static boolean isAt(Anchor anchor, Head head) {
-    return anchor.head().history().equals(head.history())
-        && anchor.head().position().equals(head.position());
+  private static boolean isAt(TickStart tickStart, Head head) {
+    return tickStart.head().history().equals(head.history())
+        && tickStart.head().position().equals(head.position());
   }
 
   public Optional<Joined> findJoined() {

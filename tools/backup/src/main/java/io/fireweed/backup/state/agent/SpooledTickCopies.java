@@ -1,8 +1,8 @@
 package io.fireweed.backup.state.agent;
 
 import io.fireweed.archive.object.ObjectName;
-import io.fireweed.archive.tick.Anchor;
 import io.fireweed.archive.tick.OwnTicks;
+import io.fireweed.archive.tick.TickStart;
 import io.fireweed.archive.tick.TickWriter;
 import io.fireweed.backup.workdir.Spool;
 import java.io.IOException;
@@ -24,7 +24,7 @@ public final class SpooledTickCopies {
   private TickWriter writer;
 
   /// The watch and the head from which revisions were last copied into the spool.
-  private Optional<Anchor> source = Optional.empty();
+  private Optional<TickStart> source = Optional.empty();
 
   public SpooledTickCopies(Spool spool, String machinePath, Path scratch) {
     this.spool = spool;
@@ -35,13 +35,18 @@ public final class SpooledTickCopies {
 
   /// Copies all revisions since the last regular backup into the spool, so that the copies depend
   /// on no tick in the store.
-  public synchronized void write(Anchor anchor) throws IOException {
-    if (!isFrom(anchor)) {
-      held.beginEmpty(anchor.head().history());
+  public synchronized void write(TickStart tickStart) throws IOException {
+    if (!isFrom(tickStart)) {
+      held.beginEmpty(tickStart.head().history());
     }
     source =
         Optional.of(
-            new Anchor(held, anchor.head(), anchor.journal(), anchor.member(), anchor.leases()));
+            new TickStart(
+                held,
+                tickStart.head(),
+                tickStart.buffer(),
+                tickStart.member(),
+                tickStart.leases()));
     writer.write(source.get());
   }
 
@@ -55,18 +60,18 @@ public final class SpooledTickCopies {
     if (held.paths().isEmpty()) {
       return false;
     }
-    Optional<Anchor> anchor =
+    Optional<TickStart> tickStart =
         joined
-            .map(AgentState.Joined::anchor)
+            .map(AgentState.Joined::tickStart)
             .filter(this::isFrom)
-            .filter(own -> own.journal().goesOnFrom(own.head().revision()));
-    if (anchor.isPresent() && stored >= writer.reached(source.orElseThrow()).revision()) {
+            .filter(own -> own.buffer().goesOnFrom(own.head().revision()));
+    if (tickStart.isPresent() && stored >= writer.reached(source.orElseThrow()).revision()) {
       writer = new TickWriter(scratch);
       held.deleteUpTo(stored);
-    } else if (anchor.isPresent()) {
-      held.deleteUpTo(anchor.get().head().revision());
+    } else if (tickStart.isPresent()) {
+      held.deleteUpTo(tickStart.get().head().revision());
     }
-    if (anchor.isEmpty() || !joined.orElseThrow().feed().isAlive()) {
+    if (tickStart.isEmpty() || !joined.orElseThrow().feed().isAlive()) {
       held.beginEmpty(source.orElseThrow().head().history());
     }
     return true;
@@ -80,12 +85,12 @@ public final class SpooledTickCopies {
     return objects;
   }
 
-  private boolean isFrom(Anchor anchor) {
+  private boolean isFrom(TickStart tickStart) {
     return source
         .filter(
             last ->
-                last.journal().equals(anchor.journal())
-                    && last.head().history().equals(anchor.head().history()))
+                last.buffer().equals(tickStart.buffer())
+                    && last.head().history().equals(tickStart.head().history()))
         .isPresent();
   }
 }

@@ -7,9 +7,9 @@ import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.object.Position;
 import io.fireweed.archive.object.RevisionTimes;
+import io.fireweed.archive.rows.ClusterMetadata;
 import io.fireweed.archive.rows.Row;
-import io.fireweed.archive.rows.Surroundings;
-import io.fireweed.archive.tick.Journal;
+import io.fireweed.archive.tick.WatchBuffer;
 import io.fireweed.backup.check.continuity.Continuity;
 import io.fireweed.backup.check.continuity.HistoryEnds;
 import io.fireweed.backup.check.continuity.LastRow;
@@ -20,7 +20,7 @@ import io.fireweed.backup.connect.LinearizableRead;
 import io.fireweed.backup.connect.LiveCluster;
 import io.fireweed.backup.connect.MemberComparison;
 import io.fireweed.backup.connect.MemberFailure;
-import io.fireweed.backup.connect.SurroundingsQuery;
+import io.fireweed.backup.connect.MetadataQuery;
 import io.fireweed.backup.fetch.watch.ChangeFeed;
 import io.fireweed.backup.save.write.BaseFreshness;
 import io.fireweed.backup.save.write.HistoryWriter;
@@ -50,7 +50,7 @@ import java.util.TreeMap;
 /// At other times only the next hash check finds a difference, and causes a snapshot. The snapshot
 /// contradicts the history if it differs in rows that an earlier hash check had confirmed.
 public final class ObservedCluster {
-  private static final String SURROUNDINGS = "surroundings";
+  private static final String METADATA_FILE = "surroundings";
   private static final String TERM = "term";
 
   private final RunState run;
@@ -73,7 +73,7 @@ public final class ObservedCluster {
 
   /// The cluster's leases, members and alarms, as the member reported them or as a later snapshot
   /// contains them.
-  private Surroundings surroundings;
+  private ClusterMetadata metadata;
 
   /// Why a new history begins, if one does.
   private Optional<String> newHistoryCause;
@@ -107,21 +107,21 @@ public final class ObservedCluster {
     } else if (newHistoryCause.isPresent() && writer.findHead().isPresent()) {
       run.distrust(cluster, member, newHistoryCause.get() + " at " + member);
     }
-    Optional<Surroundings> known =
+    Optional<ClusterMetadata> known =
         newHistoryCause.isEmpty()
             ? run.workspace()
-                .find(SURROUNDINGS)
-                .map(bytes -> Surroundings.decode(bytes, SURROUNDINGS))
+                .find(METADATA_FILE)
+                .map(bytes -> ClusterMetadata.decode(bytes, METADATA_FILE))
             : Optional.empty();
-    this.formerMembers = known.map(Surroundings::members).orElse(List.of());
+    this.formerMembers = known.map(ClusterMetadata::members).orElse(List.of());
     this.leases =
-        new LeaseTtls(cluster, now, known.map(Surroundings::leases).orElse(new TreeMap<>()));
-    this.surroundings = SurroundingsQuery.take(cluster, now, known);
+        new LeaseTtls(cluster, now, known.map(ClusterMetadata::leases).orElse(new TreeMap<>()));
+    this.metadata = MetadataQuery.take(cluster, now, known);
     this.hasAuthStatus =
         AuthState.mayAskStatus(
             cluster,
             member,
-            surroundings,
+            metadata,
             () -> firstHead.isPresent() ? firstHead : findNewestHead(run));
     String accounts = accountsNow();
     // The metrics are read to notice changed passwords, so they are skipped for a cluster without
@@ -131,7 +131,7 @@ public final class ObservedCluster {
             .flatMap(Head::findBaseUsers)
             .filter(users -> users.areBeyond(0))
             .flatMap(_ -> AuthState.findRevisionInMetrics(accounts, cluster, member));
-    this.freshness = BaseFreshness.of(accounts, counted, member, run.keys(), surroundings);
+    this.freshness = BaseFreshness.of(accounts, counted, member, run.keys(), metadata);
     this.ordinal = run.countObservation();
     agentState.ifPresent(
         _ -> run.progress().update("reading the cluster", ordinal, 0, Progress.Unit.ITEMS));
@@ -197,14 +197,14 @@ public final class ObservedCluster {
     return freshness;
   }
 
-  public Surroundings surroundings() {
-    return surroundings;
+  public ClusterMetadata metadata() {
+    return metadata;
   }
 
   /// {@return whether the previous run saw several members, of which at most one is still in the
   /// cluster}
   public boolean hasLostMembers() {
-    List<MemberId> ids = surroundings.members().stream().map(MemberRow::id).toList();
+    List<MemberId> ids = metadata.members().stream().map(MemberRow::id).toList();
     return formerMembers.size() > 1
         && formerMembers.stream().map(MemberRow::id).filter(ids::contains).count() <= 1;
   }
@@ -238,7 +238,7 @@ public final class ObservedCluster {
 
   public boolean hasOtherKeys() throws IOException {
     Head head = writer.head();
-    if (findJournal().isPresent()) {
+    if (findBuffer().isPresent()) {
       return false;
     }
     if (!now.member().isSmall()) {
@@ -313,7 +313,7 @@ public final class ObservedCluster {
   /// cluster continues the last backup}
   public Optional<String> findReasonToCompareSnapshot() throws IOException {
     Head head = writer.head();
-    if (findJournal().isPresent() || !hasHashedRows() || !continuity.needsSnapshot(head)) {
+    if (findBuffer().isPresent() || !hasHashedRows() || !continuity.needsSnapshot(head)) {
       return Optional.empty();
     }
     if (continuity.compareHashWithLedger(head, run.workspace()) == Agreement.SAME) {
@@ -328,9 +328,9 @@ public final class ObservedCluster {
 
   /// {@return the revisions since the last backup, if an agent has watched the member without a
   /// break}
-  public Optional<Journal> findJournal() {
+  public Optional<WatchBuffer> findBuffer() {
     return feed.filter(own -> run.findAgentState().orElseThrow().goesOn(own, writer.head()))
-        .map(ChangeFeed::journal);
+        .map(ChangeFeed::buffer);
   }
 
   /// {@return the observer with which an agent counts the saved deletions and dates the saved
@@ -353,7 +353,7 @@ public final class ObservedCluster {
 
   private NavigableMap<Long, Instant> watchedTimes() {
     NavigableMap<Long, Instant> times = run.ticks().times();
-    feed.ifPresent(own -> times.putAll(own.journal().times().times()));
+    feed.ifPresent(own -> times.putAll(own.buffer().times().times()));
     return times;
   }
 
@@ -414,23 +414,23 @@ public final class ObservedCluster {
 
   /// Adds the lease TTLs that are known by now to the cluster state that will be saved.
   public void takeLeases() {
-    surroundings = surroundings.withLeases(leases.granted());
+    metadata = metadata.withLeases(leases.granted());
   }
 
   /// Replaces the observed leases, members and alarms with those in a snapshot. The members'
   /// versions are kept, because a snapshot does not contain them.
-  public void takeSurroundings(Surroundings stored) {
-    surroundings =
-        new Surroundings(
+  public void takeMetadata(ClusterMetadata stored) {
+    metadata =
+        new ClusterMetadata(
             stored.leases(),
             stored.alarms(),
             stored.members(),
-            surroundings.versions(),
+            metadata.versions(),
             stored.compactRevision());
   }
 
-  public void keepSurroundings() throws IOException {
-    run.workspace().keep(SURROUNDINGS, surroundings.encode());
+  public void keepMetadata() throws IOException {
+    run.workspace().keep(METADATA_FILE, metadata.encode());
     run.workspace().keep(TERM, term());
   }
 
@@ -440,7 +440,7 @@ public final class ObservedCluster {
   public boolean hasUnsavedChanges() {
     Head head = writer.head();
     return now.revision() > head.revision()
-        || !head.hasSurroundings(surroundings.digest())
+        || !head.hasMetadata(metadata.digest())
         || !head.accountsSaved().equals(freshness.accountsSeen(head));
   }
 

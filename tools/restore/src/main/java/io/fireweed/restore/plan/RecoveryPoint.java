@@ -31,15 +31,15 @@ import java.util.stream.Stream;
 /// @param droppedRevision how far the best log went, if the operator had the rest dropped; else 0
 /// @param voters with which the new cluster starts
 /// @param release the oldest that a member will run; the rows are made to fit it
-public record Verdict(
-    Offer offer,
+public record RecoveryPoint(
+    Candidate candidate,
     String source,
     long committedRevision,
     long droppedRevision,
     long startRevision,
     List<String> voters,
     EtcdRelease release) {
-  public Verdict {
+  public RecoveryPoint {
     voters = List.copyOf(voters);
   }
 
@@ -47,7 +47,7 @@ public record Verdict(
   /// all that anybody knows to be committed. The best of a quorum's whole logs lacks nothing.
   ///
   /// @param reports by member, at least one of them of a voter
-  public static Verdict of(
+  public static RecoveryPoint of(
       SortedMap<String, Report> reports,
       int oldVoterCount,
       List<String> voters,
@@ -57,27 +57,28 @@ public record Verdict(
         all.stream().mapToLong(report -> report.committed().revision()).max().orElseThrow();
     boolean hasQuorum = hasQuorumOfLogs(all, oldVoterCount);
     boolean drops = wish == UncommittedTail.DROP && !hasQuorum;
-    Map.Entry<String, Offer> whole = best(reports, Report::whole, committed);
-    Map.Entry<String, Offer> taken = drops ? best(reports, Report::committed, committed) : whole;
-    Offer offer = taken.getValue();
+    Map.Entry<String, Candidate> whole = best(reports, Report::whole, committed);
+    Map.Entry<String, Candidate> taken =
+        drops ? best(reports, Report::committed, committed) : whole;
+    Candidate candidate = taken.getValue();
     List<String> losses = new ArrayList<>();
-    List<Offer> logs =
+    List<Candidate> logs =
         all.stream().filter(report -> report.witness().isPresent()).map(Report::whole).toList();
-    long logged = logs.stream().mapToLong(Offer::revision).max().orElse(0);
+    long logged = logs.stream().mapToLong(Candidate::revision).max().orElse(0);
     long loggedIndex = logs.stream().mapToLong(log -> log.end().index()).max().orElse(0);
     reports.forEach(
         (name, report) ->
             (hasQuorum
-                    ? report.doubtsBeyondLogs(offer.revision(), logged, loggedIndex)
+                    ? report.doubtsBeyondLogs(candidate.revision(), logged, loggedIndex)
                     : report.doubts())
                 .forEach(doubt -> losses.add(StoredSentences.lossOf(name, doubt))));
     Report source = Objects.requireNonNull(reports.get(taken.getKey()));
     reports.forEach(
         (name, report) ->
-            findLeftOut(report, taken.getKey(), source.trace(), offer.revision(), drops)
+            findLeftOut(report, taken.getKey(), source.trace(), candidate.revision(), drops)
                 .ifPresent(loss -> losses.add(StoredSentences.lossOf(name, loss))));
-    return new Verdict(
-            offer,
+    return new RecoveryPoint(
+            candidate,
             taken.getKey(),
             committed,
             drops ? whole.getValue().revision() : 0,
@@ -126,9 +127,9 @@ public record Verdict(
   }
 
   /// A forced member raises its term by itself. It gives way to a log that has all of it, and more.
-  private static Map.Entry<String, Offer> best(
-      SortedMap<String, Report> reports, Function<Report, Offer> part, long committed) {
-    Map.Entry<String, Offer> elected = elect(reports, part, committed).orElseThrow();
+  private static Map.Entry<String, Candidate> best(
+      SortedMap<String, Report> reports, Function<Report, Candidate> part, long committed) {
+    Map.Entry<String, Candidate> elected = elect(reports, part, committed).orElseThrow();
     Report first = Objects.requireNonNull(reports.get(elected.getKey()));
     if (!first.trace().traits().isForced()) {
       return elected;
@@ -141,7 +142,7 @@ public record Verdict(
         .orElse(elected);
   }
 
-  private static boolean goesOnFrom(Report later, Report forced, Function<Report, Offer> part) {
+  private static boolean goesOnFrom(Report later, Report forced, Function<Report, Candidate> part) {
     long end = part.apply(forced).revision();
     long moreRevisions = part.apply(later).revision() - end;
     long moreAuth =
@@ -153,8 +154,8 @@ public record Verdict(
         && later.trace().findParting(forced.trace(), end).isEmpty();
   }
 
-  private static Optional<Map.Entry<String, Offer>> elect(
-      SortedMap<String, Report> reports, Function<Report, Offer> part, long committed) {
+  private static Optional<Map.Entry<String, Candidate>> elect(
+      SortedMap<String, Report> reports, Function<Report, Candidate> part, long committed) {
     // A db without its log may not know its term. Its changes still tell a replaced leader's tail.
     List<Trace> certain =
         reports.values().stream()
@@ -169,22 +170,22 @@ public record Verdict(
                         .noneMatch(
                             trace -> trace.contradicts(report.getValue().trace(), committed)))
         .map(report -> Map.entry(report.getKey(), part.apply(report.getValue())))
-        .filter(offer -> offer.getValue().revision() >= committed)
+        .filter(candidate -> candidate.getValue().revision() >= committed)
         .max(
             Map.Entry.comparingByValue(
-                Comparator.comparing(Offer::end).thenComparingLong(Offer::revision)));
+                Comparator.comparing(Candidate::end).thenComparingLong(Candidate::revision)));
   }
 
   /// {@return this with more that its point is known to lack}
-  public Verdict lacking(List<String> more) {
-    return new Verdict(
-        new Offer(
-            offer.revision(),
-            offer.base(),
-            offer.last(),
-            offer.tail(),
-            offer.end(),
-            Stream.concat(offer.losses().stream(), more.stream()).toList()),
+  public RecoveryPoint lacking(List<String> more) {
+    return new RecoveryPoint(
+        new Candidate(
+            candidate.revision(),
+            candidate.base(),
+            candidate.last(),
+            candidate.tail(),
+            candidate.end(),
+            Stream.concat(candidate.losses().stream(), more.stream()).toList()),
         source,
         committedRevision,
         droppedRevision,
@@ -193,9 +194,9 @@ public record Verdict(
         release);
   }
 
-  static Verdict of(Label label) {
-    return new Verdict(
-        Offer.of(label, ""),
+  static RecoveryPoint of(Label label) {
+    return new RecoveryPoint(
+        Candidate.of(label, ""),
         label.text("source"),
         label.number("committed"),
         label.number("dropped"),
@@ -205,7 +206,7 @@ public record Verdict(
   }
 
   Label into(Label label) {
-    return offer
+    return candidate
         .into(label, "")
         .with("source", source)
         .with("committed", committedRevision)
@@ -225,6 +226,6 @@ public record Verdict(
 
   /// {@return the revision of the point, or of the last write that the operator chose to drop}
   public long reachedRevision() {
-    return Math.max(offer.revision(), droppedRevision);
+    return Math.max(candidate.revision(), droppedRevision);
   }
 }

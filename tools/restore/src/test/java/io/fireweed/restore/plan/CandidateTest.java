@@ -11,7 +11,7 @@ import java.util.Optional;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class OfferTest {
+class CandidateTest {
   @ParameterizedTest
   @CsvSource({"0, 1000", "900, 1000", "1500, 1500"})
   void ticksAfterTheLastRunCountAsSaved(long tickMillis, long savedMillis) {
@@ -25,8 +25,10 @@ class OfferTest {
             5,
             2,
             Optional.of(tickMillis).filter(millis -> millis != 0).map(Instant::ofEpochMilli));
-    Offer offer = new Offer(5, base, base, Optional.of(ticks), LogPosition.START, List.of());
+    Candidate candidate =
+        new Candidate(5, base, base, Optional.of(ticks), LogPosition.START, List.of());
 
-    assertThat(offer.savedUntil(Instant.ofEpochMilli(1000)).toEpochMilli()).isEqualTo(savedMillis);
+    assertThat(candidate.savedUntil(Instant.ofEpochMilli(1000)).toEpochMilli())
+        .isEqualTo(savedMillis);
   }
 }

@@ -16,22 +16,22 @@ import java.util.Optional;
 /// @param tail what a surviving disk or ticks add to that
 /// @param end of the log that gave it; the start if none did
 /// @param losses what it is known to lack
-public record Offer(
+public record Candidate(
     long revision,
     ObjectName base,
     ObjectName last,
     Optional<ObjectName> tail,
     LogPosition end,
     List<String> losses) {
-  public Offer {
+  public Candidate {
     losses = List.copyOf(losses);
   }
 
   /// {@return the offer of the repository alone}
   ///
   /// @param ticked the segment that was made of the point's ticks, since no plan names a tick
-  public static Offer of(BuiltPoint point, Optional<ObjectName> ticked) {
-    return new Offer(
+  public static Candidate of(BuiltPoint point, Optional<ObjectName> ticked) {
+    return new Candidate(
         point.revision(),
         point.chain().base(),
         point.chain().needed().getLast(),
@@ -47,8 +47,8 @@ public record Offer(
     return tail.flatMap(ObjectName::time).filter(lastRun::isBefore).orElse(lastRun);
   }
 
-  static Offer of(Label label, String prefix) {
-    return new Offer(
+  static Candidate of(Label label, String prefix) {
+    return new Candidate(
         label.number(prefix + "revision"),
         label.name(prefix + "base"),
         label.name(prefix + "last"),

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.fireweed.api.rpc.AlarmRequest;
 import io.fireweed.api.rpc.AlarmType;
 import io.fireweed.api.rpc.MaintenanceGrpc;
-import io.fireweed.archive.rows.Surroundings;
+import io.fireweed.archive.rows.ClusterMetadata;
 import io.fireweed.client.ClientOptions;
 import io.fireweed.client.UserLogin;
 import io.fireweed.fixtures.Eventually;
@@ -32,7 +32,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /// What a watch cannot give: leases, alarms, members, users and roles.
-class SurroundingsIT {
+class ClusterMetadataIT {
   @TempDir Path folder;
 
   @Test
@@ -138,7 +138,7 @@ class SurroundingsIT {
 
       assertThat(saver.backup().base()).isEmpty();
 
-      Surroundings saved = saver.surroundings();
+      ClusterMetadata saved = saver.metadata();
       assertThat(saved.alarms())
           .containsExactly(new AlarmRow(new MemberId(site.id(0)), AlarmType.NOSPACE_VALUE));
       assertThat(saved.members())
@@ -147,7 +147,7 @@ class SurroundingsIT {
       assertThat(saved.versions()).containsEntry(site.id(0), Kind.GO_3_4.programs().version());
       site.etcdctl("alarm disarm");
       saver.backup();
-      assertThat(saver.surroundings().alarms()).isEmpty();
+      assertThat(saver.metadata().alarms()).isEmpty();
     }
   }
 

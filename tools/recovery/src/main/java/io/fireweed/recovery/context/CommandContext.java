@@ -41,7 +41,7 @@ import java.util.stream.Stream;
 /// What the parts of one command on one machine share.
 ///
 /// @param dbOperationsFactory makes the [DbOperations], which need the other parts of the node
-public record Node(
+public record CommandContext(
     Machine machine,
     NodeOptions options,
     BackupView backups,
@@ -51,7 +51,7 @@ public record Node(
     MemberProcess process,
     Optional<Clients> clients,
     Network network,
-    Function<Node, DbOperations> dbOperationsFactory,
+    Function<CommandContext, DbOperations> dbOperationsFactory,
     Waiter waiter,
     InstantSource clock) {
 
@@ -99,13 +99,13 @@ public record Node(
   /// {@return the plan that made the last cluster, if the backups hold nothing of that yet}
   public Optional<Plan> findUnsaved() throws IOException {
     return plans.replaced().values().stream()
-        .max(Comparator.comparingLong(plan -> plan.opening().number()))
+        .max(Comparator.comparingLong(plan -> plan.definition().number()))
         .filter(
             plan ->
                 backups.catalog().folders().stream()
                     .filter(folder -> folder.findNewest().isPresent())
                     .flatMap(folder -> folder.findClusterId().stream())
-                    .allMatch(plan.opening().oldClusters()::contains));
+                    .allMatch(plan.definition().oldClusters()::contains));
   }
 
   /// {@return the directories around the member's, and those in which a backup has last seen it}
@@ -177,7 +177,7 @@ public record Node(
                 .map(KnownEndpoint::url),
             plans.all().reversed().stream()
                 .limit(1)
-                .flatMap(plan -> plan.opening().members().stream())
+                .flatMap(plan -> plan.definition().members().stream())
                 .flatMap(member -> Address.all(member.peerUrls()).stream())
                 .map(
                     peer ->

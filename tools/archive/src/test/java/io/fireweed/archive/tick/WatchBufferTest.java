@@ -24,7 +24,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class JournalTest {
+class WatchBufferTest {
   private static final Instant BEGIN = Instant.parse("2026-12-01T00:00:00Z");
   private static final Duration PATIENCE = Duration.ofMinutes(2);
 
@@ -32,16 +32,16 @@ class JournalTest {
   private static final int LARGE_BYTES = 4 << 20;
 
   @TempDir Path folder;
-  private Journal journal;
+  private WatchBuffer buffer;
 
   @BeforeEach
   void begin() {
-    journal = new Journal(folder, 10);
+    buffer = new WatchBuffer(folder, 10);
   }
 
   @AfterEach
   void discard() throws IOException {
-    journal.discard();
+    buffer.discard();
   }
 
   private static Row row(long main, long sub, int sizeBytes) {
@@ -51,7 +51,7 @@ class JournalTest {
   }
 
   private void append(long revision, int sizeBytes) throws IOException {
-    journal.append(List.of(row(revision, 0, sizeBytes)), BEGIN.plusSeconds(revision));
+    buffer.append(List.of(row(revision, 0, sizeBytes)), BEGIN.plusSeconds(revision));
   }
 
   /// {@return the place and size of each row of a revision}
@@ -69,14 +69,14 @@ class JournalTest {
 
   @Test
   void eachReaderGetsWholeRevisionsFromWhereItBegins() throws IOException {
-    journal.append(List.of(row(11, 0, 1), row(11, 1, 2), row(12, 0, 3)), BEGIN);
-    RowSource first = journal.reader(Duration.ZERO);
+    buffer.append(List.of(row(11, 0, 1), row(11, 1, 2), row(12, 0, 3)), BEGIN);
+    RowSource first = buffer.reader(Duration.ZERO);
     assertThat(read(first, 11)).containsExactly("11/0 1", "11/1 2");
     append(13, 4);
     assertThat(read(first, 12)).containsExactly("12/0 3");
     assertThat(read(first, 13)).containsExactly("13/0 4");
-    assertThat(read(journal.reader(Duration.ZERO), 12)).containsExactly("12/0 3");
-    assertThat(journal.newest()).isEqualTo(13);
+    assertThat(read(buffer.reader(Duration.ZERO), 12)).containsExactly("12/0 3");
+    assertThat(buffer.newest()).isEqualTo(13);
     assertThat(folder).isEmptyDirectory();
   }
 
@@ -84,27 +84,27 @@ class JournalTest {
   void aRevisionBeforeItOrStillToComeIsGone() throws IOException {
     append(11, 1);
     for (long revision : List.of(10L, 12L)) {
-      assertThatThrownBy(() -> read(journal.reader(Duration.ofMillis(1)), revision))
-          .isInstanceOf(Journal.Gone.class);
+      assertThatThrownBy(() -> read(buffer.reader(Duration.ofMillis(1)), revision))
+          .isInstanceOf(WatchBuffer.Gone.class);
     }
-    assertThat(journal.goesOnFrom(9)).isFalse();
-    assertThat(journal.goesOnFrom(10)).isTrue();
+    assertThat(buffer.goesOnFrom(9)).isFalse();
+    assertThat(buffer.goesOnFrom(10)).isTrue();
   }
 
   @Test
   void aReaderWaitsForARevisionOrForTheEnd() throws Exception {
-    RowSource reader = journal.reader(PATIENCE.multipliedBy(2));
+    RowSource reader = buffer.reader(PATIENCE.multipliedBy(2));
     FutureTask<List<String>> coming = waiting(() -> read(reader, 11));
     append(11, 1);
     assertThat(coming).succeedsWithin(PATIENCE).isEqualTo(List.of("11/0 1"));
 
     FutureTask<List<String>> never = waiting(() -> read(reader, 12));
-    journal.end();
+    buffer.end();
     assertThat(never)
         .failsWithin(PATIENCE)
         .withThrowableThat()
-        .withCauseInstanceOf(Journal.Gone.class);
-    assertThat(read(journal.reader(Duration.ZERO), 11)).hasSize(1);
+        .withCauseInstanceOf(WatchBuffer.Gone.class);
+    assertThat(read(buffer.reader(Duration.ZERO), 11)).hasSize(1);
     assertThatThrownBy(() -> append(12, 1)).isInstanceOf(ClosedChannelException.class);
   }
 
@@ -120,25 +120,27 @@ class JournalTest {
 
   @Test
   void onlyWholeFilesAreReleasedAndNeverTheLast() throws IOException {
-    RowSource reader = journal.reader(Duration.ZERO);
+    RowSource reader = buffer.reader(Duration.ZERO);
     for (long revision = 11; revision <= 15; revision++) {
       append(revision, LARGE_BYTES);
       assertThat(read(reader, revision)).containsExactly(revision + "/0 " + LARGE_BYTES);
     }
 
-    journal.release(11);
-    assertThat(journal.goesOnFrom(10)).isTrue();
-    journal.release(13);
-    assertThat(journal.goesOnFrom(11)).isFalse();
-    assertThat(journal.goesOnFrom(12)).isTrue();
-    assertThatThrownBy(() -> read(journal.reader(PATIENCE), 12)).isInstanceOf(Journal.Gone.class);
-    assertThat(read(journal.reader(Duration.ZERO), 13)).hasSize(1);
-    assertThat(journal.times().times()).containsOnlyKeys(13L, 14L, 15L);
+    buffer.release(11);
+    assertThat(buffer.goesOnFrom(10)).isTrue();
+    buffer.release(13);
+    assertThat(buffer.goesOnFrom(11)).isFalse();
+    assertThat(buffer.goesOnFrom(12)).isTrue();
+    assertThatThrownBy(() -> read(buffer.reader(PATIENCE), 12))
+        .isInstanceOf(WatchBuffer.Gone.class);
+    assertThat(read(buffer.reader(Duration.ZERO), 13)).hasSize(1);
+    assertThat(buffer.times().times()).containsOnlyKeys(13L, 14L, 15L);
 
-    journal.release(15);
-    assertThat(read(journal.reader(Duration.ZERO), 15)).hasSize(1);
-    journal.discard();
-    assertThatThrownBy(() -> read(journal.reader(PATIENCE), 15)).isInstanceOf(Journal.Gone.class);
+    buffer.release(15);
+    assertThat(read(buffer.reader(Duration.ZERO), 15)).hasSize(1);
+    buffer.discard();
+    assertThatThrownBy(() -> read(buffer.reader(PATIENCE), 15))
+        .isInstanceOf(WatchBuffer.Gone.class);
   }
 
   @Test
@@ -146,12 +148,12 @@ class JournalTest {
     long revision = 10;
     // The last is of a clock that was put back.
     for (long millis : List.of(0L, 200L, 499L, 500L, 5000L, 1000L)) {
-      journal.append(List.of(row(++revision, 0, 1)), BEGIN.plusMillis(millis));
+      buffer.append(List.of(row(++revision, 0, 1)), BEGIN.plusMillis(millis));
     }
-    assertThat(journal.times().times())
+    assertThat(buffer.times().times())
         .containsOnlyKeys(11L, 13L, 14L, 15L, 16L)
         .contains(entry(14L, BEGIN.plusMillis(500)));
-    assertThat(journal.findTime(12)).contains(BEGIN.plusMillis(499));
-    assertThat(journal.findTime(17)).isEmpty();
+    assertThat(buffer.findTime(12)).contains(BEGIN.plusMillis(499));
+    assertThat(buffer.findTime(17)).isEmpty();
   }
 }

@@ -8,7 +8,8 @@ import java.util.SortedMap;
 ///
 /// @param ticks those in the place that has the head's objects: the store, or the spool
 /// @param member at which the watch is
-public record Anchor(OwnTicks ticks, Head head, Journal journal, long member, LeaseTimes leases) {
+public record TickStart(
+    OwnTicks ticks, Head head, WatchBuffer buffer, long member, LeaseTimes leases) {
   /// Asks the cluster, briefly.
   @FunctionalInterface
   public interface LeaseTimes {

@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fireweed.archive.object.ObjectName;
 import io.fireweed.fixtures.SeededRandom;
 import io.fireweed.format.schema.EtcdRelease;
-import io.fireweed.restore.plan.Offer;
+import io.fireweed.restore.plan.Candidate;
+import io.fireweed.restore.plan.RecoveryPoint;
 import io.fireweed.restore.plan.Report;
 import io.fireweed.restore.plan.StoredSentences;
 import io.fireweed.restore.plan.Trace;
 import io.fireweed.restore.plan.Traits;
-import io.fireweed.restore.plan.Verdict;
 import io.fireweed.restore.salvage.LogPosition;
 import io.fireweed.restore.salvage.UncommittedTail;
 import java.util.ArrayList;
@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 
 /// The point, from the disks that random raft histories leave. Each entry is one revision, and is
 /// told from others at its index by its term.
-class VerdictPropertyTest {
+class RecoveryPointPropertyTest {
   private static final ObjectName OBJECT =
       ObjectName.parse("base-000000000001-000000000001-0-0-a-" + "0".repeat(32) + ".zst")
           .orElseThrow();
@@ -63,19 +63,21 @@ class VerdictPropertyTest {
               reports.values().stream().filter(report -> report.witness().isPresent()).count();
           int known = left.stream().mapToInt(voter -> voter.commit).max().orElseThrow();
           for (UncommittedTail wish : List.of(UncommittedTail.KEEP, UncommittedTail.DROP)) {
-            Verdict verdict = Verdict.of(reports, voters.size(), List.of("0"), wish);
+            RecoveryPoint recoveryPoint =
+                RecoveryPoint.of(reports, voters.size(), List.of("0"), wish);
             List<Long> taken =
-                left.get(Integer.parseInt(verdict.source()))
+                left.get(Integer.parseInt(recoveryPoint.source()))
                     .log
-                    .subList(0, (int) verdict.offer().revision());
+                    .subList(0, (int) recoveryPoint.candidate().revision());
             assertThat(shared(taken, acknowledged)).isGreaterThanOrEqualTo(known);
             left.forEach(
-                voter -> assertThat(verdict.startRevision()).isGreaterThan(voter.log.size()));
+                voter -> assertThat(recoveryPoint.startRevision()).isGreaterThan(voter.log.size()));
             if (witnessCount > voters.size() / 2) {
               assertThat(shared(taken, acknowledged)).isEqualTo(acknowledged.size());
-              assertThat(verdict.offer().losses()).isEmpty();
+              assertThat(recoveryPoint.candidate().losses()).isEmpty();
             } else {
-              assertThat(verdict.offer().losses()).hasSize(left.size() - (int) witnessCount);
+              assertThat(recoveryPoint.candidate().losses())
+                  .hasSize(left.size() - (int) witnessCount);
               if (wish == UncommittedTail.DROP) {
                 assertThat(taken).hasSize(known);
               } else {
@@ -96,8 +98,8 @@ class VerdictPropertyTest {
     Voter newer = new Voter();
     newer.log = List.of(2L, 2L);
     newer.commit = 2;
-    Verdict verdict =
-        Verdict.of(
+    RecoveryPoint recoveryPoint =
+        RecoveryPoint.of(
             new TreeMap<>(
                 Map.of(
                     "a",
@@ -107,8 +109,8 @@ class VerdictPropertyTest {
             3,
             List.of("a"),
             UncommittedTail.KEEP);
-    assertThat(verdict.source()).isEqualTo("b");
-    assertThat(verdict.offer().losses()).singleElement().asString().startsWith("a: ");
+    assertThat(recoveryPoint.source()).isEqualTo("b");
+    assertThat(recoveryPoint.candidate().losses()).singleElement().asString().startsWith("a: ");
   }
 
   @Test
@@ -125,7 +127,9 @@ class VerdictPropertyTest {
     SortedMap<String, Report> reports = new TreeMap<>();
     List.of("a", "b").forEach(name -> reports.put(name, report(voter, Optional.of(name), 1)));
     reports.put("c", report(voter, Optional.empty(), 1).told("", List.of(doubt)));
-    return Verdict.of(reports, 3, List.of("a", "b", "c"), UncommittedTail.KEEP).offer().losses();
+    return RecoveryPoint.of(reports, 3, List.of("a", "b", "c"), UncommittedTail.KEEP)
+        .candidate()
+        .losses();
   }
 
   /// Each leader commits its first entry, and reaches fewer voters from then on. {@return the
@@ -156,9 +160,9 @@ class VerdictPropertyTest {
   /// @param witness nothing if the log is lost, and a db without a term is left
   private static Report report(Voter voter, Optional<String> witness, long cluster) {
     voter.log = witness.isPresent() ? voter.log : voter.log.subList(0, voter.commit);
-    IntFunction<Offer> upTo =
+    IntFunction<Candidate> upTo =
         size ->
-            new Offer(
+            new Candidate(
                 size,
                 OBJECT,
                 OBJECT,

@@ -5,7 +5,7 @@ import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.recovery.build.LocalDbOperations;
 import io.fireweed.recovery.build.PlanDb;
 import io.fireweed.recovery.check.StartCheck;
-import io.fireweed.recovery.context.Node;
+import io.fireweed.recovery.context.CommandContext;
 import io.fireweed.recovery.context.NodeOptions;
 import io.fireweed.recovery.context.OperatorDecisions;
 import io.fireweed.recovery.control.MachineClients;
@@ -23,9 +23,9 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 
-/// Connects a [Node] to the real disks, processes and network of this machine.
-public final class LocalNode {
-  private LocalNode() {}
+/// Connects a [CommandContext] to the real disks, processes and network of this machine.
+public final class LocalContext {
+  private LocalContext() {}
 
   /// {@return the check of this machine's directory before its member starts}
   public static StartCheck startCheck(
@@ -51,7 +51,7 @@ public final class LocalNode {
   }
 
   /// {@return this machine as it is}
-  static Node open(
+  static CommandContext open(
       Disk disk,
       Machine machine,
       NodeOptions options,
@@ -62,7 +62,7 @@ public final class LocalNode {
       throws IOException {
     DiskDirectories directories = new DiskDirectories(disk, machine.place(), waiter::warnSkipped);
     PlanDb planDb = new PlanDb(backups, directories);
-    return new Node(
+    return new CommandContext(
         machine,
         options,
         backups,
@@ -72,7 +72,7 @@ public final class LocalNode {
         MemberProcess.of(machine, disk, directories, waiter),
         MachineClients.find(machine, disk, waiter),
         new SocketNetwork(),
-        node -> new LocalDbOperations(node, backups, disk, directories, planDb),
+        context -> new LocalDbOperations(context, backups, disk, directories, planDb),
         waiter,
         clock);
   }

@@ -29,7 +29,7 @@ import java.util.function.Function;
 /// @param leases the granted seconds by id
 /// @param versions by member id
 /// @param compactRevision 0 if there never was a compaction
-public record Surroundings(
+public record ClusterMetadata(
     SortedMap<Long, Long> leases,
     List<AlarmRow> alarms,
     List<MemberRow> members,
@@ -38,7 +38,7 @@ public record Surroundings(
   /// Some two million leases.
   static final int MAX_BYTES = 32 << 20;
 
-  public Surroundings {
+  public ClusterMetadata {
     leases = Collections.unmodifiableSortedMap(new TreeMap<>(leases));
     alarms = alarms.stream().sorted(Comparator.comparing(AlarmRow::key)).distinct().toList();
     members = members.stream().sorted(Comparator.comparing(MemberRow::key)).toList();
@@ -46,12 +46,12 @@ public record Surroundings(
   }
 
   /// {@return those of a sound db}
-  public static Surroundings of(ReadTx tx) {
+  public static ClusterMetadata of(ReadTx tx) {
     Origin where = new Origin(tx.file().toString(), 0);
     SortedMap<Long, Long> leases = new TreeMap<>();
     rows(tx, EtcdBucket.LEASE, row -> LeaseRow.decode(row.key(), row.value(), where))
         .forEach(lease -> leases.put(lease.id(), lease.ttlSeconds()));
-    return new Surroundings(
+    return new ClusterMetadata(
         leases,
         rows(tx, EtcdBucket.ALARM, row -> AlarmRow.decode(row.key(), row.value(), where)),
         rows(tx, EtcdBucket.MEMBERS, row -> MemberRow.decode(row.value(), where)),
@@ -72,7 +72,7 @@ public record Surroundings(
     return rows;
   }
 
-  public static Surroundings decode(Bytes bytes, String name) {
+  public static ClusterMetadata decode(Bytes bytes, String name) {
     SortedMap<Long, Long> leases = new TreeMap<>();
     List<AlarmRow> alarms = new ArrayList<>();
     List<MemberRow> members = new ArrayList<>();
@@ -90,7 +90,7 @@ public record Surroundings(
         default -> reader.skip();
       }
     }
-    return new Surroundings(leases, alarms, members, versions, compactRevision);
+    return new ClusterMetadata(leases, alarms, members, versions, compactRevision);
   }
 
   static long compactRevisionIn(Bytes bytes, String name) {
@@ -114,13 +114,14 @@ public record Surroundings(
     }
   }
 
-  public Surroundings withLeases(SortedMap<Long, Long> others) {
-    return new Surroundings(others, alarms, members, versions, compactRevision);
+  public ClusterMetadata withLeases(SortedMap<Long, Long> others) {
+    return new ClusterMetadata(others, alarms, members, versions, compactRevision);
   }
 
   /// {@return these as they may stand beside the rows up to a revision}
-  public Surroundings upTo(long revision) {
-    return new Surroundings(leases, alarms, members, versions, Math.min(compactRevision, revision));
+  public ClusterMetadata upTo(long revision) {
+    return new ClusterMetadata(
+        leases, alarms, members, versions, Math.min(compactRevision, revision));
   }
 
   public Bytes encode() {

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// They are in files without names, so that nothing outlives the process. It is only a cache: what
 /// it has dropped, a step asks the cluster for again. One thread appends; any may read.
-public final class Journal {
+public final class WatchBuffer {
   private static final long CHUNK_BYTES = 8 << 20;
 
   /// Three minutes at 5,000 writes of 1 kB a second.
@@ -63,7 +63,7 @@ public final class Journal {
   }
 
   /// @param after the revision before the first that it gets
-  public Journal(Path directory, long after) {
+  public WatchBuffer(Path directory, long after) {
     this.directory = directory;
     this.oldest = after;
     this.newest = after;

@@ -10,7 +10,7 @@ import io.fireweed.server.peer.PeerClient;
 /// @param dialler opens streams
 /// @param client for posts and probes
 /// @param inbox where everything that happens is told
-record Surroundings(
+record TransportContext(
     TransportOptions options,
     Dialler dialler,
     PeerClient client,

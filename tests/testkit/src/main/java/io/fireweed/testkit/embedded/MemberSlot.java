@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 
 /// One member of an [EmbeddedCluster]: directory and addresses, which last, and the program on
 /// them, which comes and goes.
-final class ClusterSeat {
+final class MemberSlot {
   private static final int ANSWER_MILLIS = 10_000;
 
   private record Run(RunningMember member, MortalDisk disk) {}
@@ -27,7 +27,7 @@ final class ClusterSeat {
   private Optional<String> clientUrl = Optional.empty();
   private Optional<Run> run = Optional.empty();
 
-  ClusterSeat(String name, Path folder, PeerRelay relay) {
+  MemberSlot(String name, Path folder, PeerRelay relay) {
     this.name = name;
     this.data = folder.resolve(name);
     this.relay = relay;

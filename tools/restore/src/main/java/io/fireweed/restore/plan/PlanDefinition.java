@@ -31,7 +31,7 @@ import java.util.stream.IntStream;
 /// @param learnerUrls where clients reach those
 /// @param founder who starts alone; nothing if all start together
 /// @param sawRestores nothing if the plan does not tell
-public record Opening(
+public record PlanDefinition(
     String id,
     String cluster,
     long number,
@@ -68,7 +68,7 @@ public record Opening(
     AS_THEY_WERE
   }
 
-  public Opening {
+  public PlanDefinition {
     learnerUrls = List.copyOf(learnerUrls);
     oldClusters = List.copyOf(oldClusters);
     oldVoters = List.copyOf(oldVoters);
@@ -76,14 +76,14 @@ public record Opening(
     members = List.copyOf(members);
   }
 
-  static Opening of(Label label) {
+  static PlanDefinition of(Label label) {
     if (!label.text("plan").matches("[0-9a-f]{16}")
         || !label.all("old-cluster").stream().allMatch(id -> id.matches("[0-9a-f]{1,16}"))) {
       throw new CorruptException(
           "a recovery plan is damaged: an id is not hexadecimal in plan "
               + Bytes.ofUtf8(label.text("plan")));
     }
-    return new Opening(
+    return new PlanDefinition(
         label.text("plan"),
         label.text("cluster"),
         label.number("number"),
@@ -159,8 +159,8 @@ public record Opening(
   }
 
   /// {@return this plan for an earlier point, without some of its keys}
-  public Opening dropping(DroppedLocks locks) {
-    return new Opening(
+  public PlanDefinition dropping(DroppedLocks locks) {
+    return new PlanDefinition(
         id,
         cluster,
         number,
@@ -179,10 +179,10 @@ public record Opening(
   }
 
   /// {@return this with the voters that the cluster had after its last backup}
-  public Opening withVoters(List<Peer> voters) {
+  public PlanDefinition withVoters(List<Peer> voters) {
     List<String> names = Peer.names(voters);
     boolean follows = choice == Choice.AS_THEY_WERE && names.containsAll(founder.stream().toList());
-    return new Opening(
+    return new PlanDefinition(
         id,
         cluster,
         number,
@@ -256,13 +256,15 @@ public record Opening(
   }
 
   /// {@return what the machine is called from which a name moves away}
-  public static String formerSeat(String name) {
+  public static String formerName(String name) {
     return name + FORMER;
   }
 
   /// {@return the member's name in what a machine is called}
-  public static String memberOf(String seat) {
-    return seat.endsWith(FORMER) ? seat.substring(0, seat.length() - FORMER.length()) : seat;
+  public static String memberOf(String nameInPlan) {
+    return nameInPlan.endsWith(FORMER)
+        ? nameInPlan.substring(0, nameInPlan.length() - FORMER.length())
+        : nameInPlan;
   }
 
   /// {@return what the machines are called: those of the old members and of the new}
@@ -270,7 +272,7 @@ public record Opening(
     SortedSet<String> names = new TreeSet<>(oldLearners);
     members.forEach(member -> names.add(member.name()));
     oldVoters.forEach(voter -> names.add(voter.name()));
-    moved().forEach(name -> names.add(formerSeat(name)));
+    moved().forEach(name -> names.add(formerName(name)));
     return List.copyOf(names);
   }
 

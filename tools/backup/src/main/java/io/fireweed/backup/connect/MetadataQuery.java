@@ -2,7 +2,7 @@ package io.fireweed.backup.connect;
 
 import io.fireweed.api.rpc.AlarmRequest;
 import io.fireweed.api.rpc.Member;
-import io.fireweed.archive.rows.Surroundings;
+import io.fireweed.archive.rows.ClusterMetadata;
 import io.fireweed.client.Rpc;
 import io.fireweed.format.schema.AlarmRow;
 import io.fireweed.format.schema.MemberAttributes;
@@ -14,16 +14,16 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /// Asks a cluster for the state that is saved beside its keys: the members, their versions and the
-/// alarms. `LeaseTtls` adds the leases to these [Surroundings].
-public final class SurroundingsQuery {
-  private SurroundingsQuery() {}
+/// alarms. `LeaseTtls` adds the leases to these [ClusterMetadata].
+public final class MetadataQuery {
+  private MetadataQuery() {}
 
   /// Reads the cluster's members, their versions and the alarms.
   ///
   /// @param before the previous run's result, which supplies the version of a member that does not
   ///     answer
-  public static Surroundings take(
-      LiveCluster cluster, LinearizableRead now, Optional<Surroundings> before) {
+  public static ClusterMetadata take(
+      LiveCluster cluster, LinearizableRead now, Optional<ClusterMetadata> before) {
     AnsweringMember member = now.member();
     List<Member> listed = LiveCluster.listedBy(member);
     SortedMap<Long, String> versions = new TreeMap<>();
@@ -39,10 +39,10 @@ public final class SurroundingsQuery {
                 .map(
                     alarm -> new AlarmRow(new MemberId(alarm.getMemberID()), alarm.getAlarmValue()))
                 .toList();
-    return new Surroundings(
+    return new ClusterMetadata(
         new TreeMap<>(),
         alarms,
-        listed.stream().map(SurroundingsQuery::row).toList(),
+        listed.stream().map(MetadataQuery::row).toList(),
         versions,
         now.compactRevision());
   }
