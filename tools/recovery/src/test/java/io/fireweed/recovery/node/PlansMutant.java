@@ -25,8 +25,9 @@ enum PlansMutant {
           "")),
   A_JOIN_BELIEVES_THE_NAME(new Edit("node.JoinCommand", "check.requireOwn(own, members);", "")),
   A_PLAN_BELIEVES_THE_NAME(
-      new Edit("settings.PlanRole", "check.requireNoOther(member.get(), opening.members());", ""),
-      new Edit("settings.PlanRole", "check.requireOwn(voter.get(), opening.oldVoters());", "")),
+      new Edit(
+          "settings.PlanRole", "check.requireNoOther(member.get(), definition.members());", ""),
+      new Edit("settings.PlanRole", "check.requireOwn(voter.get(), definition.oldVoters());", "")),
   SILENT_ADDRESSES_DO_NOT_COUNT(
       Edit.returning(
           "fence.PossibleMembers",
