@@ -504,7 +504,7 @@ final class Night {
     if (!outcome.missing().isEmpty()
         || outcome
             .recoveryPoint()
-            .filter(verdict -> !verdict.candidate().losses().isEmpty())
+            .filter(recoveryPoint -> !recoveryPoint.candidate().losses().isEmpty())
             .isPresent()) {
       machine.folders.values().forEach(folder -> folder.isTold = true);
     } else if (options.clusterChoice() == NodeOptions.ClusterChoice.OF_THE_BACKUPS) {
@@ -513,7 +513,7 @@ final class Night {
               ? ModelWorld.holding(machine)
               : outcome
                   .recoveryPoint()
-                  .map(verdict -> world.backups.of(verdict.candidate()))
+                  .map(recoveryPoint -> world.backups.of(recoveryPoint.candidate()))
                   .orElseThrow();
       assertThat(result.continues(world.backups.saved))
           .as("%s is in the cluster of the backups", machine)

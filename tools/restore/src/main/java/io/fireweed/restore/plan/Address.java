@@ -7,9 +7,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/// A host and a port, in the one spelling by which plans compare and name them.
+/// A host and a port. The host is in lower case, so that plans can compare addresses and use them
+/// in file names.
 public record Address(String host, int port) {
-  /// {@return that of a URL or of `host:port`; nothing for a socket file or other text}
+  /// {@return the address in a URL or in `host:port`; nothing for a Unix socket or any other text}
   public static Optional<Address> find(String text) {
     try {
       return text.contains(":") ? find(Endpoint.parse(text.strip())) : Optional.empty();

@@ -6,13 +6,16 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 
-/// Recognizes a cluster that has a replaced cluster's id only because an extract was restored with
-/// the old token. This chooses the advice, and never lifts the ban.
+/// Recognizes a cluster that has the id of a replaced cluster only because a snapshot from
+/// `fireweed extract` was restored with the old cluster token. The operator then gets different
+/// advice, but the guard still refuses the cluster.
 public final class BannedExtract {
 
   private BannedExtract() {}
 
-  /// {@return whether only the bump of an extract made after a plan explains a cluster's revision}
+  /// {@return whether a cluster seems to come from a snapshot that was extracted after a plan} It
+  /// does if its revision has reached that snapshot's revision bump, and the backups of its cluster
+  /// id were still below the bump at the time of the extract.
   public static boolean explains(Catalog catalog, Plan replacing, long clusterId, long revision)
       throws IOException {
     List<Folder> own = foldersOf(catalog, clusterId);
@@ -28,7 +31,7 @@ public final class BannedExtract {
                                 < extract.startRevision()));
   }
 
-  /// {@return the same for the highest revision that was saved under a cluster id}
+  /// Calls [#explains] with the highest revision that was backed up under a cluster id.
   public static boolean explainsBackups(Catalog catalog, Plan replacing, long clusterId)
       throws IOException {
     return explains(

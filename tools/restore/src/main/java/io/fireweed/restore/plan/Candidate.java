@@ -11,11 +11,12 @@ import java.util.Optional;
 
 /// A state that the new cluster could start from.
 ///
-/// @param base in the repository
-/// @param last the last object of the repository on the way from there
-/// @param tail what a surviving disk or ticks add to that
-/// @param end of the log that gave it; the start if none did
-/// @param losses what it is known to lack
+/// @param base the full snapshot in the repository from which the state is built
+/// @param last the last object of the backups that is needed to build the state
+/// @param tail an object with the further writes that a surviving disk or the ticks add
+/// @param end the term and index at which the disk's raft log ends; [LogPosition#START] if no log
+///     has contributed
+/// @param losses sentences about the writes that the state is known to lack
 public record Candidate(
     long revision,
     ObjectName base,
@@ -27,9 +28,10 @@ public record Candidate(
     losses = List.copyOf(losses);
   }
 
-  /// {@return the offer of the repository alone}
+  /// {@return the candidate that the backups yield without any member's disk}
   ///
-  /// @param ticked the segment that was made of the point's ticks, since no plan names a tick
+  /// @param ticked a segment with the contents of the point's ticks. A plan must not name the ticks
+  ///     themselves, because agents delete them.
   public static Candidate of(BuiltPoint point, Optional<ObjectName> ticked) {
     return new Candidate(
         point.revision(),
@@ -40,7 +42,8 @@ public record Candidate(
         point.losses().stream().map(Advice::text).toList());
   }
 
-  /// {@return until when the backups in this offer have every write} Ticks go on after a run.
+  /// {@return the time up to which this candidate's backups have every write} That can be after the
+  /// last backup run, because ticks are uploaded between runs.
   ///
   /// @param lastRun when the last backup run read the cluster
   public Instant savedUntil(Instant lastRun) {

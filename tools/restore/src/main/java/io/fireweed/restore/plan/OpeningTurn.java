@@ -17,13 +17,15 @@ import java.util.Optional;
 /// other. A machine that sees a bid with a lower name withdraws its own. A machine opens the plan
 /// once its bid is the only one.
 ///
-/// The turn only spares the operator a question. Two open plans are refused in any case.
+/// The bids only save the operator from having to choose between two plans. Safety does not depend
+/// on them, because commands refuse to go on while two plans are open.
 public final class OpeningTurn {
   private static final Duration PAUSE = Duration.ofMillis(500);
 
-  /// A higher bid that was listed so often is taken for that of a machine which has died. A lower
-  /// bid gets twice as long, because its machine may be waiting for such a bid.
-  private static final int MAX_LOOKS = 40;
+  /// A bid with a higher name is ignored after it was listed this many times, because its machine
+  /// has probably died. A bid with a lower name gets twice as long, because its machine may itself
+  /// be waiting for a dead machine's bid.
+  private static final int MAX_LISTINGS = 40;
 
   private final Plans plans;
   private final ObjectStore store;
@@ -31,10 +33,10 @@ public final class OpeningTurn {
   private final String member;
   private final String prefix;
   private final String own;
-  private final Map<String, Integer> looks = new HashMap<>();
+  private final Map<String, Integer> listingCounts = new HashMap<>();
   private boolean hasBid;
 
-  /// The way in which the command waits.
+  /// Waits between two listings of the bids.
   public interface Pause {
     void sleep(Duration length) throws IOException;
   }
@@ -46,16 +48,19 @@ public final class OpeningTurn {
     this.wanted = wanted;
     this.member = member;
     this.prefix = plans.slotPrefix(wanted) + "bid.";
-    // Cloned machines share an id, and a member that moves has two machines.
+    // The name of a bid needs both parts: cloned machines share a machine id, and a member that
+    // moves is on two machines.
     this.own = prefix + Bytes.ofUtf8(member).toHex() + "." + machine;
   }
 
-  /// Opens the plan. {@return it, or the one that another machine opened in its place}
+  /// Opens the wanted plan, unless another machine opens a plan first. Returns the plan that was
+  /// opened.
   public Plan open(Pause pause) throws IOException {
     try {
       while (true) {
         List<String> rivals = rivals();
-        // A machine withdraws its bid after it has opened the plan, so the plans are read second.
+        // The plans must be read after the bids. Otherwise another machine could open its plan and
+        // withdraw its bid between the two reads, and this machine would see neither.
         plans.refresh();
         if (plans.nextNumber() > wanted.number()) {
           return plans.all().getLast();
@@ -77,14 +82,15 @@ public final class OpeningTurn {
     }
   }
 
-  /// {@return the bids of other machines that still count}
+  /// {@return the bids of other machines, except those that seem to be left by a dead machine}
   private List<String> rivals() throws IOException {
     List<String> rivals = new ArrayList<>();
     for (ObjectStore.Entry entry : store.list(Plans.FOLDER)) {
       String name = entry.name();
       if (name.startsWith(prefix)
           && !name.equals(own)
-          && looks.merge(name, 1, Integer::sum) <= (isLower(name) ? 2 * MAX_LOOKS : MAX_LOOKS)) {
+          && listingCounts.merge(name, 1, Integer::sum)
+              <= (isLower(name) ? 2 * MAX_LISTINGS : MAX_LISTINGS)) {
         rivals.add(name);
       }
     }

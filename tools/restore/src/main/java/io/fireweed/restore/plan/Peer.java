@@ -7,17 +7,17 @@ import io.fireweed.format.wire.Bytes;
 import java.util.Comparator;
 import java.util.List;
 
-/// A member, as a plan names it.
+/// A member of the old or the new cluster, as a plan stores it.
 ///
-/// @param id 0 for one that is still to be made
-/// @param clientUrls with its own hosts where it advertises `0.0.0.0`
+/// @param id the member id; 0 for a member that has not been created yet
+/// @param clientUrls where the member advertises `0.0.0.0`, the hosts of its peer URLs are put in
 public record Peer(String name, long id, List<String> peerUrls, List<String> clientUrls) {
   public Peer {
     peerUrls = peerUrls.stream().sorted().toList();
     clientUrls = AdvertisedUrls.of(clientUrls, peerUrls);
   }
 
-  /// One that never started goes by its id.
+  /// A member that has never started has no name, so its id is used as its name.
   public static Peer of(MemberRow row) {
     return new Peer(
         row.name().isEmpty() ? row.id().toString() : row.name(),
@@ -26,17 +26,17 @@ public record Peer(String name, long id, List<String> peerUrls, List<String> cli
         row.clientUrls());
   }
 
-  /// {@return whether it was added and has never started, so that it goes by its id}
+  /// {@return whether the member was added but has never started, so that its name is its id}
   public boolean isUnnamed() {
     return name.equals(Long.toHexString(id));
   }
 
-  /// {@return whether clients or peers reach it there}
+  /// {@return whether one of the member's client or peer URLs has this address}
   public boolean isAt(Address address) {
     return Address.all(clientUrls).contains(address) || Address.all(peerUrls).contains(address);
   }
 
-  /// {@return the members of a cluster that is to be made of these}
+  /// {@return the peers as members of a new cluster: without ids, and sorted by name}
   public static List<Peer> toBeMade(List<Peer> peers) {
     return peers.stream()
         .map(peer -> new Peer(peer.name, 0, peer.peerUrls, peer.clientUrls))

@@ -10,8 +10,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// A plan with `--at` that has not replaced the cluster yet. Any `fireweed node recover` follows
-/// it, also that of an operator who expects the newest point.
+/// A plan with `--at` that has not replaced the cluster yet. It is worth a warning, because every
+/// `fireweed node recover` follows the plan, even if the operator expects the newest point.
 ///
 /// @param time when the plan was written
 public record PendingRewind(String planId, long revision, Instant time) {
@@ -22,7 +22,8 @@ public record PendingRewind(String planId, long revision, Instant time) {
         : Optional.of(new PendingRewind(plan.id(), definition.at().get(), definition.time()));
   }
 
-  /// {@return those among the open plans} There are several only if two were written at once.
+  /// {@return the open plans that go back in time} There are several only if two plans were written
+  /// at the same moment.
   public static List<PendingRewind> all(Plans plans, Instant now) throws IOException {
     List<PendingRewind> all = new ArrayList<>();
     for (Plan plan : plans.open(now)) {

@@ -29,17 +29,19 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/// One plan, as of the last [Plans#refresh]. Its state follows from which files there are.
+/// One recovery plan, as the last [Plans#refresh] has listed it. The plan's state is not stored,
+/// but follows from which of its files exist.
 public final class Plan {
   static final String KIND = "plan";
 
-  /// The format of the step that a release which cannot leave out locks must refuse.
-  private static final int FORMAT_WITHOUT_LOCKS = 3;
+  /// The format of a step whose only purpose is to be refused by releases that cannot leave out
+  /// stale locks. See [#shutOutEarlierReleases].
+  private static final int FORMAT_THAT_EARLIER_RELEASES_REFUSE = 3;
 
   private final Plans files;
   private final PlanDefinition first;
 
-  /// Whether machines may still act on it.
+  /// Machines may act on a plan only while it is `OPEN`.
   public enum State {
     OPEN,
     FINISHED,
@@ -56,24 +58,27 @@ public final class Plan {
     this.first = first;
   }
 
-  /// {@return the label of a step that has nothing more to say}
+  /// {@return the content of a step that has no fields of its own}
   public static Label blank() {
     return Label.of(KIND);
   }
 
-  /// {@return what it is about, with the voters that machines have found since it was opened}
+  /// {@return the plan's definition, including the old voters that machines have found since the
+  /// plan was opened}
   public PlanDefinition definition() {
     return files.findAmended(id()).orElse(first);
   }
 
-  /// {@return what it was about when it was opened}
+  /// {@return the plan's definition as it was when the plan was opened}
   public PlanDefinition first() {
     return first;
   }
 
-  /// {@return the opening by its steps, if that may be another than the first}
+  /// {@return the plan's definition as later steps have amended it; nothing if no step can have
+  /// changed it}
   ///
-  /// The point ends all amendments, and holds the opening that it was fixed for.
+  /// Once the recovery point is fixed, the definition cannot change any more: the step `point`
+  /// holds the definition for which the point was chosen.
   Optional<PlanDefinition> readAmended() throws IOException {
     Optional<Roster> roster = findRoster();
     if (has(Step.POINT, "") && (roster.isPresent() || files.hasRead(path(Step.POINT, "")))) {
@@ -82,18 +87,20 @@ public final class Plan {
     return roster.map(found -> first.withVoters(found.voters()));
   }
 
-  /// {@return the voters by the furthest member that has told of others than the backups saw}
+  /// {@return the most recent list of voters among the steps `voters`} A machine writes such a step
+  /// if it finds other voters than the backups have recorded.
   public Optional<Roster> findRoster() throws IOException {
-    return every(Step.VOTERS).stream().map(Roster::of).max(Roster.ORDER);
+    return readSteps(Step.VOTERS).stream().map(Roster::of).max(Roster.ORDER);
   }
 
-  /// {@return the URLs that machines know, and that belonged to no member when they told them}
+  /// {@return the URLs that machines have reported because they belonged to no member of the plan}
   public List<String> addresses() throws IOException {
-    return every(Step.ADDRESSES).stream().flatMap(label -> label.all("url").stream()).toList();
+    return readSteps(Step.ADDRESSES).stream().flatMap(label -> label.all("url").stream()).toList();
   }
 
-  /// Also the steps of machines that the plan has no name for.
-  private List<Label> every(Step step) throws IOException {
+  /// Reads all steps of one kind, including those of machines that the plan's definition does not
+  /// name.
+  private List<Label> readSteps(Step step) throws IOException {
     return files.findAll(prefix(step));
   }
 
@@ -101,7 +108,8 @@ public final class Plan {
     return Plans.FOLDER + "plan-" + id() + "-" + step.word() + ".";
   }
 
-  /// {@return whether the operator has called an old member lost, by its name or an address}
+  /// {@return whether the operator has named an old member in `--lost`, by its name or by an
+  /// address}
   public boolean isLost(String name) {
     return has(Step.LOST, name)
         || definition().findVoter(name).stream()
@@ -126,7 +134,8 @@ public final class Plan {
         : State.EXPIRED;
   }
 
-  /// {@return the machines to show} One that a name moves away from is shown only if it takes part.
+  /// {@return the names of the machines to show to the operator} If a member moves to another
+  /// address, its former machine is included only if it has reported or its report is awaited.
   public List<String> machines() throws IOException {
     List<String> unreported = unreported();
     return definition().names().stream()
@@ -138,14 +147,15 @@ public final class Plan {
         .toList();
   }
 
-  /// {@return the machines without which an open plan does not go on, or does not end}
+  /// {@return the machines that an open plan waits for} Until the recovery point is fixed, the plan
+  /// waits for reports. After that, it waits for the new members to vote and catch up.
   public List<String> awaited() throws IOException {
     return has(Step.POINT, "")
         ? expected().stream().filter(name -> !has(Step.IN, name)).toList()
         : unreported();
   }
 
-  /// {@return how far a machine has come, in a word or two}
+  /// {@return a machine's progress in a word or two, such as `reported`}
   public String standing(String name) {
     return Stream.of(Step.IN, Step.WITHOUT, Step.BUILT, Step.REPORT, Step.DOWN, Step.LOST)
         .filter(step -> step == Step.LOST ? isLost(name) : has(step, name))
@@ -156,16 +166,18 @@ public final class Plan {
         .orElse("awaited");
   }
 
-  /// {@return the members that were not left out}
+  /// {@return the names of the new members, except those that the operator has named in
+  /// `--without`}
   public List<String> expected() {
     return Peer.names(definition().members()).stream()
         .filter(name -> !has(Step.WITHOUT, name))
         .toList();
   }
 
-  /// {@return the machines whose reports the point waits for}
+  /// {@return the machines that must still report before the recovery point can be fixed}
   ///
-  /// One that is lost is waited for only if the cluster is to start with it.
+  /// The report of a lost member, or of a member that another machine has reported as stopped, is
+  /// needed only if the new cluster is to start with that member.
   public List<String> unreported() throws IOException {
     List<String> starters = starters();
     Set<String> stopped = stoppedBy(Step.REPORT, definition().oldVoters());
@@ -179,9 +191,11 @@ public final class Plan {
         .toList();
   }
 
-  /// {@return the members with which the cluster would start, if the point were fixed now}
+  /// {@return the members with which the new cluster would start, if the recovery point were fixed
+  /// now}
   ///
-  /// A machine that works from a copy cannot record that it was built, so it joins afterwards.
+  /// A machine that works from a copy of the repository cannot record that it has built its member,
+  /// so it joins the cluster later.
   public List<String> starters() throws IOException {
     List<String> starters = new ArrayList<>();
     for (String name : definition().founder().map(List::of).orElseGet(this::expected)) {
@@ -195,7 +209,8 @@ public final class Plan {
     return starters;
   }
 
-  /// {@return whether its cluster may have taken writes, however the plan has ended since}
+  /// {@return whether the plan's new cluster may have accepted writes, and so has replaced the old
+  /// cluster} That stays true if the plan expires or is cancelled, but not if it is abandoned.
   public boolean hasReplaced() throws IOException {
     if (has(Step.ABANDONED, "") || having(Step.BUILT).isEmpty()) {
       return false;
@@ -205,18 +220,19 @@ public final class Plan {
             > findRecoveryPoint().map(recoveryPoint -> recoveryPoint.voters().size()).orElse(0) / 2;
   }
 
-  /// {@return whether it seems expired only because it was opened after `now`}
+  /// {@return whether the plan counts as expired only because its time is far ahead of `now`, as
+  /// when clocks differ}
   public boolean isAheadOf(Instant now) {
     return state(now) == State.EXPIRED && definition().time().isAfter(now);
   }
 
-  /// Gives its cluster up.
+  /// Gives up the plan's new cluster with all its writes, so that the old cluster may run again.
   public void abandon() throws IOException {
     note(Step.CANCELLED, "");
     note(Step.ABANDONED, "");
   }
 
-  /// Refuses a list that lacks a member which it has made.
+  /// Refuses to abandon the plan unless `--lost` names every member that the plan has created.
   public void requireAllNamed(List<String> lost) {
     if (!lost.containsAll(made())) {
       throw new RefusedException(
@@ -232,20 +248,23 @@ public final class Plan {
         .run("fireweed recover cancel REPO --id " + id() + " --lost " + String.join(",", made()));
   }
 
-  /// {@return the names of the members that it has built, or that have joined}
+  /// {@return the names of the new members that were built from this plan, or have joined its
+  /// cluster}
   public List<String> made() {
     return definition().names().stream()
         .filter(name -> has(Step.BUILT, name) || has(Step.IN, name))
         .toList();
   }
 
-  /// {@return the voters of the furthest disk, if the plan lacks one of them and it has that
-  /// revision}
+  /// {@return the result of [#findDiskVoters], but only if the plan does not know one of those
+  /// voters}
   public Optional<List<Peer>> findLaterVoters(long revision) throws IOException {
     return findDiskVoters(revision).filter(voters -> !definition().unknown(voters).isEmpty());
   }
 
-  /// {@return the voters of the furthest disk, if it has that revision}
+  /// {@return the voters on the most advanced disk that has reported, if that disk has committed at
+  /// least `revision`} Disks of replaced clusters are ignored. Nothing is returned if an earlier
+  /// plan has recorded a more recent list of voters.
   public Optional<List<Peer>> findDiskVoters(long revision) throws IOException {
     Set<Long> replaced = files.replaced().keySet();
     Optional<Roster> furthest =
@@ -279,33 +298,36 @@ public final class Plan {
     return files.find(path(step, about));
   }
 
-  /// Writes a step, unless it is there. {@return what it holds now, which may be another's}
+  /// Writes a step, unless it exists. Returns the stored content, which another machine may have
+  /// written.
   public Label write(Step step, String about, Label content) throws IOException {
     return files.write(path(step, about), content);
   }
 
-  /// Writes a step that has nothing more to say.
+  /// Writes a step that has no fields of its own, unless it exists.
   public void note(Step step, String about) throws IOException {
     Label _ = write(step, about, blank());
   }
 
-  /// Writes a step in place of what it held.
+  /// Writes a step, and overwrites it if it exists.
   public void renew(Step step, String about, Label content) throws IOException {
     files.replace(path(step, about), content);
   }
 
-  /// {@return a step that is renewed, as it is now}
+  /// Reads a step from the repository instead of the cache, because [#renew] may have overwritten
+  /// it.
   public Optional<Label> findRenewed(Step step, String about) throws IOException {
     files.forget(path(step, about));
     return find(step, about);
   }
 
-  /// Takes back that a member is down.
+  /// Deletes the step that says that a member is down.
   public void retract(String member) throws IOException {
     files.delete(path(Step.DOWN, member));
   }
 
-  /// Takes back that a member is down, and ends a plan that nothing else has been written to.
+  /// Deletes the step that says that a member is down. The plan is cancelled too if a machine has
+  /// opened it by itself, and no step `down` or `report` is left.
   public void withdraw(String member) throws IOException {
     retract(member);
     if (having(Step.DOWN).isEmpty()
@@ -315,16 +337,18 @@ public final class Plan {
     }
   }
 
-  /// {@return those of some voters that a kind of step tells to be stopped}
+  /// {@return the names of the given voters that any step of one kind reports as stopped}
   public Set<String> stoppedBy(Step step, List<Peer> voters) throws IOException {
     Set<String> stopped = new TreeSet<>();
-    for (Label label : every(step)) {
+    for (Label label : readSteps(step)) {
       stopped.addAll(stoppedBy(label, voters));
     }
     return stopped;
   }
 
-  /// {@return the same by one step} A name may have been another machine's when it was written.
+  /// {@return the names of the given voters that one step reports as stopped} The peer URLs must
+  /// match too, because the member may have moved to another machine than the one that wrote the
+  /// step.
   public static List<String> stoppedBy(Label step, List<Peer> voters) {
     List<String> urls = step.all("stopped-at");
     return Peer.names(
@@ -336,13 +360,14 @@ public final class Plan {
             .toList());
   }
 
-  /// {@return a step that tells a voter to be stopped}
+  /// {@return the step with the fields that report a voter as stopped}
   public static Label stopping(Label step, Optional<Peer> voter) {
     return step.withAll("stopped", voter.map(Peer::name).stream().toList())
         .withAll("stopped-at", voter.map(Peer::peerUrls).orElse(List.of()));
   }
 
-  /// {@return the names under which another machine has reported than the one that has them now}
+  /// {@return the names whose reports came from a former address of the member} Such a report says
+  /// nothing about the machine on which the member ran last.
   public List<String> misreported() throws IOException {
     List<String> names = new ArrayList<>();
     for (String name : having(Step.REPORT)) {
@@ -367,11 +392,11 @@ public final class Plan {
     return reports;
   }
 
-  /// Fixes the point, unless another machine has. The file holds all that a machine needs of the
-  /// plan.
+  /// Stores the recovery point, unless another machine has stored one. The file also holds the
+  /// plan's definition, so a machine needs no other file of the plan.
   ///
-  /// A store without a conditional write lets two machines do it. So each also leaves the digest of
-  /// what it has found, and lists those before it acts: of two, at least one sees the other.
+  /// On a store without conditional writes, two machines can both store a point.
+  /// [#confirmRecoveryPoint] detects that.
   public void fix(RecoveryPoint recoveryPoint, List<ObjectName> objects) throws IOException {
     Label _ =
         write(
@@ -382,13 +407,18 @@ public final class Plan {
                 .withAll("object", objects.stream().map(ObjectName::text).toList()));
   }
 
-  /// Makes release 0.2.0 refuse a plan that leaves out locks, which it would restore.
+  /// Makes release 0.2.0 refuse a plan that leaves out stale locks, because that release would
+  /// restore the locks.
   ///
-  /// Every command that follows a plan reads all steps `addresses` before it stops anything. The
-  /// guard and the backups read none of them. They do read `open` and `point`, which keep format 1.
+  /// The step `addresses` is written in a format that release 0.2.0 does not know. Every command
+  /// that follows a plan reads those steps before it stops anything. The guard and the backups keep
+  /// working, because they do not read them; the steps `open` and `point`, which they do read, keep
+  /// format 1.
   void shutOutEarlierReleases() throws IOException {
     if (first.findDroppedLocks().isPresent()) {
-      Label _ = write(Step.ADDRESSES, "locks@plan", blank().inFormat(FORMAT_WITHOUT_LOCKS));
+      Label _ =
+          write(
+              Step.ADDRESSES, "locks@plan", blank().inFormat(FORMAT_THAT_EARLIER_RELEASES_REFUSE));
     }
   }
 
@@ -396,7 +426,11 @@ public final class Plan {
     return find(Step.POINT, "").map(RecoveryPoint::of);
   }
 
-  /// {@return the verdict, once it is certain that no machine acts on another}
+  /// {@return the recovery point, after making sure that no machine acts on a different point}
+  ///
+  /// Each machine writes a step that is named after the digest of the point it has read, and then
+  /// lists those steps. So if two machines have read different points, at least one of them
+  /// notices.
   public RecoveryPoint confirmRecoveryPoint() throws IOException {
     RecoveryPoint recoveryPoint = findRecoveryPoint().orElseThrow();
     PlanDefinition fixed = files.findDefinition(path(Step.POINT, "")).orElseThrow();
@@ -420,7 +454,7 @@ public final class Plan {
     return recoveryPoint;
   }
 
-  /// {@return the id of the new cluster, once a member of it was built}
+  /// {@return the id of the new cluster, once one of its members has been built}
   public Optional<Long> findClusterId() throws IOException {
     List<String> built = having(Step.BUILT);
     for (String name : built) {
@@ -435,12 +469,13 @@ public final class Plan {
     return Optional.empty();
   }
 
-  /// {@return what stands before the names of the objects that surviving disks add}
+  /// {@return the prefix of the objects that hold the writes which surviving disks add to the
+  /// backups}
   public String tailPrefix() {
     return "survivors/" + id() + "-";
   }
 
-  /// {@return the file of a step, in the store}
+  /// {@return the name of a step's file in the store}
   public String path(Step step, String about) {
     StringBuilder name =
         new StringBuilder(
@@ -452,7 +487,7 @@ public final class Plan {
     return name + ".txt";
   }
 
-  /// {@return the backups that it restores}
+  /// {@return the backups from which this plan restores}
   public ClusterGeneration generationIn(Catalog catalog) throws IOException {
     ClusterGenerations generations = new ClusterGenerations(catalog);
     return generations.choose(new Moment.Latest(), definition().findHistoryToName(generations));

@@ -18,19 +18,24 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/// What a plan is about.
+/// What a plan restores, which cluster it replaces, and which members the new cluster has. This is
+/// the content of the plan's first file, the step `open`.
 ///
-/// @param id random; the token of the new cluster
-/// @param number counts the plans of a cluster, whatever clocks do
-/// @param history of the repository, which is brought back
-/// @param scope which other histories count beside that one
-/// @param rewind the point to go back to; nothing for the newest that anybody has
-/// @param oldClusters the ids of those that must not run again
-/// @param oldVoters of which no quorum may live
-/// @param oldLearners their names; they have no vote, but a disk
-/// @param learnerUrls where clients reach those
-/// @param founder who starts alone; nothing if all start together
-/// @param sawRestores nothing if the plan does not tell
+/// @param id a random id, which is also the token of the new cluster
+/// @param number the plan's position among the plans of its cluster, which orders plans without
+///     relying on clocks
+/// @param history the id of the history that is restored
+/// @param scope which other histories are used together with `history`
+/// @param rewind the earlier point to go back to; nothing for the newest state that the backups and
+///     disks have
+/// @param oldClusters the ids of the clusters that must not run again
+/// @param oldVoters the voters of the old cluster, which must no longer be able to form a quorum
+/// @param oldLearners the names of the old learners, which do not vote but may have writes on their
+///     disks
+/// @param learnerUrls the client URLs of the old learners
+/// @param founder the member that starts alone; nothing if all members start together
+/// @param sawRestores the restores that were known when the plan was opened; nothing if the plan
+///     does not record them
 public record PlanDefinition(
     String id,
     String cluster,
@@ -53,18 +58,20 @@ public record PlanDefinition(
 
   /// Which backups the newest point is built from.
   public enum Scope {
-    /// Those that `--history` selects. The operator has named a history, or 0.3.0 or an earlier
-    /// release has opened the plan.
+    /// The backups that `--history` selects. Either the operator has named a history, or release
+    /// 0.3.0 or earlier has opened the plan.
     NAMED_HISTORY,
-    /// Those that `@latest` uses, as long as they are of the cluster of the plan's history.
+    /// The backups that `@latest` uses, provided that they are of the same cluster as the plan's
+    /// history.
     WHOLE_CLUSTER
   }
 
-  /// Where the members come from.
+  /// How the members of the new cluster are determined.
   public enum Choice {
-    /// The operator has named them.
+    /// The operator has named the new members.
     GIVEN,
-    /// They are the old voters, whoever those turn out to be.
+    /// The new members are the old voters, including any that are found only after the plan was
+    /// opened.
     AS_THEY_WERE
   }
 
@@ -107,7 +114,8 @@ public record PlanDefinition(
         .withAll(SeenRestores.FIELD, sawRestores.map(SeenRestores::text).stream().toList());
   }
 
-  /// {@return the part of which machines compare a digest, whatever their releases}
+  /// {@return the fields that go into the digest which machines compare} Fields that earlier
+  /// releases ignore are left out, so that all releases compute the same digest.
   Label terms() {
     Label start =
         Plan.blank()
@@ -128,7 +136,8 @@ public record PlanDefinition(
         .withAll("founder", founder.stream().toList());
   }
 
-  /// {@return the history to name when the plan's point is read; nothing to read it as `@latest`}
+  /// {@return the history to pass as `--history` when the plan's point is read; nothing if
+  /// `@latest` alone selects the right backups}
   public Optional<String> findHistoryToName(ClusterGenerations generations) throws IOException {
     return scope == Scope.WHOLE_CLUSTER
         ? generations.unlessOfTheOnlyCluster(history)
@@ -148,17 +157,17 @@ public record PlanDefinition(
         : Optional.empty();
   }
 
-  /// {@return the revision to go back to}
+  /// {@return the revision to go back to, if the plan has `--at`}
   public Optional<Long> at() {
     return rewind.map(Rewind::revision);
   }
 
-  /// {@return the keys that are left out of the earlier point, if the operator has asked for that}
+  /// {@return the keys that `--drop-stale-locks` leaves out of the earlier point}
   public Optional<DroppedLocks> findDroppedLocks() {
     return rewind.flatMap(Rewind::dropped);
   }
 
-  /// {@return this plan for an earlier point, without some of its keys}
+  /// {@return a copy of this definition that leaves the given keys out of its earlier point}
   public PlanDefinition dropping(DroppedLocks locks) {
     return new PlanDefinition(
         id,
@@ -178,7 +187,9 @@ public record PlanDefinition(
         sawRestores);
   }
 
-  /// {@return this with the voters that the cluster had after its last backup}
+  /// {@return a copy of this definition with other old voters} This is needed if the members have
+  /// changed after the last backup. The new members change too, unless the operator has named them
+  /// or the founder is no longer a voter.
   public PlanDefinition withVoters(List<Peer> voters) {
     List<String> names = Peer.names(voters);
     boolean follows = choice == Choice.AS_THEY_WERE && names.containsAll(founder.stream().toList());
@@ -223,10 +234,11 @@ public record PlanDefinition(
     return members.stream().filter(member -> member.name().equals(name)).findFirst();
   }
 
-  /// {@return those of a disk's voters whose name it lacks, or has only at other peer URLs}
+  /// {@return the given voters that are not among the plan's old voters with the same name and peer
+  /// URLs}
   ///
-  /// One that is already where the plan is to put it counts too: its old machine cannot speak for
-  /// it.
+  /// A voter that has already moved to the address which the plan is to give it is returned too,
+  /// because the machine at its former address cannot confirm that it is stopped.
   public List<Peer> unknown(List<Peer> voters) {
     List<String> placed =
         Peer.names(
@@ -242,7 +254,7 @@ public record PlanDefinition(
     return voters.stream().filter(voter -> !placed.contains(voter.name())).toList();
   }
 
-  /// {@return the names that get other peer URLs}
+  /// {@return the names of the members whose peer URLs the plan changes}
   public List<String> moved() {
     List<String> moved = new ArrayList<>();
     for (Peer voter : oldVoters) {
@@ -255,19 +267,19 @@ public record PlanDefinition(
     return moved;
   }
 
-  /// {@return what the machine is called from which a name moves away}
+  /// {@return the name under which a moving member's former machine writes its steps}
   public static String formerName(String name) {
     return name + FORMER;
   }
 
-  /// {@return the member's name in what a machine is called}
+  /// {@return the member name in a machine's name in the plan, such as `m1` for `m1@old`}
   public static String memberOf(String nameInPlan) {
     return nameInPlan.endsWith(FORMER)
         ? nameInPlan.substring(0, nameInPlan.length() - FORMER.length())
         : nameInPlan;
   }
 
-  /// {@return what the machines are called: those of the old members and of the new}
+  /// {@return the names in the plan of all machines that have an old or a new member}
   public List<String> names() {
     SortedSet<String> names = new TreeSet<>(oldLearners);
     members.forEach(member -> names.add(member.name()));
@@ -276,7 +288,7 @@ public record PlanDefinition(
     return List.copyOf(names);
   }
 
-  /// {@return the cluster that some of the members make} Its token is this plan's id.
+  /// {@return the new cluster that starts with the named members} Its token is this plan's id.
   public NewCluster clusterOf(List<String> names) {
     return NewCluster.of(
         InitialCluster.parse(

@@ -37,7 +37,8 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/// The plans of one cluster's name, and the files under `plans/` that they are.
+/// Reads and writes the files under `plans/`, and lists the plans that belong to one
+/// `cluster.name`.
 public final class Plans {
   static final String FOLDER = "plans/";
   private static final Pattern OPEN = Pattern.compile(FOLDER + "plan-[0-9a-f]{16}-open\\.txt");
@@ -47,10 +48,12 @@ public final class Plans {
   private final String cluster;
   private final NavigableSet<String> listed = new TreeSet<>();
 
-  /// Only `down` and the format of a `report` ever change, so what was read once is kept.
+  /// The files that were read so far. They can be cached, because only the steps `down` and the
+  /// format of a `report` ever change.
   private final Map<String, Label> labels = new HashMap<>();
 
-  /// What this process wrote is there, whatever a list says.
+  /// The files that this process has written. They count as present even if a listing does not show
+  /// them yet.
   private final Set<String> written = new HashSet<>();
 
   private final List<Plan> plans = new ArrayList<>();
@@ -95,17 +98,18 @@ public final class Plans {
     return cluster;
   }
 
-  /// {@return the oldest first}
+  /// {@return the cluster's plans, the oldest first}
   public List<Plan> all() {
     return List.copyOf(plans);
   }
 
-  /// {@return those in the same repository that were made under another `cluster.name`}
+  /// {@return the plans in the same repository that were made under another `cluster.name`}
   public List<Plan> ofOtherNames() {
     return List.copyOf(ofOtherNames);
   }
 
-  /// {@return the clusters that were given up with their writes, each with the plan that made it}
+  /// {@return the ids of the clusters that the operator has given up, each with the plan that
+  /// created it}
   public static Map<Long, Plan> abandoned(List<Plan> plans) throws IOException {
     Map<Long, Plan> abandoned = new HashMap<>();
     for (Plan plan : plans) {
@@ -116,17 +120,19 @@ public final class Plans {
     return abandoned;
   }
 
-  /// {@return the one with which a cluster was given up}
+  /// {@return the plan that created a cluster, if the operator has given that cluster up}
   public Optional<Plan> findAbandoned(Optional<Long> cluster) throws IOException {
     return cluster.map(abandoned(plans)::get);
   }
 
-  /// {@return the clusters that must not run again, each with the last plan that says so}
+  /// {@return the ids of the clusters that must not run again, each with the last plan that
+  /// replaced it}
   public Map<Long, Plan> replaced() throws IOException {
     return replaced(plans);
   }
 
-  /// {@return the same by some}
+  /// {@return the ids of the clusters that the given plans have replaced, each with the last such
+  /// plan}
   public static Map<Long, Plan> replaced(List<Plan> plans) throws IOException {
     Map<Long, Plan> replaced = new HashMap<>();
     for (Plan plan : plans) {
@@ -137,10 +143,12 @@ public final class Plans {
     return replaced;
   }
 
-  /// {@return whether a plan before an opening has learnt of later voters than a member knows}
+  /// {@return whether a plan before `definition` has recorded a more recent list of voters than
+  /// `roster`}
   ///
-  /// A member that was removed keeps its directory, which may be beyond the backups all the same.
-  /// Voters that share fewer than two names with it may come from a forced member.
+  /// A removed member keeps its directory, whose list of voters is outdated even if its revision is
+  /// ahead of the backups. The earlier plan's list counts only if it shares at least two names with
+  /// `roster`, because otherwise it may come from `--force-new-cluster`.
   public boolean knewBetter(PlanDefinition definition, Roster roster) throws IOException {
     for (Plan plan : plans) {
       if (plan.definition().number() < definition.number()
@@ -161,8 +169,10 @@ public final class Plans {
     return false;
   }
 
-  /// {@return the cluster that went on after `fireweed restore` had taken its newest point for a
-  /// generation} A day of backups settles that; and a plan leaves nothing behind unasked.
+  /// {@return the old cluster, if it accepted more writes after `fireweed restore` had created this
+  /// generation from its newest point} The old cluster is ignored once the generation has a day of
+  /// backups. It is also ignored if a plan created the generation, because a plan leaves no writes
+  /// out without the operator's consent.
   public Optional<Predecessor> findOutdated(Catalog catalog, ClusterGeneration generation)
       throws IOException {
     for (Predecessor old :
@@ -177,12 +187,12 @@ public final class Plans {
     return Optional.empty();
   }
 
-  /// {@return the plan that has made a cluster}
+  /// {@return the plan that created a cluster}
   public Optional<Plan> findMaker(long cluster) throws IOException {
     return findMaker(plans, cluster);
   }
 
-  /// {@return the same among some}
+  /// {@return the plan that created a cluster, if it is one of the given plans}
   public static Optional<Plan> findMaker(List<Plan> plans, long cluster) throws IOException {
     for (Plan plan : plans) {
       if (plan.findClusterId().equals(Optional.of(cluster))) {
@@ -193,7 +203,8 @@ public final class Plans {
   }
 
   List<Plan> open(Instant now) {
-    // A later plan ends the earlier ones, so a clock that is set back opens none again.
+    // Only plans with the highest number can be open, so setting a clock back does not reopen an
+    // earlier plan.
     return plans.stream()
         .filter(
             plan ->
@@ -202,7 +213,7 @@ public final class Plans {
         .toList();
   }
 
-  /// @throws RefusedException if there are several
+  /// @throws RefusedException if several plans are open
   public Optional<Plan> findOpen(Instant now) {
     List<Plan> open = open(now);
     if (open.size() > 1) {
@@ -251,7 +262,7 @@ public final class Plans {
                     Advice.of("see its plans with: ").run("fireweed recover status REPO")));
   }
 
-  /// {@return the open plan with that id} The other open ones are cancelled.
+  /// {@return the open plan with that id} All other open plans are cancelled.
   public Plan choose(String id, Instant now) throws IOException {
     Plan chosen = require(id);
     List<Plan> others = new ArrayList<>(open(now));
@@ -273,11 +284,12 @@ public final class Plans {
     return chosen;
   }
 
-  /// Takes in the `open` or `point` file of a plan that was brought by hand. {@return its id}
+  /// Reads a plan from an `open` or `point` file that the operator has copied to this machine.
+  /// Returns the plan's id.
   public String adopt(Path file) throws IOException {
     Label label;
     try (InputStream in = Files.newInputStream(file)) {
-      // It may have come through an editor or a terminal.
+      // An editor or a terminal may have changed the file's encoding, spaces and line ends.
       String text =
           HumanText.decode(in.readNBytes(2 * MAX_FILE_BYTES), file.toString())
               .lines()
@@ -307,9 +319,10 @@ public final class Plans {
     return plans.isEmpty() ? 1 : plans.getLast().definition().number() + 1;
   }
 
-  /// Opens a plan. {@return it, or the one that another machine opened in its place}
+  /// Opens the wanted plan, unless another machine has opened a plan with the same number. Returns
+  /// the plan that was opened.
   ///
-  /// @param by the member whose machine opens it; nothing for an operator
+  /// @param by the member whose machine opens the plan; nothing for `fireweed recover`
   public Plan open(PlanDefinition wanted, Optional<String> by) throws IOException {
     if (!plans.isEmpty() && plans.getLast().isAheadOf(wanted.time())) {
       throw new RefusedException(
@@ -320,7 +333,8 @@ public final class Plans {
               .run("fireweed recover cancel REPO --id " + plans.getLast().id()));
     }
     new Plan(this, wanted).shutOutEarlierReleases();
-    // The slot of a plan that was deleted is in the way for a day only.
+    // Machines compete to create this slot file. Its name has the date, so that the slot of a
+    // deleted plan blocks that plan's number for at most a day.
     Label label =
         write(
             slotPrefix(wanted) + LocalDate.ofInstant(wanted.time(), ZoneOffset.UTC) + ".txt",
@@ -331,12 +345,13 @@ public final class Plans {
     return plan;
   }
 
-  /// {@return how the files begin by which machines compete to open the plan with that number}
+  /// {@return the prefix of the files with which machines compete to open a plan with this
+  /// definition's number}
   String slotPrefix(PlanDefinition definition) {
     return FOLDER + "slot-" + cluster + "-" + definition.number() + "-";
   }
 
-  /// {@return what an `open` or `point` file says of its plan}
+  /// {@return the definition that is stored in an `open` or `point` file}
   Optional<PlanDefinition> findDefinition(String path) throws IOException {
     return find(path).map(label -> parsed.computeIfAbsent(path, _ -> PlanDefinition.of(label)));
   }
@@ -414,7 +429,8 @@ public final class Plans {
       return known.get();
     }
     Label label = content.with("step", path.substring(FOLDER.length()));
-    // A store that takes the condition and ignores it would replace what is there.
+    // Some stores accept a conditional write but ignore the condition, so the file is looked up
+    // first.
     boolean isOurs =
         !repository.store().exists(path)
             && repository.store().putIfAbsent(path, label.encode(repository.keys()));
@@ -447,7 +463,8 @@ public final class Plans {
     }
   }
 
-  /// {@return whether the operator has given up the cluster that was to replace one}
+  /// {@return whether a cluster may run again, because the plan that was to replace it has been
+  /// abandoned}
   public static boolean isGivenBack(List<Plan> plans, long cluster) {
     return plans.stream()
         .anyMatch(

@@ -18,19 +18,23 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/// The fixed point of a plan. It follows from the reports alone, so every machine finds the same.
+/// The state that a plan restores. It is computed from the reports alone, so every machine arrives
+/// at the same point.
 ///
-/// If a majority of the voters have intact logs, `--uncommitted drop` drops nothing, and the damage
-/// of other disks is no loss, unless such a disk shows a committed entry beyond those logs.
-/// Committed writes that differ from the chosen log or from the backups are a loss however many
-/// logs are intact. The uncommitted end of a log that the chosen log lacks is only a warning,
-/// unless the chosen member was forced.
+/// If a majority of the voters have intact logs, those logs hold every committed write.
+/// `--uncommitted drop` then drops nothing, and a damaged disk is no loss unless it shows a
+/// committed entry beyond those logs.
 ///
-/// @param source the machine whose offer was taken
-/// @param committedRevision up to which it is certain that clients could be told of it
-/// @param droppedRevision how far the best log went, if the operator had the rest dropped; else 0
-/// @param voters with which the new cluster starts
-/// @param release the oldest that a member will run; the rows are made to fit it
+/// Committed writes that differ from the chosen log or from the backups are always a loss.
+/// Uncommitted entries that the chosen log lacks cause only a warning, unless the chosen member was
+/// started with `--force-new-cluster`.
+///
+/// @param source the machine whose candidate was chosen
+/// @param committedRevision the highest revision that is certainly committed
+/// @param droppedRevision the last revision of the best log if `--uncommitted drop` has taken
+///     effect; otherwise 0
+/// @param voters the members with which the new cluster starts
+/// @param release the oldest etcd release that a new member will run, for which the db is built
 public record RecoveryPoint(
     Candidate candidate,
     String source,
@@ -43,10 +47,11 @@ public record RecoveryPoint(
     voters = List.copyOf(voters);
   }
 
-  /// Chooses as an election would: the log with the highest term and index, among those that have
-  /// all that anybody knows to be committed. The best of a quorum's whole logs lacks nothing.
+  /// Chooses a candidate as a raft election would: the log with the highest term and index wins,
+  /// among the logs that have every write which any disk knows to be committed. If a majority of
+  /// the logs are intact, the winner lacks no committed write.
   ///
-  /// @param reports by member, at least one of them of a voter
+  /// @param reports the reports by name in the plan; at least one is from a voter
   public static RecoveryPoint of(
       SortedMap<String, Report> reports,
       int oldVoterCount,
@@ -88,17 +93,18 @@ public record RecoveryPoint(
         .lacking(losses);
   }
 
-  /// {@return whether most voters have reported whole logs, so that no other disk has more}
+  /// {@return whether a majority of the old voters have reported intact logs, so that no other disk
+  /// can have more committed writes}
   public static boolean hasQuorumOfLogs(Collection<Report> reports, int oldVoterCount) {
     return reports.stream().flatMap(report -> report.witness().stream()).distinct().count()
         > oldVoterCount / 2;
   }
 
-  /// {@return what a disk has, and the log of the source up to a revision lacks}
+  /// {@return a sentence about the writes in a report that the chosen log lacks up to `revision`}
   private static Optional<String> findLeftOut(
       Report report, String name, Trace source, long revision, boolean drops) {
     Trace own = report.trace();
-    // A tail without a log is made of ticks.
+    // A candidate with a tail but no log position has its tail from the ticks, not from a disk.
     if (report.whole().tail().isPresent()
         && !report.whole().end().equals(LogPosition.START)
         && source.cluster() != 0
@@ -112,8 +118,9 @@ public record RecoveryPoint(
       return Optional.of(
           StoredSentences.divergedWrites(name, parting.get(), report.committed().revision()));
     }
-    // Beside a forced member, what a log has not noted as committed was not replaced by an
-    // election.
+    // Uncommitted entries may normally be dropped, as after an election. But a member that was
+    // started with `--force-new-cluster` has won no election, so the uncommitted entries that it
+    // lacks may have been acknowledged.
     boolean countsLog = source.traits().isForced() && !own.traits().isForced() && !drops;
     if (countsLog
         && (report.whole().revision() > revision
@@ -126,7 +133,8 @@ public record RecoveryPoint(
         .filter(_ -> own.cluster() == source.cluster() && there > 0 && auth > there);
   }
 
-  /// A forced member raises its term by itself. It gives way to a log that has all of it, and more.
+  /// Chooses the best candidate. A member that was started with `--force-new-cluster` has raised
+  /// its term without an election, so it loses to a log that has all its writes and more.
   private static Map.Entry<String, Candidate> best(
       SortedMap<String, Report> reports, Function<Report, Candidate> part, long committed) {
     Map.Entry<String, Candidate> elected = elect(reports, part, committed).orElseThrow();
@@ -138,11 +146,14 @@ public record RecoveryPoint(
     others.values().removeIf(report -> report.trace().traits().isForced());
     return elect(others, part, committed)
         .filter(
-            rival -> goesOnFrom(Objects.requireNonNull(others.get(rival.getKey())), first, part))
+            rival ->
+                hasAllWritesAndMore(
+                    Objects.requireNonNull(others.get(rival.getKey())), first, part))
         .orElse(elected);
   }
 
-  private static boolean goesOnFrom(Report later, Report forced, Function<Report, Candidate> part) {
+  private static boolean hasAllWritesAndMore(
+      Report later, Report forced, Function<Report, Candidate> part) {
     long end = part.apply(forced).revision();
     long moreRevisions = part.apply(later).revision() - end;
     long moreAuth =
@@ -156,7 +167,8 @@ public record RecoveryPoint(
 
   private static Optional<Map.Entry<String, Candidate>> elect(
       SortedMap<String, Report> reports, Function<Report, Candidate> part, long committed) {
-    // A db without its log may not know its term. Its changes still tell a replaced leader's tail.
+    // A db whose log is lost may not know its term. So candidates are also compared by the changes
+    // of the last committed revision, which rules out the uncommitted entries of a replaced leader.
     List<Trace> certain =
         reports.values().stream()
             .filter(report -> report.committed().revision() == committed)
@@ -176,7 +188,7 @@ public record RecoveryPoint(
                 Comparator.comparing(Candidate::end).thenComparingLong(Candidate::revision)));
   }
 
-  /// {@return this with more that its point is known to lack}
+  /// {@return a copy of this point with additional losses}
   public RecoveryPoint lacking(List<String> more) {
     return new RecoveryPoint(
         new Candidate(
@@ -217,9 +229,9 @@ public record RecoveryPoint(
         .withAll(ReleaseFields.NEWER, ReleaseFields.newer(release));
   }
 
-  /// {@return what tells it from another verdict}
+  /// {@return a digest by which machines check that they have the same recovery point}
   public String digest() {
-    // Earlier releases of Fireweed must arrive at the same digest, and do not read this field.
+    // Earlier releases of Fireweed do not read this field, and must compute the same digest.
     Label shared = into(Plan.blank()).withAll(ReleaseFields.NEWER, List.of());
     return Sha256Trailer.of(shared.encode(Keys.NONE).segment()).slice(0, Long.BYTES).toHex();
   }

@@ -7,10 +7,10 @@ import io.fireweed.format.schema.EtcdRelease;
 import io.fireweed.format.wire.Bytes;
 import java.util.List;
 
-/// How a report or a verdict stores a release of etcd.
+/// Reads and writes the etcd release in a report or a recovery point.
 ///
 /// Earlier releases of Fireweed refuse a plan whose field `release` is above 3.7. So that field
-/// never is, and a newer release has a field of its own.
+/// holds at most 3.7, and a newer etcd release is stored in a second field.
 final class ReleaseFields {
   static final String RELEASE = "release";
   static final String NEWER = "newer-release";

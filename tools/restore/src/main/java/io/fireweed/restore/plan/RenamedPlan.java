@@ -14,20 +14,22 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// A plan for this cluster that was made under another `cluster.name`, as after a change of that
-/// name on some of the machines.
+/// A plan for this cluster that was made under another `cluster.name`, for example because the name
+/// was changed on only some machines.
 ///
-/// A clone has the same ids, and is rightly given another name. But beside a clone's plan the
-/// backups of the original go on, or they have other rows.
+/// A clone of the cluster has the same ids and rightly has another name, but its plans must not
+/// count here. So a plan is ignored if the backups under this name have continued after it, or if
+/// it restores other rows than those backups have. It is also ignored if this name has a later
+/// plan.
 ///
-/// Under this name, `node recover` and `node join` then refuse, `node wait` waits, and
-/// `restore @latest` exits with 3. The plan does not count if this name has a later plan. The guard
-/// does not remember such a plan.
+/// While a renamed plan exists, `node recover` and `node join` refuse under this name, `node wait`
+/// waits, and `restore @latest` exits with 3. The guard does not remember such a plan.
 public record RenamedPlan(Plan plan) {
-  /// {@return the last that is open, or has made a cluster}
+  /// {@return the newest renamed plan that is open or has replaced the cluster}
   ///
-  /// @param own the backups under the name of the plans
-  /// @param onDisk the cluster of this machine's directory, which may have no backups
+  /// @param own the backups under this machine's `cluster.name`
+  /// @param onDisk the cluster id in this machine's data directory, which is needed if that cluster
+  ///     has no backups
   public static Optional<RenamedPlan> find(
       Plans plans, Catalog own, Optional<Long> onDisk, Instant now) throws IOException {
     Set<Long> clusters = new HashSet<>(onDisk.stream().toList());
@@ -35,7 +37,7 @@ public record RenamedPlan(Plan plan) {
     for (Plan plan : plans.ofOtherNames().reversed()) {
       if (!Collections.disjoint(plan.definition().oldClusters(), clusters)
           && (plan.hasReplaced() || plan.state(now) == Plan.State.OPEN)
-          && !hasGoneOn(plans, own, plan)
+          && !hasContinuedUnderOwnName(plans, own, plan)
           && !hasOtherRows(own, plan)) {
         return Optional.of(new RenamedPlan(plan));
       }
@@ -43,7 +45,8 @@ public record RenamedPlan(Plan plan) {
     return Optional.empty();
   }
 
-  private static boolean hasGoneOn(Plans plans, Catalog own, Plan renamed) throws IOException {
+  private static boolean hasContinuedUnderOwnName(Plans plans, Catalog own, Plan renamed)
+      throws IOException {
     for (Plan later : plans.all()) {
       if (later.definition().time().isAfter(renamed.definition().time())
           && (later.hasReplaced() || !later.has(Step.CANCELLED, ""))) {

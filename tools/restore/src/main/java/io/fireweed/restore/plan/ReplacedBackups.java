@@ -25,15 +25,17 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/// Backups of a cluster that must not run: a plan has replaced it and they go on, or it was given
-/// up and they are the newest.
+/// An alarm about the backups of a cluster that must not run. Either a plan has replaced the
+/// cluster and it is still being backed up, or the cluster was abandoned and its backups are the
+/// newest.
 ///
-/// The alarm about a replaced cluster ends when the plan is abandoned, or when those backups have
-/// stopped for 20 runs and at least 10 minutes. The backups of an abandoned cluster raise it until
-/// they are deleted or replaced.
+/// The alarm about a replaced cluster ends when the plan is abandoned, or when that cluster's
+/// backups have stopped for 20 runs and at least 10 minutes. The alarm about an abandoned cluster
+/// lasts until its backups are deleted or replaced.
 public record ReplacedBackups(Code code, String text, Advice hint) {
 
-  /// {@return the first in a catalog} Plans that cannot be read are left to `doctor`.
+  /// {@return the first such alarm in a catalog} Unreadable plans are ignored here, because
+  /// `doctor` reports them.
   public static Optional<ReplacedBackups> find(Catalog catalog, String cluster, Instant now)
       throws IOException {
     try {
@@ -45,7 +47,7 @@ public record ReplacedBackups(Code code, String text, Advice hint) {
         | NotFoundException
         | RefusedException
         | UnsupportedException unread) {
-      // The backups are told of all the same.
+      // The caller must still be able to report the state of the backups.
       return Optional.empty();
     }
   }
@@ -55,7 +57,8 @@ public record ReplacedBackups(Code code, String text, Advice hint) {
     return head.reached().plus(Alarms.silence(head.every())).isAfter(now);
   }
 
-  /// {@return the first of a replaced cluster, by the heads that are recent enough}
+  /// {@return an alarm for the first replaced cluster that is still being backed up, judging by the
+  /// heads that `isRecent` accepts}
   public static Optional<ReplacedBackups> findRunning(
       Catalog catalog, List<Plan> plans, Predicate<Head> isRecent) throws IOException {
     Map<Long, Plan> replaced = Plans.replaced(plans);
@@ -109,7 +112,8 @@ public record ReplacedBackups(Code code, String text, Advice hint) {
     return Optional.empty();
   }
 
-  /// {@return whether a head has seen a quorum after the machines of a plan had stopped}
+  /// {@return whether a backup has read from a quorum after the plan's machines reported their
+  /// members as stopped}
   static boolean hasReadSince(Plan plan, Head head) throws IOException {
     List<Label> reports = new ArrayList<>();
     for (String name : plan.having(Step.REPORT)) {
@@ -126,7 +130,7 @@ public record ReplacedBackups(Code code, String text, Advice hint) {
         && reports.stream().noneMatch(report -> report.all("read").contains(readOf(head)));
   }
 
-  /// {@return how a report notes the last read of a head}
+  /// {@return the text with which a report records when a head's machine last read the cluster}
   public static String readOf(Head head) {
     return head.history() + " " + head.reached().toEpochMilli();
   }

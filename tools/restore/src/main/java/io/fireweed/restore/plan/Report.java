@@ -6,17 +6,19 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// What a machine tells when it has stopped its member.
+/// The disk report that a machine writes to a plan after it has stopped its member.
 ///
-/// @param stopped the old voter that this machine had, by name
-/// @param disk in a few words, what it held
-/// @param logEnd of its directory then, which must not move on before it is put aside
-/// @param committed the state that is certainly committed
-/// @param whole the state with every entry of its log
-/// @param witness the old voter whose whole log that is
-/// @param doubts what its disk may have held beyond that
-/// @param release of the etcd that it will start
-/// @param startRevision beyond all that it knows of
+/// @param stopped the name of the old voter that ran on this machine
+/// @param disk a short description of what the disk held
+/// @param logEnd the last index of the directory's log, which must not change until the directory
+///     is moved aside
+/// @param committed the state after the log entries that are certainly committed
+/// @param whole the state after all log entries
+/// @param witness the name of the old voter, if the disk has that voter's intact log
+/// @param doubts sentences about writes that the disk may have held beyond `whole`
+/// @param release the etcd release that this machine will start
+/// @param startRevision a revision above all that this machine knows of, at which the new cluster
+///     could start
 public record Report(
     Optional<String> stopped,
     String disk,
@@ -47,7 +49,8 @@ public record Report(
         Trace.of(label));
   }
 
-  /// {@return this in other words, and with more doubts}
+  /// {@return a copy of this report with another description of the disk, and with additional
+  /// doubts}
   public Report told(String words, List<String> more) {
     return new Report(
         stopped,
@@ -62,7 +65,8 @@ public record Report(
         trace);
   }
 
-  /// {@return this with what an earlier report has offered} No log vouches for that any more.
+  /// {@return a copy of this report with the candidates of a report to an earlier plan} The copy
+  /// names no witness, because the log from which those candidates came may no longer exist.
   public Report withCandidatesOf(Report earlier, String words) {
     return new Report(
         stopped,
@@ -77,7 +81,8 @@ public record Report(
         earlier.trace);
   }
 
-  /// {@return this with the doubt that its machine has backed up more than the repository holds}
+  /// {@return a copy of this report with the doubt that its machine has backed up a revision which
+  /// the repository lacks}
   public Report withUnsaved(long revision, String doubt) {
     return new Report(
             stopped,
@@ -97,18 +102,20 @@ public record Report(
         .told(disk, List.of(doubt));
   }
 
-  /// {@return whether its log ends with writes, not noted as committed, that another log lacks}
+  /// {@return whether this report's log ends with uncommitted writes that the other report's log
+  /// lacks}
   public boolean hasEndBeyond(Report other) {
     return whole.revision() > committed.revision()
         && (whole.revision() > other.whole.revision()
             || trace.findParting(other.trace, whole.revision()).isPresent());
   }
 
-  /// {@return the doubts that remain when a quorum's whole logs have given that revision}
+  /// {@return the doubts that remain although a majority of the voters have intact logs} Such logs
+  /// hold every committed write, so a doubt remains only if this report shows that they have missed
+  /// something.
   ///
-  /// @param logged the highest revision in those logs. A disk that has committed more, or was
-  ///     forced, shows that they have not seen all
-  /// @param loggedIndex the same for their entries
+  /// @param logged the highest revision in the intact logs
+  /// @param loggedIndex the highest raft index in the intact logs
   List<String> doubtsBeyondLogs(long revision, long logged, long loggedIndex) {
     return doubts.stream()
         .filter(
@@ -134,7 +141,7 @@ public record Report(
         .with("start", startRevision);
   }
 
-  /// {@return the voters that its disk knows}
+  /// {@return the voters that the report's disk lists}
   public Roster roster() {
     return new Roster(
         trace.cluster(), committed.revision(), committed.end().index(), trace.voters());

@@ -12,13 +12,15 @@ import java.util.Optional;
 
 /// The earlier point to which a plan goes back.
 ///
-/// Users and leases change without a revision, so it tells its objects too. It does so by their
-/// digests: expiry keeps whatever a plan names, and the opening of a plan stays for ever.
+/// A revision does not identify the point, because users and leases change without a new revision.
+/// So the point's objects are recorded too, but by their digests instead of their names: expiry
+/// keeps every object that a plan names, and a plan's definition is never deleted.
 ///
-/// @param moment what the operator has asked for, as it follows `--at`
-/// @param digests of its base and of its last object; none in the plan of an earlier release
-/// @param losses how it falls short of that moment
-/// @param dropped the keys that are left out, if the operator has asked for that
+/// @param moment the value that the operator has given to `--at`
+/// @param digests the digests of the point's base and last object; empty in a plan of an earlier
+///     release
+/// @param losses sentences about what the point lacks of the state at that moment
+/// @param dropped the keys that `--drop-stale-locks` leaves out
 public record Rewind(
     long revision,
     String moment,
@@ -32,7 +34,7 @@ public record Rewind(
     losses = List.copyOf(losses);
   }
 
-  /// A point with all its keys.
+  /// Creates a rewind that leaves out no keys.
   public Rewind(long revision, String moment, List<String> digests, List<String> losses) {
     this(revision, moment, digests, losses, Optional.empty());
   }
@@ -64,14 +66,15 @@ public record Rewind(
     return new Rewind(revision, moment, digests, losses, Optional.of(locks));
   }
 
-  /// {@return those of its objects that a generation still has, the base first}
+  /// {@return the point's objects that a generation still has, the base first}
   public List<ObjectName> objectsIn(ClusterGeneration generation) {
     return digests.stream()
         .flatMap(digest -> generation.data().filter(name -> name.digest().equals(digest)).limit(1))
         .toList();
   }
 
-  /// {@return whether its revision alone may give later users} Each change of them brings a base.
+  /// {@return whether a later base has the same revision as this point} The revision alone may then
+  /// select later users and roles, because each change of them causes a new base.
   private boolean hasLaterBase(ClusterGeneration generation) {
     Instant own =
         objectsIn(generation).stream()
@@ -86,14 +89,15 @@ public record Rewind(
                     name.kind() == ObjectKind.BASE && name.to() == revision && name.isAfter(own));
   }
 
-  /// {@return whether the newest point of a generation, at some revision, may have what this
-  /// undoes}
+  /// {@return whether a generation's newest point, which has the revision `newest`, may contain
+  /// changes that this rewind undoes}
   public boolean undoes(ClusterGeneration generation, long newest) {
     return revision < newest
         || (revision == newest && !moment.startsWith("rev:") && hasLaterBase(generation));
   }
 
-  /// {@return what names it after `@` or `--at`} A revision outlives a pin, and needs no clock.
+  /// {@return the text that names this point after `@` or `--at`} The revision is used wherever it
+  /// is unambiguous, because a pin can be removed and a time depends on clocks.
   public String word(ClusterGeneration generation) {
     return hasLaterBase(generation) ? ShellWord.of(moment) : "rev:" + revision;
   }

@@ -8,19 +8,21 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.function.Predicate;
 
-/// The logs of one cluster id, of which some begin with a restore that the others have not seen.
+/// Detects reports with the same cluster id of which only some come from a restored data directory.
 ///
-/// `etcdutl snapshot restore` keeps the ids, and its bump puts an old snapshot above every later
-/// write. Neither revisions nor terms tell then which side counts, so the operator must.
+/// `etcdutl snapshot restore` keeps the ids, and its revision bump puts an old snapshot above every
+/// later write. Neither revisions nor terms then show which side is right, so the operator must
+/// choose.
 ///
-/// The operator cancels the plan, and gives one side `--directory ignore`. The new cluster starts
-/// beyond the revisions of both.
+/// To choose, the operator cancels the plan, and passes `--directory ignore` on the machines of one
+/// side. The new cluster starts above the revisions of both sides.
 public final class RivalLogs {
   private RivalLogs() {}
 
-  /// Refuses if a disk was bumped since the backups, and another of its cluster ends below that.
+  /// Refuses if one disk had a revision bump after the last backup, and another disk of the same
+  /// cluster ends below that bump.
   ///
-  /// @param plan its id
+  /// @param plan the plan's id
   public static void requireNone(String plan, SortedMap<String, Report> reports) {
     for (Report report : reports.values()) {
       long bump = report.trace().traits().bumpRevision();
@@ -28,7 +30,7 @@ public final class RivalLogs {
           other ->
               other.whole().end().index() > 0
                   && (other.trace().cluster() == report.trace().cluster()
-                      // A db without its log names no cluster.
+                      // The cluster id is stored in the log, so a db without its log has none.
                       || other.trace().cluster() == 0);
       if (report.trace().cluster() != 0
           && reports.values().stream()

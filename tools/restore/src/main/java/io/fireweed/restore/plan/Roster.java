@@ -4,11 +4,12 @@ import io.fireweed.archive.object.Label;
 import java.util.Comparator;
 import java.util.List;
 
-/// The voters as one member knows them, and how far that member is.
+/// The voters that one member lists, with that member's position, which shows how recent the list
+/// is.
 ///
-/// @param index of its log
+/// @param index the member's raft index
 public record Roster(long cluster, long revision, long index, List<Peer> voters) {
-  /// The last is the one that knows best.
+  /// Sorts the most recent list of voters last.
   public static final Comparator<Roster> ORDER =
       Comparator.comparingLong(Roster::revision).thenComparingLong(Roster::index);
 

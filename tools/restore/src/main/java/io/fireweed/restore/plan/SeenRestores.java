@@ -6,10 +6,11 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/// The last restores that were recorded when a plan was opened. Any other that is the last of its
-/// repository came later, whatever the clocks say.
+/// The latest restores that the repositories had recorded when a plan was opened. If a repository's
+/// latest restore is not among them, it happened after the plan was opened, whatever the clocks
+/// say.
 ///
-/// @param marks the time of each in milliseconds, which only serves as its name
+/// @param marks the time of each restore in milliseconds, which is used only to identify it
 public record SeenRestores(List<String> marks) {
   static final String FIELD = "saw-restores";
   private static final String NONE = "none";

@@ -2,31 +2,34 @@ package io.fireweed.restore.plan;
 
 import java.util.Locale;
 
-/// The files of a plan, in the order in which they come. Most are about one member.
+/// The kinds of files of a plan, in the order in which they are written. Most steps are about one
+/// member.
 public enum Step {
   OPEN,
-  /// Its machine knows addresses that belong to no member of the plan.
+  /// A machine knows addresses that belong to no member of the plan.
   ADDRESSES,
-  /// Its machine has found other voters than the backups saw.
+  /// A machine has found other voters than the backups have recorded.
   VOTERS,
-  /// Its machine has found that it does not run, and has touched nothing. Renewed while it waits.
+  /// A machine has found that its member does not run, and has changed nothing yet. It renews this
+  /// step while it waits.
   DOWN,
-  /// The operator says that it does not run.
+  /// The operator has declared with `--lost` that a member does not run.
   LOST,
-  /// The operator does not wait for its machine.
+  /// The operator has declared with `--without` that the plan must not wait for a machine.
   WITHOUT,
-  /// The operator wants no entry that is not known to be committed.
+  /// The operator has asked to drop the log entries that are not known to be committed.
   DROP,
-  /// Its machine has stopped it, and tells what its disk holds.
+  /// A machine has stopped its member, and reports what its disk holds.
   REPORT,
-  /// The revision is fixed.
+  /// The recovery point is fixed.
   POINT,
-  /// Its directory is about to start: it is never built from this plan again.
+  /// A member has been built and is about to start. It is never built from this plan again.
   BUILT,
-  /// It votes, and has caught up.
+  /// A new member votes, and has caught up.
   IN,
   CANCELLED,
-  /// The operator says that its members do not run, and never will: the old cluster may again.
+  /// The operator has declared that the new members do not run and never will, so the old cluster
+  /// may run again.
   ABANDONED;
 
   public String word() {

@@ -7,29 +7,31 @@ import java.util.List;
 
 /// Writes and parses the sentences that are part of the stored format of plans.
 ///
-/// Machines of different releases work on one plan. They search each other's reports for these
-/// phrases, and each computes the [RecoveryPoint], whose digest covers the sentences about losses.
-/// So none may be reworded. No other class decides anything by the words of a report.
+/// Machines with different releases work on the same plan. They search each other's reports for
+/// these phrases, and each computes the [RecoveryPoint], whose digest covers the sentences about
+/// losses. So no sentence here may be reworded. No other class bases a decision on the wording of a
+/// report.
 public final class StoredSentences {
-  /// In a doubt: the disk has committed other writes than the backups hold.
+  /// Marks a doubt that the disk has committed other writes than the backups hold.
   public static final String CONTRADICTION = "contradicts the backups";
 
-  /// In a doubt: the disk holds the writes of another cluster.
+  /// Marks a doubt that the disk holds the writes of another cluster.
   public static final String OTHER_CLUSTER = "is of another cluster";
 
-  /// In a doubt: a second directory on the machine has more writes.
+  /// Marks a doubt that a second directory on the machine has more writes.
   public static final String UNUSED = "has later revisions, and is not used";
 
   private static final String KEPT = "kept as ";
 
   private StoredSentences() {}
 
-  /// {@return whether a doubt is about writes that even a quorum of whole logs would not have}
+  /// {@return whether a doubt is about writes that even a majority of intact logs would not have}
   static boolean isBeyondQuorum(String doubt) {
     return doubt.contains(CONTRADICTION) || doubt.contains(OTHER_CLUSTER) || doubt.contains(UNUSED);
   }
 
-  /// {@return the description of a disk whose offer comes from a directory that was set aside}
+  /// {@return the description of a disk whose candidates come from a directory that was moved
+  /// aside}
   public static String keptAs(Path directory, String contents) {
     return KEPT + directory + ", " + contents;
   }
@@ -38,7 +40,8 @@ public final class StoredSentences {
     return report.disk().startsWith(KEPT);
   }
 
-  /// {@return whether some losses of a point may concern revisions, and not only users}
+  /// {@return whether any of a point's losses may be a loss of revisions, and not only of users or
+  /// roles}
   public static boolean mayConcernRevisions(List<String> losses) {
     return losses.stream()
         .anyMatch(
@@ -48,12 +51,12 @@ public final class StoredSentences {
                     && !loss.equals(LatestPointLosses.UNKNOWN_DATA));
   }
 
-  /// {@return a loss as a verdict lists it}
+  /// {@return a loss from a member's disk, in the form in which a recovery point lists it}
   static String lossOf(String member, String loss) {
     return member + ": " + loss;
   }
 
-  /// {@return whether a verdict already lists a loss from that member's disk}
+  /// {@return whether a recovery point already lists a loss from that member's disk}
   public static boolean hasLossOf(RecoveryPoint recoveryPoint, String member) {
     return recoveryPoint.candidate().losses().stream()
         .anyMatch(loss -> loss.startsWith(lossOf(member, "")));
@@ -85,7 +88,8 @@ public final class StoredSentences {
         .formatted(Bytes.ofUtf8(member), revision, plan);
   }
 
-  /// {@return the loss of what was reported to an earlier plan, if this plan has only `revision`}
+  /// {@return the sentence for writes that were reported to an earlier plan, but are missing
+  /// because this plan reaches only `revision`}
   public static String beyondThisPlan(String reported, long revision) {
     return reported + ", and this one has " + revision;
   }

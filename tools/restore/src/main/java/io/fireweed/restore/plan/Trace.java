@@ -11,11 +11,12 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
 
-/// What tells the disk of one report from that of another.
+/// The part of a [Report] by which its disk is compared with the disks of other reports.
 ///
-/// @param cluster whose directory it is; 0 if that is not known
-/// @param voters as it knows them; none if it is behind the backups
-/// @param digests of the changes of the first and the last revisions that it adds to the backups
+/// @param cluster the cluster id in the data directory; 0 if it is unknown
+/// @param voters the voters that the disk lists; empty if the disk is behind the backups
+/// @param digests a digest of the changes at each revision, for the first and the last revisions
+///     that the disk adds to the backups
 public record Trace(long cluster, List<Peer> voters, Map<Long, String> digests, Traits traits) {
   public Trace {
     voters = List.copyOf(voters);
@@ -50,7 +51,7 @@ public record Trace(long cluster, List<Peer> voters, Map<Long, String> digests, 
                 .entrySet().stream().map(one -> one.getKey() + " " + one.getValue()).toList());
   }
 
-  /// {@return the first revision up to a limit at which the two are known to have different
+  /// {@return the first revision up to `limit` at which the two disks are known to have different
   /// changes}
   Optional<Long> findParting(Trace other, long limit) {
     return digests.keySet().stream()
@@ -58,13 +59,13 @@ public record Trace(long cluster, List<Peer> voters, Map<Long, String> digests, 
         .min(Comparator.naturalOrder());
   }
 
-  /// {@return whether both tell what each revision from `first` to `last` changed}
+  /// {@return whether both traces have a digest for every revision from `first` to `last`}
   public boolean isComparable(Trace other, long first, long last) {
     return LongStream.rangeClosed(first, last)
         .allMatch(revision -> digests.containsKey(revision) && other.digests.containsKey(revision));
   }
 
-  /// {@return whether the two are known to have different changes at a revision}
+  /// {@return whether the two disks are known to have different changes at a revision}
   boolean contradicts(Trace other, long revision) {
     String own = digests.get(revision);
     return own != null && !own.equals(other.digests.getOrDefault(revision, own));

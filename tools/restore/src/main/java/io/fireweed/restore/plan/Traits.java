@@ -4,15 +4,22 @@ import io.fireweed.archive.object.Label;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// What a machine knows beside the revisions of its disk. A report of an earlier release has none.
+/// What a machine reports about its disk besides the revisions. Reports of earlier releases lack
+/// these fields.
 ///
-/// @param isForced whether its member was made a cluster of one, so that its term says nothing
-/// @param authRevision of what is certainly committed; 0 if the disk is behind the backups
-/// @param loggedAuthRevision the same with every entry of its log
-/// @param backedUpRevision how far the machine has backed up, where the repository lacks that
-/// @param certainIndex the last entry that its disk shows to be committed, readable or not
-/// @param users those of the backups and of its disk, without and with the end of its log
-/// @param bumpRevision to which a restore has moved its disk since the backups; 0 if none has
+/// @param isForced whether the member was started with `--force-new-cluster`, so that its term
+///     proves nothing
+/// @param authRevision the auth revision after the entries that are certainly committed; 0 if the
+///     disk is behind the backups
+/// @param loggedAuthRevision the auth revision after all entries of the log
+/// @param backedUpRevision the last revision that the machine has backed up, if the repository
+///     lacks it; otherwise 0
+/// @param certainIndex the index of the last entry that the disk shows to be committed, even if
+///     that entry is unreadable
+/// @param users the users and roles of the backups, of the disk's committed entries, and of its
+///     whole log
+/// @param bumpRevision the revision to which a restore has bumped the disk since the last backup;
+///     otherwise 0
 public record Traits(
     boolean isForced,
     long authRevision,
@@ -27,9 +34,9 @@ public record Traits(
     users = List.copyOf(users);
   }
 
-  /// {@return whether its disk may have changes of users that a point from another's lacks}
+  /// {@return whether this disk may have changes of users or roles that the disk of `source` lacks}
   ///
-  /// It has none if both disks have the users of the backups.
+  /// It has no such changes if both disks have the same users as the backups.
   public boolean mayHaveOtherUsersThan(Traits source) {
     return Stream.concat(users.stream(), source.users.stream()).distinct().count() > 1
         || ((users.isEmpty() || source.users.isEmpty()) && authRevision > 1);

@@ -18,13 +18,14 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/// What a disk has added to the backups for a plan that made no cluster. It lies in the repository,
-/// and the disk may have died since.
+/// A report with writes beyond the backups, made to a plan that never replaced the cluster. The
+/// repository may hold the only copy of those writes, because the disk may have failed since.
 ///
-/// If old copies pass those writes, monitoring, `restore @latest` and `node wait` report that for a
-/// day, provided that a segment holds their revisions.
+/// If members start from old copies and reuse those revisions for other writes, monitoring,
+/// `restore @latest` and `node wait` report the loss for a day, provided that a segment holds those
+/// revisions.
 public record UnusedReport(Plan plan, String nameInPlan, Report report) {
-  /// {@return those of some plans, the furthest first}
+  /// {@return the unused reports of the given plans, the highest revision first}
   public static List<UnusedReport> all(List<Plan> plans) throws IOException {
     List<UnusedReport> found = new ArrayList<>();
     for (Plan plan : plans) {
@@ -38,25 +39,27 @@ public record UnusedReport(Plan plan, String nameInPlan, Report report) {
     return found;
   }
 
-  /// {@return the last that the disk knew to be committed}
+  /// {@return the last revision that the disk knew to be committed}
   public long revision() {
     return report.committed().revision();
   }
 
-  /// {@return whether its plan was for those backups, in the same repository}
+  /// {@return whether the report's plan was to restore these backups} The plan and the backups must
+  /// be in the same repository.
   public boolean isFor(ClusterGeneration generation) {
     return generation.folders().stream()
         .anyMatch(folder -> folder.id().equals(plan.definition().history()));
   }
 
-  /// {@return whether its disk was of the cluster of some backups} Histories have other ids in the
-  /// other repository.
+  /// {@return whether the report's disk has the cluster id of one of these folders} Unlike
+  /// [#isFor], this works across the two repositories, whose histories have different ids.
   public boolean isOf(List<Folder> folders) {
     return folders.stream()
         .anyMatch(folder -> folder.findClusterId().equals(Optional.of(report.trace().cluster())));
   }
 
-  /// {@return where it ends, if that can be read} See [#findDamage] for when it cannot.
+  /// {@return the position at which the reported writes end, if their object can be read}
+  /// [#findDamage] explains a damaged object.
   public Optional<Position> findEnd(Repository repository) throws IOException {
     try {
       return Optional.of(readEnd(repository));
@@ -83,29 +86,30 @@ public record UnusedReport(Plan plan, String nameInPlan, Report report) {
         repository.label(plan.tailPrefix(), report.committed().tail().orElseThrow()));
   }
 
-  /// {@return whether the backups have gone on with other writes in the place of its last}
+  /// {@return whether the backups have other writes than the disk had at its last committed
+  /// revision}
   public boolean differsFrom(Catalog catalog, ClusterGeneration generation) throws IOException {
-    return findParting(catalog, generation).isPresent();
+    return findConflictingObject(catalog, generation).isPresent();
   }
 
   /// {@return whether the backups have saved other writes in place of the reported ones within
-  /// their last day} Nothing can mend that loss, so the alarm must end some time.
+  /// their last day} Nothing can undo that loss, so the alarm needs a time limit.
   public boolean wasLatelyPassed(Catalog catalog, ClusterGeneration generation) throws IOException {
     if (isForced() || !isFor(generation)) {
       return false;
     }
-    Optional<ObjectName> parting = findParting(catalog, generation);
-    return parting.isPresent()
+    Optional<ObjectName> conflicting = findConflictingObject(catalog, generation);
+    return conflicting.isPresent()
         && generation
             .reached()
-            .isBefore(generation.timeOf(parting.get()).plus(GracePeriods.SETTLED));
+            .isBefore(generation.timeOf(conflicting.get()).plus(GracePeriods.SETTLED));
   }
 
   public String toldPassed() {
     return StoredSentences.overwritten(told());
   }
 
-  private Optional<ObjectName> findParting(Catalog catalog, ClusterGeneration generation)
+  private Optional<ObjectName> findConflictingObject(Catalog catalog, ClusterGeneration generation)
       throws IOException {
     Optional<Position> end = findEnd(catalog.repository());
     for (Folder folder : end.isPresent() ? generation.folders() : List.<Folder>of()) {
@@ -115,14 +119,15 @@ public record UnusedReport(Plan plan, String nameInPlan, Report report) {
           return Optional.of(name)
               .filter(_ -> saved.compareRows(end.orElseThrow()) == Agreement.DIFFERENT);
         } catch (CorruptException | NotFoundException | RefusedException unread) {
-          // Another may hold it.
+          // Another object may hold the same revision.
         }
       }
     }
     return Optional.empty();
   }
 
-  /// A forced member may be why its plan was cancelled.
+  /// {@return whether the member was started with `--force-new-cluster`} The operator may have
+  /// cancelled the plan for that very reason.
   public boolean isForced() {
     return report.trace().traits().isForced();
   }

@@ -8,8 +8,8 @@ import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.wire.Bytes;
 import java.util.Optional;
 
-/// The users and roles of one state. An auth revision only counts changes, so two sides that have
-/// made as many have the same.
+/// A digest of the users and roles of one state. The auth revision is not enough to compare two
+/// states, because it only counts changes: two different sets of changes can give the same number.
 public record UsersDigest(long authRevision, String digest) {
   /// {@return nothing if the db has never had a user or role}
   public static Optional<UsersDigest> find(ReadTx db, Keys keys) {

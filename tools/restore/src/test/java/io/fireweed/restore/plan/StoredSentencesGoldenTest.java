@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// The words in reports and verdicts of format 1, which machines of all releases must share.
+/// The words in reports and recovery points of format 1, which machines of all releases must share.
 class StoredSentencesGoldenTest {
   private static final ObjectName BASE =
       ObjectName.parse("base-000000000001-000000000001-0-0-a-" + "0".repeat(32) + ".zst")
@@ -62,7 +62,7 @@ class StoredSentencesGoldenTest {
   }
 
   @Test
-  void lossesInTheDigestOfAVerdictKeepTheirWords() {
+  void lossesInTheDigestOfARecoveryPointKeepTheirWords() {
     String reported = StoredSentences.reportedEarlier("b", 9, "8a0c");
 
     assertThat(
