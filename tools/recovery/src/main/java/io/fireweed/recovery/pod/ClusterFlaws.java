@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// Finds what needs an operator in a cluster that serves.
+/// Finds problems that need an operator although the cluster serves.
 final class ClusterFlaws {
   private static final Duration BETWEEN_CHECKS = Duration.ofSeconds(15);
 
@@ -28,17 +28,18 @@ final class ClusterFlaws {
   private Optional<Finding> last = Optional.empty();
   private boolean hasSeenAuthentication;
 
-  /// @param reconnect is called if a member runs that the probe has no connection to
+  /// @param reconnect is called if a member runs, but the probe has no connection to it
   ClusterFlaws(Network network, Runnable reconnect) {
     this.network = network;
     this.reconnect = reconnect;
   }
 
-  /// {@return the worst flaw} A sound cluster is checked only now and then.
+  /// {@return the worst problem} While there is none, the check is repeated only at intervals.
   Optional<Finding> find(Machine machine, ClientProbe probe, ClientProbe.Responder own)
       throws IOException {
     if (last.isPresent() || System.nanoTime() - dueNanos >= 0) {
-      // etcd 3.5 logs a warning for each test of its peer port, so the open connections come first.
+      // Only members that do not answer on an open connection are probed, because etcd 3.5 logs a
+      // warning for each probe of its peer port.
       Map<Peer, Network.Port> ports =
           network.probePeers(
               own.voters().stream()
@@ -59,11 +60,13 @@ final class ClusterFlaws {
     return !member.members().isEmpty();
   }
 
-  /// A pod that runs, but whose peer port is closed, raises its own alarm.
+  /// A pod whose peer port refuses connections is not reported here, because that pod runs and
+  /// raises its own alarm.
   static Optional<Finding> findMemberWithoutPod(List<String> pods, Map<Peer, Network.Port> ports) {
     List<String> silent = new ArrayList<>();
     for (Peer voter : ports.keySet().stream().sorted(Comparator.comparing(Peer::name)).toList()) {
-      // The configuration may reach this pod later than a new pod has joined.
+      // A new pod may join before this pod's configuration lists it, so a member that runs is not
+      // reported.
       if (!pods.contains(voter.name()) && ports.get(voter) != Network.Port.OPEN) {
         return Optional.of(
             new Finding(
@@ -86,8 +89,9 @@ final class ClusterFlaws {
                 "check whether that pod is pending, or on a dead node; see \"Replace a dead node\" in docs/helm/operate.md"));
   }
 
-  /// Only a new cluster gets authentication by itself, because in any other that could lock clients
-  /// out. The question goes through raft, so it is not repeated after a good answer.
+  /// Fireweed enables authentication only when it founds a cluster, because doing so later could
+  /// lock clients out. The AuthStatus call goes through the raft log, so it is not repeated once
+  /// authentication was found to be on.
   private Optional<Finding> findDisabledAuthentication(Machine machine, ClientProbe.Responder own) {
     if (hasSeenAuthentication || machine.cluster().client().login().isEmpty()) {
       return Optional.empty();

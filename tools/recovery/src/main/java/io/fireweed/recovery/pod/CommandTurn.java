@@ -19,23 +19,26 @@ import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 
-/// Lets an operator's command in a pod go before `fireweed node run`, and before an earlier
-/// command.
+/// Lets only one command act in a pod at a time. An operator's command takes precedence over
+/// `fireweed node run`, and over an earlier command.
 ///
-/// Whoever acts holds the lock `.turn`. An operator who wants it holds the lock `.operator`, at
-/// which the other gives up what it waits for. Both locks end with their process.
+/// The command that acts holds the lock `.turn`. An operator's command that wants the turn takes
+/// the lock `.operator`. The acting command tests that lock whenever it pauses, and gives way if
+/// the lock is taken. Both locks are released when their process exits.
 public record CommandTurn(Machine machine) {
   private static final String TURN = ".turn";
   private static final String OPERATOR = ".operator";
   private static final Duration PAUSE = Duration.ofMillis(100);
 
-  /// Whoever acts holds the operator's lock for a moment whenever it tests it.
+  /// How long an operator's command tries to get the lock `.operator`. The acting command holds
+  /// that lock for a moment each time it tests it.
   private static final Duration TEST_LIMIT = Duration.ofSeconds(3);
 
   /// A command gives way only between two steps, and one step may build a whole db.
   private static final Duration STEP_LIMIT = Duration.ofMinutes(10);
 
-  /// {@return the turn, once its holder has given it up} Outside a pod, this takes no lock.
+  /// Waits until the acting command has given way, and takes the turn. Outside a pod, this takes no
+  /// lock.
   public Closeable takeForOperator() throws IOException {
     if (!machine.isPod()) {
       return () -> {};
@@ -47,15 +50,15 @@ public record CommandTurn(Machine machine) {
 
   /// {@return the waiter for an operator's command that has the turn}
   ///
-  /// In a pod it gives way to the next command, because a command goes on when its
-  /// `kubectl exec` is interrupted.
+  /// In a pod, this waiter gives way to the operator's next command, because a command keeps
+  /// running when its `kubectl exec` is interrupted.
   public Waiter waiter(Duration limit, AdviceSink say) {
     return machine.isPod()
         ? new Waiter(limit, say, new GivingWay.Clock(this, ChronoUnit.FOREVER.getDuration()))
         : new Waiter(limit, say);
   }
 
-  /// {@return the turn, unless an operator has it or wants it}
+  /// {@return the turn, unless an operator's command has it or is waiting for it}
   Optional<Closeable> tryForLoop() throws IOException {
     Optional<Closeable> turn = tryLock(TURN);
     boolean mayKeep = false;
@@ -69,7 +72,8 @@ public record CommandTurn(Machine machine) {
     }
   }
 
-  /// Only the holder of the turn may ask, because asking takes the operator's lock for a moment.
+  /// Only the holder of the turn may call this, because the test takes the lock `.operator` for a
+  /// moment, and any other caller would mistake that for an operator.
   boolean isWantedByOperator() throws IOException {
     Optional<Closeable> free = tryLock(OPERATOR);
     if (free.isPresent()) {

@@ -2,11 +2,11 @@ package io.fireweed.recovery.pod;
 
 import io.fireweed.recovery.probe.Network;
 
-/// Tells an etcd that keeps exiting from one that is slow to start. Kubernetes shows neither,
-/// because the script restarts etcd inside its container.
+/// Distinguishes an etcd that keeps exiting from an etcd that is slow to start. Kubernetes shows no
+/// restarts, because the script `run-etcd` restarts etcd inside its container.
 ///
-/// etcd opens its peer port before it reads its data, so that port is mostly closed only in a crash
-/// loop.
+/// etcd opens its peer port before it reads its data. So if that port is closed in most rounds,
+/// etcd must be exiting again and again.
 final class CrashLoop {
   private static final int ENOUGH_ROUNDS = 3;
 

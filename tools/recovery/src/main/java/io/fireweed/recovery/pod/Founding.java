@@ -70,7 +70,8 @@ record Founding(Disk disk, Machine machine) {
                 settings.repository(),
                 READ_LIMIT,
                 repository -> {
-                  // This refuses wrong keys, with which there would never be a first backup.
+                  // This call throws if the keys are wrong, in which case the first backup could
+                  // never succeed.
                   boolean _ = repository.isInitialized();
                   return FoundingClaim.take(repository, machine.id(), clock.instant());
                 })

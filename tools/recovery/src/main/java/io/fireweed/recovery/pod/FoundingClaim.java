@@ -11,14 +11,15 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 
-/// Reserves an empty repository for one first pod until its first backup, so that of two releases
-/// which are installed at the same time only one founds a cluster.
+/// Reserves an empty repository for one pod until its first backup. If two Helm releases with the
+/// same repository are installed at the same time, only one of them founds a cluster.
 final class FoundingClaim {
   private static final String NAME = "founder";
   private static final String MACHINE = "machine";
   private static final String TIME = "time";
 
-  /// An older claim in a repository without backups is left from an installation that has failed.
+  /// An older claim is ignored. If the repository still has no backups by then, the installation
+  /// that wrote the claim has failed.
   static final Duration LIFETIME = Duration.ofMinutes(3);
 
   private FoundingClaim() {}

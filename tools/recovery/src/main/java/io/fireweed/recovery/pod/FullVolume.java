@@ -4,10 +4,11 @@ import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Finding;
 import java.util.Optional;
 
-/// Recognises a volume on which etcd cannot go on. Its symptoms look like a lost quorum or like
+/// Recognizes a volume that is too full for etcd to run. The symptoms look like a lost quorum or
 /// broken connections, but neither a recovery nor another certificate would help.
 final class FullVolume {
-  /// etcd ends if it cannot reserve this much for its next WAL segment. The spool stops earlier.
+  /// etcd exits if it cannot reserve this much for its next WAL segment. The backup spool stops
+  /// growing before so little is free.
   private static final long SEGMENT_BYTES = 64_000_000;
 
   private static final long MEGABYTE = 1_000_000;

@@ -8,7 +8,8 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 
-/// Ends a command in a pod at one of its pauses, from which it can be resumed.
+/// Ends a command in a pod at one of its pauses, so that another command can act. The command can
+/// be resumed later.
 final class GivingWay extends InterruptedIOException {
   private static final long serialVersionUID = 1L;
 
@@ -16,12 +17,14 @@ final class GivingWay extends InterruptedIOException {
     super("a newer fireweed node command in this pod has taken over");
   }
 
-  /// Gives way when an operator wants the turn, or when the command has waited long enough.
+  /// Throws [GivingWay] at a pause if an operator's command wants the turn, or if the command has
+  /// used up its time.
   static final class Clock implements Waiter.Time {
     private final CommandTurn turn;
     private Duration left;
 
-    /// @param limit for the sum of all pauses. Slow work does not count, so that it gets done.
+    /// @param limit the limit for the sum of all pauses. Time spent working does not count, so that
+    ///     slow work can finish.
     Clock(CommandTurn turn, Duration limit) {
       this.turn = turn;
       this.left = limit;
@@ -37,7 +40,8 @@ final class GivingWay extends InterruptedIOException {
       if (left.isNegative() || turn.isWantedByOperator()) {
         throw new GivingWay();
       }
-      // Each poll logs in anew, which is costly for etcd.
+      // Pauses last at least a second, because each poll logs in again, which is expensive for
+      // etcd.
       Duration longer = Collections.max(List.of(length, Duration.ofSeconds(1)));
       left = left.minus(longer);
       Waiting.pause(longer);

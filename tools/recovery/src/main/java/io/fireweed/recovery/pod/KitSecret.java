@@ -9,7 +9,8 @@ import java.util.Optional;
 public final class KitSecret {
   private KitSecret() {}
 
-  /// {@return how to create it, if this is such a pod and the kit has not arrived}
+  /// {@return a hint on how to create the Secret, if this is one of the chart's pods and the kit
+  /// has not arrived yet}
   public static Optional<String> findHint(Map<String, String> environment) {
     return Optional.ofNullable(environment.get("FIREWEED_KIT_SECRET"))
         .filter(

@@ -17,8 +17,9 @@ import java.util.Optional;
 
 /// Decides whether an operator wants this pod to follow an open plan now.
 ///
-/// On a machine, typing the command says so. A plan alone does not: it may have been written beside
-/// a healthy cluster and forgotten, and must not run at the next short outage.
+/// On a machine, the operator consents by typing `fireweed node recover`. In a pod, an open plan
+/// alone is no consent: it may have been written while the cluster was healthy and then forgotten,
+/// and must not run at the next short outage.
 record PlanConsent(Plan plan, Peer pod, PodSurvey.Local local) {
   /// @param serving the id of the cluster that has a quorum
   Recovery judge(Optional<Long> serving, Optional<Catalog> catalog) throws IOException {
@@ -40,7 +41,8 @@ record PlanConsent(Plan plan, Peer pod, PodSurvey.Local local) {
           && local.volume().isStartable()
           && cluster.equals(plan.findClusterId()));
     }
-    // The plan may need the report of a member that it drops, or that it does not know yet.
+    // The plan may need this member's report even if the new cluster drops the member, or if the
+    // plan does not know the member yet.
     return !plan.has(Step.POINT, "")
         && cluster.filter(plan.definition().oldClusters()::contains).isPresent();
   }
@@ -49,9 +51,11 @@ record PlanConsent(Plan plan, Peer pod, PodSurvey.Local local) {
     return member.filter(found -> found.peerUrls().equals(pod.peerUrls())).isPresent();
   }
 
-  /// {@return whether a `fireweed node` command has worked on the plan since the last quorum}
+  /// {@return whether a `fireweed node` command has worked on the plan since a backup last saw a
+  /// quorum}
   ///
-  /// After a report, the protocol itself refuses a plan that the old cluster has outlived.
+  /// The time of a report is not checked, because the recovery itself refuses a plan if the old
+  /// cluster has had a quorum since a report.
   private boolean hasBegun(Catalog catalog) throws IOException {
     if (!plan.having(Step.REPORT).isEmpty()) {
       return true;

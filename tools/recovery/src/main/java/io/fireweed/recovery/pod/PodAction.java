@@ -1,30 +1,30 @@
 package io.fireweed.recovery.pod;
 
-import io.fireweed.recovery.pod.PodFacts.OwnAddress;
 import io.fireweed.recovery.pod.PodFacts.Permit;
 import io.fireweed.recovery.pod.PodFacts.Quorum;
 import io.fireweed.recovery.pod.PodFacts.Recovery;
+import io.fireweed.recovery.pod.PodFacts.Role;
 import io.fireweed.recovery.pod.PodFacts.Stored;
 import io.fireweed.recovery.pod.PodFacts.Volume;
 
-/// What a pod does next. No action opens a plan or gives up data, and each command still makes all
+/// What a pod does next. No action opens a plan or gives up data, and each command still runs all
 /// its own checks.
 ///
-/// The rows are tried in this order:
+/// The first of these rules that applies decides:
 ///
-/// - A permit beside a blank, replaced or removed member is revoked.
-/// - A plan that an operator has begun is followed.
+/// - The permit is revoked if the volume is blank, or its member was replaced or removed.
+/// - The pod follows a plan that an operator has begun.
 /// - After `node stop`, or a refusal that protects writes on its volume, the pod waits for an
 ///   operator.
-/// - A whole member is started, and after a recovery the pod waits for all members.
-/// - If there are a quorum and backups, the pod joins.
+/// - An intact member is started. After a recovery, the pod then waits for all members.
+/// - If the cluster has a quorum and backups, the pod joins it.
 /// - The first pod founds the cluster if its volume is blank, the repository is initialised and
 ///   empty, and no pod runs etcd.
 /// - In any other case the pod waits, raises the alarm `member`, and prints the command.
 public sealed interface PodAction {
   /// The pod acts.
   enum Work implements PodAction {
-    /// Only watches its member, which serves.
+    /// Only watches the member, which serves.
     SERVE,
     /// Revokes the permit.
     STOP,
@@ -41,7 +41,7 @@ public sealed interface PodAction {
     FINISH_FOUNDING
   }
 
-  /// The pod changes nothing, and waits for this.
+  /// The pod changes nothing. Each constant names what it waits for.
   enum Wait implements PodAction {
     OPERATOR,
     OWN_MEMBER,
@@ -56,13 +56,13 @@ public sealed interface PodAction {
     BEING_CALLED_LOST
   }
 
-  /// {@return the action of the first row that applies}
+  /// {@return the action of the first rule that applies}
   static PodAction choose(PodFacts facts) {
     if (hasOutdatedPermit(facts)) {
       return Work.STOP;
     }
     if (facts.recovery() == Recovery.BEGUN) {
-      return facts.ownAddress() == OwnAddress.UNCONFIRMED ? Wait.OWN_ADDRESS : Work.FOLLOW_PLAN;
+      return facts.role() == Role.UNCONFIRMED ? Wait.OWN_ADDRESS : Work.FOLLOW_PLAN;
     }
     if (facts.permit() == Permit.WITHHELD) {
       return Wait.OPERATOR;
@@ -72,7 +72,7 @@ public sealed interface PodAction {
         && facts.quorum() != Quorum.OTHER) {
       return withMember(facts);
     }
-    return facts.ownAddress() == OwnAddress.UNCONFIRMED ? Wait.OWN_ADDRESS : withoutMember(facts);
+    return facts.role() == Role.UNCONFIRMED ? Wait.OWN_ADDRESS : withoutMember(facts);
   }
 
   private static boolean hasOutdatedPermit(PodFacts facts) {
@@ -82,7 +82,8 @@ public sealed interface PodAction {
             || facts.quorum() == Quorum.REMOVED_MEMBER);
   }
 
-  /// None of these rows needs the repository.
+  /// None of these rules needs the repository, so an intact member starts even if the storage is
+  /// down.
   private static PodAction withMember(PodFacts facts) {
     if (facts.permit() != Permit.STANDING) {
       return Work.START;
@@ -106,8 +107,8 @@ public sealed interface PodAction {
     };
   }
 
-  /// Nobody joins before the first backup. So once a cluster has a second member, the repository
-  /// keeps a first pod that has lost its volume from founding again.
+  /// No pod joins before the first backup. So a cluster with a second member always has backups,
+  /// and they keep the first pod from founding another cluster if it loses its volume.
   private static PodAction withoutBackups(PodFacts facts) {
     if (facts.quorum() != Quorum.NONE) {
       return Wait.FIRST_BACKUP;
@@ -115,7 +116,7 @@ public sealed interface PodAction {
     if (facts.volume() != Volume.BLANK) {
       return Wait.QUORUM;
     }
-    return facts.ownAddress() == OwnAddress.FIRST_OF_IDLE_PODS ? Work.FOUND : Wait.FOUNDER;
+    return facts.role() == Role.POSSIBLE_FOUNDER ? Work.FOUND : Wait.FOUNDER;
   }
 
   private static PodAction withBackups(PodFacts facts) {

@@ -6,10 +6,10 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 
-/// Decides when the reason why a pod does not serve becomes an alarm. Restarts, elections and joins
-/// raise none. Safe for several threads.
+/// Decides when a pod that does not serve raises an alarm. Ordinary restarts, elections and joins
+/// raise none. This class is thread-safe.
 final class PodAlarm {
-  /// A member that is merely not ready gets this many times the usual patience.
+  /// A member that is merely not ready raises the alarm only after this multiple of `patience`.
   private static final int PATIENCE_FACTOR = 10;
 
   private final Duration patience;
@@ -19,7 +19,7 @@ final class PodAlarm {
   private long causeSinceNanos;
   private Optional<Finding> raised = Optional.empty();
 
-  /// @param patience how long one cause may last
+  /// @param patience how long one cause may last without an alarm
   PodAlarm(Duration patience, LongSupplier nanoTime) {
     this.patience = patience;
     this.nanoTime = nanoTime;
@@ -40,7 +40,8 @@ final class PodAlarm {
     raised = Optional.empty();
   }
 
-  /// {@return the alarm} It lasts until it is cleared, and its reason may change meanwhile.
+  /// {@return the alarm, if it is raised} It stays raised until [#clear], but its reason may
+  /// change.
   synchronized Optional<Finding> find() {
     if (reason.filter(this::isDue).isPresent()) {
       raised = reason;
@@ -48,8 +49,8 @@ final class PodAlarm {
     return raised;
   }
 
-  /// A reason that calls for a command must last by itself, so that an election advises no
-  /// recovery.
+  /// A reason whose hint is a command must itself have lasted for `patience`. Otherwise a short
+  /// election during some other trouble would advise a recovery.
   private boolean isDue(Finding current) {
     long now = nanoTime.getAsLong();
     if (raised.isEmpty() && now - unwellSinceNanos >= PATIENCE_FACTOR * patience.toNanos()) {

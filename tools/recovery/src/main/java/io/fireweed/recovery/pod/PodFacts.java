@@ -1,17 +1,12 @@
 package io.fireweed.recovery.pod;
 
-/// All that [PodAction#choose] decides by.
+/// The facts on which [PodAction#choose] bases its decision.
 public record PodFacts(
-    Volume volume,
-    Permit permit,
-    Quorum quorum,
-    Stored stored,
-    Recovery recovery,
-    OwnAddress ownAddress) {
+    Volume volume, Permit permit, Quorum quorum, Stored stored, Recovery recovery, Role role) {
   /// What the data directory holds.
   public enum Volume {
     BLANK,
-    /// Files of a member that cannot start.
+    /// Some files of a member, but not enough to start it.
     REMAINS,
     /// A member of a cluster that a plan has replaced or given up.
     REPLACED,
@@ -19,7 +14,7 @@ public record PodFacts(
     JOINING,
     /// The first member of a cluster that may still lack its root user or its first backup.
     FOUNDER,
-    /// A member that a plan has built, and that was not compared with all others yet.
+    /// A member that a plan has built, and that has not been compared with all other members yet.
     RECOVERED,
     MEMBER;
 
@@ -28,33 +23,33 @@ public record PodFacts(
     }
   }
 
-  /// Whether the script may run etcd.
+  /// Whether the script `run-etcd` may run etcd.
   public enum Permit {
     NONE,
     /// The permit names the member on the volume.
     STANDING,
     /// A permit is left over from an interrupted command, or from another directory.
     LEFT_OVER,
-    /// There is no permit, and an operator must decide.
+    /// There is no permit, and only an operator may grant one.
     WITHHELD
   }
 
-  /// Who serves at the configured endpoints.
+  /// Which members serve at the configured endpoints.
   public enum Quorum {
     NONE,
     /// The member on this volume serves.
     HERE,
-    /// Others serve, and list the member on this volume.
+    /// Other members serve, and list the member on this volume.
     LISTS_MEMBER,
-    /// Others of the same cluster serve, and have removed the member on this volume.
+    /// Other members of the same cluster serve, and have removed the member on this volume.
     REMOVED_MEMBER,
-    /// A cluster serves of which this volume has no member.
+    /// A cluster serves, and this volume holds no member of it.
     OTHER
   }
 
   /// What the repository holds.
   public enum Stored {
-    /// It does not answer, or was not listed because a whole member serves.
+    /// The repository does not answer, or was not listed because this pod's member serves.
     UNKNOWN,
     NOT_INITIALISED,
     /// No backup and no plan, of any cluster.
@@ -69,19 +64,22 @@ public record PodFacts(
   /// What an open plan means for this pod.
   public enum Recovery {
     NONE,
-    /// No operator has begun it since the cluster last had a quorum, or this pod has no part left.
+    /// No operator has begun the plan since the cluster last had a quorum, or this pod has nothing
+    /// left to do for it.
     DORMANT,
-    /// It has begun. But this pod lacks the old member, and `--lost` does not name it.
+    /// The plan has begun, but this pod cannot confirm that its old member is stopped: the volume
+    /// lacks that member, and `--lost` does not name it.
     NOT_CALLED_LOST,
     BEGUN
   }
 
-  /// This pod among the others.
-  public enum OwnAddress {
-    /// Its name does not lead to its address. It is very new, or another pod has replaced it.
+  /// The role that this pod can take among the pods of its StatefulSet.
+  public enum Role {
+    /// The pod's DNS name does not resolve to this pod. The pod is very new, or another pod has
+    /// replaced it.
     UNCONFIRMED,
-    /// It is the first pod, and all others are up and run no etcd.
-    FIRST_OF_IDLE_PODS,
-    CONFIRMED
+    /// This is the first pod, its name resolves to it, and all pods are up without running etcd.
+    POSSIBLE_FOUNDER,
+    ORDINARY
   }
 }

@@ -48,12 +48,12 @@ public final class PodLoop {
   private static final Duration BETWEEN_ROUNDS = Duration.ofSeconds(3);
   private static final Duration LONGEST_RETRY = Duration.ofSeconds(30);
 
-  /// A command without a plan is given up after waiting so long, because a plan may have begun
-  /// meanwhile. The next round resumes it.
+  /// A command without a plan is interrupted after waiting this long, because a plan may have begun
+  /// in the meantime. The next round resumes the command.
   private static final Duration COMMAND_LIMIT = Duration.ofSeconds(15);
 
-  /// Refusals that protect writes on this volume. They are not tried again, because a compaction
-  /// would remove their evidence, and a later attempt would then pass.
+  /// Refusals that protect writes on this volume. The refused command is not retried, because a
+  /// compaction would remove the evidence for the refusal, and a later attempt would then succeed.
   private static final Set<Code> FINAL_REFUSALS =
       Set.of(
           Code.CLUSTER_CONTRADICTS_BACKUPS,
@@ -76,7 +76,7 @@ public final class PodLoop {
   private boolean hasEnabledAuthentication;
   private final CrashLoop crashes = new CrashLoop();
 
-  /// The configuration as it is now, and the `fireweed node` commands.
+  /// Supplies the current configuration, and runs the `fireweed node` commands.
   public interface Commands {
     Settings settings() throws IOException;
 
@@ -84,7 +84,7 @@ public final class PodLoop {
 
     void start(Waiter waiter) throws IOException;
 
-    /// {@return nothing if the quorum is gone again, or a plan has opened}
+    /// {@return the outcome; nothing if the quorum is lost again, or a plan has been opened}
     Optional<RecoveryOutcome> join(Waiter waiter) throws IOException;
 
     RecoveryOutcome follow(String plan, Waiter waiter) throws IOException;
@@ -192,7 +192,8 @@ public final class PodLoop {
           throw refusal;
         }
         if (work == Work.SERVE && source.findFailure().isPresent()) {
-          // A plan may have replaced this member while its pod was away, so the survey is repeated.
+          // The plans could not be read, and one of them may have replaced this member while its
+          // pod was down. Closing the probe forces a full survey in the next round.
           closeProbe();
           return LONGEST_RETRY;
         }
@@ -259,7 +260,8 @@ public final class PodLoop {
     }
   }
 
-  /// Nobody sees the exit code of a command here, so missing writes become a lasting alarm.
+  /// No operator sees the exit code of a command that the loop runs, so missing writes are stored
+  /// as an alarm.
   private void finishJoining(Machine machine, RecoveryOutcome outcome) throws IOException {
     if (outcome.hasLostWrites()) {
       PodNote.LOSS.write(

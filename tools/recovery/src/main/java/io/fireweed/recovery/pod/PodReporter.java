@@ -18,16 +18,17 @@ import java.util.Set;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
-/// Tells the log and the agent how a pod is doing. The log gets each line once, however often the
-/// loop repeats itself, and the commands in hints can be typed outside the pod.
+/// Reports a pod's state to the log and to the agent. Each line is logged only once, however often
+/// the loop repeats it. The commands in hints get `kubectl exec`, so that they can be typed outside
+/// the pod.
 public final class PodReporter {
   private static final int MAX_REMEMBERED_LINES = 200;
   private static final String READ_LOG = "read the logs of both containers of this pod";
   private static final String CORRECT_PASSWORD =
       "put root's password into the Secret that auth.secret names; a recovered cluster has the password of its restore point";
 
-  /// How long the pod may wait for one thing without an alarm. After a restart, DNS may give the
-  /// old addresses for 30 seconds.
+  /// How long the pod may wait for one thing without an alarm. This must exceed the 30 seconds for
+  /// which DNS may return old addresses after a restart.
   private static final Duration PATIENCE = Duration.ofSeconds(45);
 
   private static final Set<Code> SYMPTOMS_OF_FULL_VOLUME =
@@ -54,7 +55,7 @@ public final class PodReporter {
     this.alarm = new PodAlarm(PATIENCE, nanoTime);
   }
 
-  /// {@return the alarms that are raised} For any thread.
+  /// {@return the alarms that are raised} Any thread may call this.
   public List<Finding> alarms() {
     return Stream.concat(alarm.find().stream(), loss.stream()).map(this::fromOutside).toList();
   }
@@ -63,14 +64,15 @@ public final class PodReporter {
     loss = recorded;
   }
 
-  /// @param flaw what is wrong with the cluster all the same
+  /// @param flaw a problem that the cluster has although it serves
   void serving(Optional<Finding> flaw) {
     Optional<Finding> full = findFullVolume();
     if (!isServing) {
       isServing = true;
       activity = "";
       logged.clear();
-      // On a full volume, etcd may serve for a moment after each restart.
+      // The alarm stays if the volume is full, because etcd may then serve for a moment after each
+      // restart.
       if (full.isEmpty()) {
         alarm.clear();
       }
@@ -90,7 +92,8 @@ public final class PodReporter {
     note(reason);
   }
 
-  /// A full volume goes before any other reason, because every other remedy needs space too.
+  /// A full volume takes precedence over any other reason, because every other remedy needs space
+  /// too.
   private Optional<Finding> findFullVolume() {
     return FullVolume.find(machine.name(), freeBytes.getAsLong());
   }
@@ -108,7 +111,8 @@ public final class PodReporter {
     lastRaised = raised;
   }
 
-  /// Work that is tried again keeps its last failure as the reason of the alarm.
+  /// Repeating the same work does not replace the alarm's reason, so the alarm keeps showing the
+  /// last failure.
   void working(String what) {
     isServing = false;
     if (!what.equals(activity)) {
@@ -153,7 +157,7 @@ public final class PodReporter {
         : finding.withHint(finding.hint().map(part -> launchedBy(exec, part)));
   }
 
-  /// `kubectl exec` starts no shell, so a command that needs one stays as it is.
+  /// `kubectl exec` starts no shell, so it is put only before commands that need no shell.
   private static Advice.Part launchedBy(String exec, Advice.Part part) {
     return part instanceof Advice.Command command
             && command.text().matches("(?s)(fireweed|etcdctl|rm) .*")

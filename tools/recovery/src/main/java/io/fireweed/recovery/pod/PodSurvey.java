@@ -5,10 +5,10 @@ import io.fireweed.archive.object.Head;
 import io.fireweed.format.wal.WalMetadata;
 import io.fireweed.recovery.directory.Directories;
 import io.fireweed.recovery.machine.Machine;
-import io.fireweed.recovery.pod.PodFacts.OwnAddress;
 import io.fireweed.recovery.pod.PodFacts.Permit;
 import io.fireweed.recovery.pod.PodFacts.Quorum;
 import io.fireweed.recovery.pod.PodFacts.Recovery;
+import io.fireweed.recovery.pod.PodFacts.Role;
 import io.fireweed.recovery.pod.PodFacts.Stored;
 import io.fireweed.recovery.pod.PodFacts.Volume;
 import io.fireweed.recovery.probe.ClientProbe;
@@ -31,7 +31,7 @@ import java.util.stream.Stream;
 /// One look at a pod's volume, its cluster and its repository. It changes nothing.
 ///
 /// @param ports the peer port of each pod
-/// @param plan the open one
+/// @param plan the plan that is open
 /// @param catalog the backups of all clusters, if they were listed
 public record PodSurvey(
     PodFacts facts,
@@ -45,13 +45,13 @@ public record PodSurvey(
 
     Optional<Catalog> findCatalog() throws IOException;
 
-    /// {@return whether the last listing was of a place where `fireweed init` has run}
+    /// {@return whether `fireweed init` has set up the repository, according to the last listing}
     boolean isInitialised();
   }
 
-  /// What the volume shows by itself.
+  /// What can be read from the volume alone.
   public record Local(Volume volume, Permit permit, Optional<WalMetadata> member) {
-    /// {@return what a data directory holds, without regard to plans or to a founding}
+    /// {@return the state of a data directory, without considering plans or an unfinished founding}
     public static Local of(Directories directories, Permit permit) throws IOException {
       Optional<WalMetadata> member = directories.findWholeIdentity();
       if (member.isEmpty()) {
@@ -71,7 +71,7 @@ public record PodSurvey(
     }
   }
 
-  /// Gives the members that answer. It is called only if some pod runs etcd.
+  /// Connects to the members. It is called only if some pod runs etcd.
   public interface Members {
     ClientProbe probe() throws IOException;
   }
@@ -111,14 +111,15 @@ public record PodSurvey(
             .orElse(Stored.UNKNOWN);
     return new PodSurvey(
         new PodFacts(
-            volume, local.permit(), quorum, stored, recovery, ownAddress(machine, network, ports)),
+            volume, local.permit(), quorum, stored, recovery, role(machine, network, ports)),
         ports,
         plans.map(Plans::all).orElse(List.of()),
         plan,
         catalog);
   }
 
-  /// {@return a serving member: this pod's, or else one of its cluster, or else any}
+  /// {@return a member that serves} This pod's own member is preferred, then a member of the same
+  /// cluster.
   private static Optional<ClientProbe.Responder> findServing(
       ClientProbe probe, Optional<WalMetadata> member, Set<Long> replaced) {
     Optional<WalMetadata> own = member.filter(found -> !replaced.contains(found.clusterId()));
@@ -141,7 +142,7 @@ public record PodSurvey(
     if (serving.id() == own) {
       return Quorum.HERE;
     }
-    // An empty list is a call that has failed.
+    // An empty list means that the call has failed, not that the member was removed.
     List<Long> listed = serving.members().stream().map(one -> one.getID()).toList();
     return listed.isEmpty() || listed.contains(own) ? Quorum.LISTS_MEMBER : Quorum.REMOVED_MEMBER;
   }
@@ -184,14 +185,13 @@ public record PodSurvey(
         .anyMatch(saved::contains);
   }
 
-  private static OwnAddress ownAddress(
-      Machine machine, Network network, Map<Peer, Network.Port> ports) {
+  private static Role role(Machine machine, Network network, Map<Peer, Network.Port> ports) {
     if (!network.isLocal(machine.ownPod())) {
-      return OwnAddress.UNCONFIRMED;
+      return Role.UNCONFIRMED;
     }
     return machine.pods().getFirst().equals(machine.ownPod())
             && ports.values().stream().allMatch(Network.Port.CLOSED::equals)
-        ? OwnAddress.FIRST_OF_IDLE_PODS
-        : OwnAddress.CONFIRMED;
+        ? Role.POSSIBLE_FOUNDER
+        : Role.ORDINARY;
   }
 }

@@ -21,8 +21,8 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 
-/// Reads the repository for the rounds of a pod that waits. It keeps its connection, and never
-/// waits long for a storage that hangs.
+/// Reads the repository for a pod that waits. It keeps its connection from round to round, and
+/// limits each read in case the storage hangs.
 final class RepositoryReader implements PodSurvey.Source {
   private static final Duration READ_LIMIT = Duration.ofSeconds(30);
   private static final Duration LISTING_LIFETIME = Duration.ofSeconds(10);
@@ -60,7 +60,7 @@ final class RepositoryReader implements PodSurvey.Source {
 
   @Override
   public Optional<Catalog> findCatalog() {
-    if (listing.filter(this::isStillGood).isEmpty()) {
+    if (listing.filter(this::mayReuse).isEmpty()) {
       Optional<Instant> before = findLastBackup();
       listing =
           read(
@@ -90,8 +90,8 @@ final class RepositoryReader implements PodSurvey.Source {
         .isPresent();
   }
 
-  /// An old listing never decides that a cluster is founded, or that a plan is followed.
-  private boolean isStillGood(Listing last) {
+  /// A cached listing is never used if it could lead to founding a cluster or to following a plan.
+  private boolean mayReuse(Listing last) {
     return !last.catalog().folders().isEmpty()
         && (PodSurvey.findLastHead(last.catalog(), cluster()).isPresent()
             || !last.catalog().clusters().contains(cluster()))
@@ -104,7 +104,8 @@ final class RepositoryReader implements PodSurvey.Source {
     return listing.filter(Listing::isInitialised).isPresent();
   }
 
-  /// {@return why a read has failed} The caller then makes a new reader, with new credentials.
+  /// {@return why a read has failed} The caller then creates a new reader, which picks up new
+  /// credentials.
   Optional<Finding> findFailure() {
     return failure;
   }
@@ -141,7 +142,7 @@ final class RepositoryReader implements PodSurvey.Source {
         store.get().close();
       }
     } catch (IOException harmless) {
-      // Nothing was written.
+      // This reader has written nothing, so nothing can be lost.
     }
   }
 }

@@ -34,7 +34,7 @@ record WaitReasons(
     List<String> tlsFailures) {
   private static final String NEXT_HINT = "\nhint: ";
 
-  /// The waits that come from members which do not answer.
+  /// The waits that are caused by members which do not answer.
   private static final Set<PodAction.Wait> FOR_ANSWERS =
       Set.of(PodAction.Wait.QUORUM, PodAction.Wait.OWN_MEMBER, PodAction.Wait.FOUNDER);
 
@@ -85,7 +85,8 @@ record WaitReasons(
           new Finding(
               Code.MEMBER_NOT_READY,
               "%s founds the cluster once all pods are up and none runs etcd%s"
-                  .formatted(machine.pods().getFirst().name(), silence() + openPorts()),
+                  .formatted(
+                      machine.pods().getFirst().name(), describeSilentPods() + describeOpenPorts()),
               "check that all pods are scheduled, and reach each other's peer port");
       case FIRST_BACKUP ->
           new Finding(
@@ -109,7 +110,9 @@ record WaitReasons(
     };
   }
 
-  /// Pods found or recover a cluster only when peer ports refuse connections.
+  /// Detects a proxy, such as a service mesh, that accepts connections at the peer port while etcd
+  /// is down. It blocks founding and recovery, which both wait until the peer ports refuse
+  /// connections.
   private Optional<Finding> findProxy() {
     if (survey.facts().permit() != PodFacts.Permit.NONE
         || !podsWith(Network.Port.OPEN).contains(machine.name())) {
@@ -120,11 +123,12 @@ record WaitReasons(
             Code.WRONG_SETTING,
             machine.name()
                 + " runs no etcd, but something answers at its peer port, so every pod seems to run a member"
-                + openPorts(),
+                + describeOpenPorts(),
             "keep the peer port out of your service mesh, in both directions, and delete the unready pods; see \"Use a service mesh\" in docs/helm/connections.md"));
   }
 
-  /// Peer ports ask for a certificate even where client ports do not.
+  /// The certificate is tested at the peer ports, because they ask for one even if the client ports
+  /// do not.
   private Optional<Finding> findRefusedCertificate() {
     return RefusedCertificate.find(
         openPeerUrls().stream().map(Endpoint::parse).toList(), machine.cluster().client().tls());
@@ -150,7 +154,8 @@ record WaitReasons(
     return survey.plan().orElseThrow().id();
   }
 
-  /// A release in another Kubernetes cluster can have the same names and addresses.
+  /// A Helm release in another Kubernetes cluster can have the same names and addresses, so its
+  /// backups look like this cluster's.
   private boolean runsElsewhere() {
     return survey.facts().volume() == PodFacts.Volume.BLANK
         && podsWith(Network.Port.OPEN).isEmpty()
@@ -163,7 +168,7 @@ record WaitReasons(
         "a cluster that "
             + machine.name()
             + " cannot reach is still backing up to this repository"
-            + silence(),
+            + describeSilentPods(),
         "if it belongs to another release with the same names, give this release its own repository. Otherwise check the network between the pods");
   }
 
@@ -191,13 +196,14 @@ record WaitReasons(
         "the cluster has no quorum"
             + (isBlank ? ", and the volume of " + machine.name() + " is blank" : "")
             + (crashes.isLikely() ? ", and etcd keeps exiting in " + machine.name() : "")
-            + silence()
-            + openPorts()
+            + describeSilentPods()
+            + describeOpenPorts()
             + survey.plan().map(WaitReasons::describe).orElse(""),
         Advice.join(NEXT_HINT, hints));
   }
 
-  /// A recovery waits for every pod that it is not told to leave out.
+  /// The command names the silent pods in `--without`, because a recovery would otherwise wait for
+  /// them.
   private Advice howToRecover() {
     List<String> silent = votersAmong(podsWith(Network.Port.SILENT));
     String lost =
@@ -270,7 +276,7 @@ record WaitReasons(
                     voters.isEmpty() ? "" : " --lost " + ShellWord.of(String.join(",", voters)))));
   }
 
-  /// @param lost the flag that names the old members, with a blank before it
+  /// @param lost the flag `--lost` with the old members and a leading space, or an empty text
   private Advice howToMoveIn(String lost) {
     return Advice.of("write a plan: ")
         .run(
@@ -288,18 +294,18 @@ record WaitReasons(
     return survey.catalog().flatMap(all -> PodSurvey.findLastHead(all, machine.cluster().name()));
   }
 
-  /// A recovery refuses the names of pods that its backups do not know as members.
+  /// Keeps only the pods that the backups know as voters, because a recovery refuses other names.
   private List<String> votersAmong(List<String> names) {
     List<String> voters = findLastHead().map(head -> head.notes(Head.VOTER)).orElse(List.of());
     return names.stream().filter(name -> voters.isEmpty() || voters.contains(name)).toList();
   }
 
-  private String silence() {
+  private String describeSilentPods() {
     List<String> silent = podsWith(Network.Port.SILENT);
     return silent.isEmpty() ? "" : "; no answer from " + ListText.of(silent);
   }
 
-  private String openPorts() {
+  private String describeOpenPorts() {
     List<String> open = openPeerUrls();
     return open.isEmpty() ? "" : "; connections are accepted at " + ListText.of(open);
   }

@@ -3,10 +3,10 @@ package io.fireweed.recovery.pod;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.recovery.pod.PodAction.Work;
-import io.fireweed.recovery.pod.PodFacts.OwnAddress;
 import io.fireweed.recovery.pod.PodFacts.Permit;
 import io.fireweed.recovery.pod.PodFacts.Quorum;
 import io.fireweed.recovery.pod.PodFacts.Recovery;
+import io.fireweed.recovery.pod.PodFacts.Role;
 import io.fireweed.recovery.pod.PodFacts.Stored;
 import io.fireweed.recovery.pod.PodFacts.Volume;
 import java.util.ArrayList;
@@ -59,8 +59,7 @@ class PodActionTest {
       Recovery recovery,
       String action) {
     assertThat(
-            PodAction.choose(
-                new PodFacts(volume, permit, quorum, stored, recovery, OwnAddress.CONFIRMED)))
+            PodAction.choose(new PodFacts(volume, permit, quorum, stored, recovery, Role.ORDINARY)))
         .hasToString(action);
   }
 
@@ -77,7 +76,7 @@ class PodActionTest {
                         Quorum.NONE,
                         Stored.NOTHING,
                         facts.recovery(),
-                        OwnAddress.FIRST_OF_IDLE_PODS)));
+                        Role.POSSIBLE_FOUNDER)));
   }
 
   @Test
@@ -91,7 +90,7 @@ class PodActionTest {
   @Test
   void aPodWithoutItsAddressSpeaksForNoMember() {
     assertThat(leadingTo(Work.JOIN, Work.FOLLOW_PLAN))
-        .noneMatch(facts -> facts.ownAddress() == OwnAddress.UNCONFIRMED);
+        .noneMatch(facts -> facts.role() == Role.UNCONFIRMED);
   }
 
   @Test
@@ -114,8 +113,8 @@ class PodActionTest {
         for (Quorum quorum : Quorum.values()) {
           for (Stored stored : Stored.values()) {
             for (Recovery recovery : Recovery.values()) {
-              for (OwnAddress ownAddress : OwnAddress.values()) {
-                all.add(new PodFacts(volume, permit, quorum, stored, recovery, ownAddress));
+              for (Role role : Role.values()) {
+                all.add(new PodFacts(volume, permit, quorum, stored, recovery, role));
               }
             }
           }

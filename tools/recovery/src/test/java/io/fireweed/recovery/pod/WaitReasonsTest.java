@@ -109,7 +109,7 @@ class WaitReasonsTest {
                 PodFacts.Quorum.NONE,
                 PodFacts.Stored.OWN_BACKUPS,
                 PodFacts.Recovery.NONE,
-                PodFacts.OwnAddress.CONFIRMED),
+                PodFacts.Role.ORDINARY),
             Map.of(machine.ownPod(), ownPort, machine.pods().getLast(), Network.Port.OPEN),
             List.of(),
             Optional.empty(),
