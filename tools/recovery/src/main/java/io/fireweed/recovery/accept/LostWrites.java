@@ -20,14 +20,15 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SequencedSet;
 
-/// The writes in an old db that a new one lacks.
+/// The writes in an old db that a new db lacks.
 ///
-/// Where the new one is compacted, a write that it has had and overwritten looks lost. So the range
-/// may begin too early.
+/// If the new db is compacted, a write that it once had and has since overwritten looks lost. So
+/// `firstRevision` may be too low.
 ///
-/// @param firstRevision beyond the end of the old db if nothing is lost
-/// @param writeCount of puts and deletes, as far as the old db has not compacted them
-/// @param lastKeys some of their keys, the last written first
+/// @param firstRevision the first lost revision; above the old db's last revision if nothing is
+///     lost
+/// @param writeCount the number of lost puts and deletes that the old db has not compacted
+/// @param lastKeys some keys of the lost writes, the most recent first
 public record LostWrites(
     long firstRevision, long writeCount, List<Bytes> lastKeys, boolean hasOtherUsers) {
   private static final int MAX_KEYS = 10;
@@ -57,7 +58,7 @@ public record LostWrites(
         if (row.main() <= shared) {
           break;
         }
-        // The row of a bump has no key.
+        // A revision bump leaves a row with an empty key, which is no write.
         if (!row.userKey().isEmpty()) {
           count++;
           if (keys.size() < MAX_KEYS) {
@@ -70,7 +71,8 @@ public record LostWrites(
     }
   }
 
-  /// Equal rows after the first difference are chance, such as a heartbeat written to both.
+  /// Returns the last revision before the two dbs first differ. Equal rows after that are a
+  /// coincidence, such as a heartbeat that was written to both clusters.
   private static long lastShared(Bucket old, Bucket running, long compactRevision, Origin where) {
     long shared = 1;
     for (Cursor cursor = old.cursor(); cursor.next(); ) {
@@ -85,7 +87,8 @@ public record LostWrites(
     return shared;
   }
 
-  /// Hashes of passwords are left out: etcd 3.4 salts them anew on each member.
+  /// Password hashes are not compared, because etcd 3.4 salts a password differently on each
+  /// member.
   private static boolean areAlike(Users one, Users other) {
     return one.revision() == other.revision()
         && one.isEnabled() == other.isEnabled()

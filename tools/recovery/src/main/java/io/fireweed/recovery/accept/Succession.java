@@ -35,16 +35,16 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/// What it takes for the running cluster to be the only one that counts in one repository.
+/// The changes to one repository that make the running cluster the only valid cluster in it.
 ///
-/// @param accepted the backups of the running cluster; this machine's come first
-/// @param losses none if nothing contradicts it
+/// @param accepted the backups of the running cluster, beginning with this machine's
+/// @param losses the generations that contradict the running cluster, and are given up
 public record Succession(
     Acceptances acceptances, long serial, ClusterGeneration accepted, List<Loss> losses) {
   /// A generation that is given up.
   ///
-  /// @param pin of its end; nothing if no point of it can be built
-  /// @param writes nothing if they cannot be read
+  /// @param pin a pin that keeps the generation's last point; nothing if no point can be built
+  /// @param writes the writes that only this generation has; nothing if they cannot be read
   public record Loss(
       ClusterGeneration generation, Optional<Pin> pin, Optional<LostWrites> writes) {}
 
@@ -52,7 +52,7 @@ public record Succession(
     losses = List.copyOf(losses);
   }
 
-  /// Refuses while a recovery is deciding which cluster counts.
+  /// Refuses while a recovery plan is open, because that plan is about to replace the cluster.
   public static void requireNoOpenPlan(Plans plans, Instant now) {
     Optional<Plan> open = plans.findOpen(now);
     if (open.isPresent()) {
@@ -64,7 +64,7 @@ public record Succession(
     }
   }
 
-  /// Refuses a cluster whose members the guard does not let start.
+  /// Refuses a cluster whose members the guard would not allow to start.
   public static void requireNotBanned(Plans plans, Catalog catalog, long clusterId)
       throws IOException {
     Plan replacing = plans.replaced().get(clusterId);
@@ -88,9 +88,9 @@ public record Succession(
     }
   }
 
-  /// {@return what accepting a history would give up} It changes nothing in the repository.
+  /// {@return what accepting a history would give up} This changes nothing in the repository.
   ///
-  /// @param warnings hears what could not be read
+  /// @param warnings receives a warning for each history that could not be read
   public static Succession of(
       Catalog catalog,
       String history,
@@ -142,7 +142,8 @@ public record Succession(
     return new Succession(acceptances, serial, accepted, losses);
   }
 
-  /// An acceptance names histories, so it cannot give up a part of the one that is still written.
+  /// Refuses if both clusters have saved into the accepted history. An acceptance names whole
+  /// histories, so it cannot give up a part of the history that is still being written.
   private static void requireOwnFolders(ClusterGeneration accepted, ClusterGeneration other) {
     if (other.folders().stream().anyMatch(folder -> folder.history().equals(accepted.id()))) {
       throw new RefusedException(
@@ -177,14 +178,14 @@ public record Succession(
       return;
     }
     if (acceptances.nextSerial() != serial) {
-      throw overtaken();
+      throw acceptedMeanwhile();
     }
     Pins stored = new Pins(acceptances.repository());
     List<Pin> pins = losses.stream().flatMap(loss -> loss.pin().stream()).toList();
     for (Pin pin : pins) {
-      // A call that was interrupted may have left one of this name.
+      // An interrupted call may have left a pin of this name, which is then replaced.
       if (!stored.add(pin) && !(stored.remove(pin.cluster(), pin.name()) && stored.add(pin))) {
-        throw overtaken();
+        throw acceptedMeanwhile();
       }
     }
     Map<String, Acceptance.End> ends = new HashMap<>();
@@ -193,7 +194,7 @@ public record Succession(
         .forEach(
             folder ->
                 ends.merge(folder.history(), Acceptance.End.of(folder), Acceptance.End::orLater));
-    // A history into which both clusters have saved is given up whole.
+    // If both clusters have saved into another history, all of that history is given up.
     accepted
         .folders()
         .forEach(
@@ -215,11 +216,11 @@ public record Succession(
             kept,
             ends,
             pins.stream().map(Pin::name).toList()))) {
-      throw overtaken();
+      throw acceptedMeanwhile();
     }
   }
 
-  private static RefusedException overtaken() {
+  private static RefusedException acceptedMeanwhile() {
     return new RefusedException(
         "another call has accepted a cluster meanwhile",
         Advice.of("see what is left to do: ").run("fireweed accept -c FILE"));

@@ -28,13 +28,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/// The backups that one machine takes of one cluster.
+/// Creates the jobs with which one machine backs up one cluster.
 ///
-/// @param settings of which only those for that cluster are kept
+/// @param settings the configuration; the settings of other clusters are dropped
 /// @param id see [ThisMachine#id]
-/// @param environment that of the process, as the member's commands would get it
-/// @param mistakes hears of each setting that a recovery would stumble over, from another thread;
-///     the head has it too, as an alarm
+/// @param environment the environment of this process, which the member's commands would inherit
+/// @param mistakes is called on another thread for each setting that would make a recovery fail.
+///     The head records the same mistake as an alarm.
 public record MachineBackup(
     Settings settings,
     Settings.Cluster cluster,
@@ -46,13 +46,15 @@ public record MachineBackup(
     environment = Map.copyOf(environment);
   }
 
-  /// {@return a store that waits for what would begin again at its first byte}
+  /// Opens a store. If the store fails during a large upload, the upload waits for it for minutes,
+  /// because giving up would mean starting again from the first byte.
   public ObjectStore open(String location, Consumer<String> waits) throws IOException {
     return Stores.open(
         location, settings.environment(), new Persistence(Persistence.Scope.LARGE_OBJECTS, waits));
   }
 
-  /// {@return the job for the store at a location} Old backups expire only in a configured one.
+  /// {@return the job that backs up to the store at a location} Old backups expire only if the
+  /// configuration lists that location as a repository.
   public BackupJob job(String location, ObjectStore store, BackupJob.Scope scope) {
     Repository repository = new Repository(store, settings.keys());
     if (settings.agent().copy().isPresent()) {
@@ -101,7 +103,8 @@ public record MachineBackup(
                     cluster.keysElsewhere() ? List.of(SavedKeys.ELSEWHERE) : List.of());
         head = withDiskNote(V2KeysNote.recordIn(head, seen, cluster.client().tls()));
         SettingAlarms.withPending(head).forEach(mistakes);
-        // Only the place of the plans must be the same on every machine.
+        // The second repository may be on this machine's own disk. Only the first repository, where
+        // plans are normally written, must be shared by all machines.
         return isSecond ? head.withAlarms(Alarm.Kind.UNSHARED, List.of()) : head;
       }
 
@@ -128,7 +131,8 @@ public record MachineBackup(
     return settings.member().map(member -> DiskNote.recordIn(head, member.place())).orElse(head);
   }
 
-  /// {@return the id in the log, if the settings give only the directories of a member}
+  /// {@return the member id in the WAL, if the settings give a member's directories but not its
+  /// name}
   private List<String> unnamedMember(MemberListing seen) throws IOException {
     if (settings.member().isPresent() || settings.memberDir().isEmpty()) {
       return List.of();

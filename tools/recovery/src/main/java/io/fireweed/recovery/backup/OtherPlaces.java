@@ -24,14 +24,15 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/// The plans, the other repository and other clusters, as one capture sees them.
+/// Answers a backup run's questions about recovery plans, restores and other clusters, from both
+/// repositories.
 ///
-/// @param other the location of that, if the settings have two
+/// @param other the location of the other repository, if the settings have two
 record OtherPlaces(
     Settings settings, Settings.Cluster cluster, Repository own, Optional<String> other)
     implements RecoveryRecords {
-  /// Well within the time that a run gives to the check of the settings.
-  private static final Duration BRIEFLY = Duration.ofSeconds(5);
+  /// This must be well below the time that a backup run allows for checking the settings.
+  private static final Duration PLAN_READ_LIMIT = Duration.ofSeconds(5);
 
   @Override
   public boolean isRecovered(long clusterId, Duration patience, Instant now) throws IOException {
@@ -66,13 +67,13 @@ record OtherPlaces(
     return Plans.abandoned(new Plans(repository, cluster.name()).all()).keySet();
   }
 
-  /// {@return the members that recoveries have left out, by the plans that can be read}
+  /// {@return the members that recoveries have left out, according to the plans that can be read}
   List<Peer> unjoined() throws IOException {
-    List<Peer> all = new ArrayList<>(inOther(BRIEFLY, this::unjoinedIn).orElse(List.of()));
+    List<Peer> all = new ArrayList<>(inOther(PLAN_READ_LIMIT, this::unjoinedIn).orElse(List.of()));
     try {
       all.addAll(unjoinedIn(own));
     } catch (Fault unread) {
-      // The other settings are checked all the same, and the next run tries again.
+      // The remaining settings must still be checked, and the next run reads the plans again.
     }
     return all;
   }
@@ -98,7 +99,8 @@ record OtherPlaces(
     return OtherClusters.findAlarm(cluster, catalog, restore, members, now);
   }
 
-  /// The other place must not hold this one up. A store that fails, or takes longer, tells nothing.
+  /// Queries the other repository, which must not delay the backup to this repository. Returns
+  /// nothing if the query fails or exceeds the limit.
   private <T> Optional<T> inOther(Duration limit, TimedRead.Query<T> query) {
     if (other.isEmpty()) {
       return Optional.empty();

@@ -18,19 +18,21 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/// What this machine is called in a repository, and where it keeps what lasts from run to run.
+/// Finds this machine's id in the repository, and the work directory in which it keeps state
+/// between backup runs.
 public final class ThisMachine {
   private ThisMachine() {}
 
-  /// {@return the name of its folder: the given one, else systemd's id, else the host name}
+  /// {@return the machine's id, which names its folder in the repository} That is the given id, or
+  /// else `/etc/machine-id`, or else the host name.
   ///
-  /// @param notes hears if it is only the host name
-  /// @throws RefusedException if there is none, or no store could hold it
+  /// @param notes receives a note if the host name is used
+  /// @throws RefusedException if there is no id, or if it is not a valid folder name
   public static String id(Optional<String> given, Consumer<String> notes) throws IOException {
     if (given.isPresent()) {
       return Settings.folderName(given.get(), "the machine id");
     }
-    // Containers often have no id.
+    // Containers often have no /etc/machine-id.
     for (Path file : List.of(Path.of("/etc/machine-id"), Path.of("/proc/sys/kernel/hostname"))) {
       String id = Files.isReadable(file) ? String.join("", Files.readAllLines(file)).strip() : "";
       if (!id.isEmpty() && !id.equals("uninitialized")) {
@@ -47,10 +49,11 @@ public final class ThisMachine {
         "set machine-id in the configuration");
   }
 
-  /// {@return the id that the configuration gives; in a pod without one, the id of its volume}
+  /// {@return the machine id in the configuration; if a pod has none there, the id that is stored
+  /// on its volume}
   ///
-  /// The name of a pod will not do, because its replacement and its twin in another namespace have
-  /// that name too. So the first call draws a random id, and keeps it in the work directory.
+  /// The pod's name is not unique, because its replacement and a pod in another namespace can have
+  /// the same name. So the first call generates a random id, and stores it in the work directory.
   public static Optional<String> findConfiguredId(Settings settings) throws IOException {
     if (settings.machineId().isPresent() || !settings.isOfPod()) {
       return settings.machineId();
@@ -65,7 +68,7 @@ public final class ThisMachine {
         fresh.file().write(Bytes.ofUtf8(id).buffer(), 0);
         fresh.publish();
       } catch (FileAlreadyExistsException drawn) {
-        // Another command was faster, and its id counts.
+        // Another command has stored an id first, and that id is used.
       }
     }
     return Optional.of(Files.readString(file).strip());

@@ -1,8 +1,8 @@
-/// A backup as a machine's configuration asks for it: [ThisMachine] knows the machine's id and work
-/// directory, [MachineBackup] makes the job of `backup` from them, with the check of the
-/// settings and with [OtherPlaces].
+/// Sets up a backup from a machine's configuration. [ThisMachine] finds the machine's id and work
+/// directory. [MachineBackup] creates the job for the module `backup`, and adds the check of the
+/// recovery settings. [OtherPlaces] tells that job about recovery plans and the other repository.
 ///
-/// Callers: the command line and the agent. Invariant: nothing is printed.
+/// The command line and the agent call this package. It prints nothing.
 @NullMarked
 package io.fireweed.recovery.backup;
 

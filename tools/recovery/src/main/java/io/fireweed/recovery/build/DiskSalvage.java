@@ -361,7 +361,8 @@ final class DiskSalvage {
   ///
   /// @param candidate the restore point that this machine proposes; the point of the backups if the
   ///     directory adds nothing
-  /// @param authRevision 0 unless the state continues the backups, or has later users
+  /// @param authRevision 0 unless the state continues the backups, or has later changes of users
+  ///     than they have
   private record Replayed(
       Tail.Relation relation,
       long revision,

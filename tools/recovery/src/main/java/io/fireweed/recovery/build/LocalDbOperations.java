@@ -387,7 +387,8 @@ public record LocalDbOperations(
     RestoreReport _ =
         restoreOf(point).execute(disk, restore, backups.scratch(), backups.progress());
     planDb.noteStaged(plan, point, stage);
-    // The sample is taken now, because it is tried when etcd already runs on the point's file.
+    // The Secrets are sampled now, because they are checked only after etcd has started on the
+    // point's file.
     PointSecrets _ = planDb.secrets(plan, recoveryPoint);
     new RecoveryMark(plan.id(), machine.name(), machine.id(), plan.expected()).write(disk, stage);
     return new Staged(

@@ -24,10 +24,11 @@ import java.io.InterruptedIOException;
 import java.util.List;
 import java.util.Optional;
 
-/// Tries the saved keys, and those of this machine's API server, on the point that a recovery has
-/// restored. It runs when etcd is back, so no finding keeps etcd away.
+/// Checks whether the saved keys, and the keys of this machine's API server, can decrypt the
+/// Secrets that a recovery has restored. The check runs after etcd has started, so that a finding
+/// cannot keep etcd down.
 record SecretsReview(CommandContext context, Backups backups, PlanDb planDb) {
-  /// What the keys have shown.
+  /// The results of trying the keys on a sample of the Secrets.
   private record Trial(
       SecretsReport report,
       Optional<LocalKeys> local,

@@ -12,9 +12,9 @@ public record CertificateFlaw(CertificateUse use, Path file, Kind kind, String t
     EXPIRING,
     EXPIRED,
     NOT_YET_VALID,
-    /// The file is missing, empty, no PEM, or has the key of another certificate.
+    /// The file is missing, empty or not in PEM format, or it holds the key of another certificate.
     DAMAGED,
-    /// This user may not read it, or its disk fails.
+    /// The file could not be read, because this user lacks the permission or the disk has failed.
     UNREAD
   }
 

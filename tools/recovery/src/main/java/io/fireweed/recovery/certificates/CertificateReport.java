@@ -23,13 +23,15 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/// Reads the files of some certificates, and compares them with the day.
+/// Reads the files of some certificates, and checks that they are intact and valid now.
 ///
-/// A certificate is near its end for its last 30 days, or for the last tenth of its life if that is
-/// shorter. Programs that renew certificates by themselves do so earlier.
+/// A certificate counts as expiring during its last 30 days, or during the last tenth of its
+/// validity if that is shorter. Programs that renew certificates automatically do so before then,
+/// and so cause no finding.
 ///
-/// Of several authorities in a file, the one that has signed the certificate counts, or else the
-/// one that lasts longest. So an old authority that was left in the file causes no finding.
+/// If a file has several authorities, only the authority that signed the certificate is checked, or
+/// else the authority that expires last. So an old authority that was left in the file causes no
+/// finding.
 public final class CertificateReport {
   private static final Duration NOTICE = Duration.ofDays(30);
   private static final int MAX_FILE_BYTES = 16 << 20;
@@ -64,17 +66,17 @@ public final class CertificateReport {
     return uses.stream().anyMatch(use -> use.role() == role);
   }
 
-  /// {@return when each file that could be read stops being valid}
+  /// {@return the time of expiry for each file that could be read}
   public SortedMap<Path, Instant> ends() {
     return Collections.unmodifiableSortedMap(ends);
   }
 
-  /// {@return the flaws} A file with several uses has its flaw once for each.
+  /// {@return the flaws} A flaw is listed once for each use of its file.
   public List<CertificateFlaw> flaws() {
     return List.copyOf(flaws);
   }
 
-  /// {@return a sentence about certificates that have no flaw, if there are any}
+  /// {@return a sentence about the earliest expiry, if there are certificates and none has a flaw}
   public Optional<String> findSummary() {
     return ends.values().stream()
         .min(Comparator.naturalOrder())

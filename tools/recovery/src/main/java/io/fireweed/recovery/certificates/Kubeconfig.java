@@ -13,7 +13,8 @@ final class Kubeconfig {
 
   private Kubeconfig() {}
 
-  /// {@return its PEM text} With several users, it is not certain which of them is in use.
+  /// {@return the certificate's PEM text} Nothing is returned if the file has several certificates,
+  /// because it is not certain which of them is used.
   static Optional<byte[]> findCertificate(byte[] file) {
     List<String> all =
         EMBEDDED

@@ -24,10 +24,10 @@ import java.util.stream.Stream;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 
-/// Finds out whether members lack a quorum because they reject each other's certificates. It calls
-/// each peer port as this machine's member does, with that member's files.
+/// Finds out whether members lack a quorum because they reject each other's certificates. It
+/// connects to each peer port with the TLS files of this machine's member, as that member would.
 public final class PeerHandshakes {
-  /// An ordinary election is over before the first try.
+  /// The first handshake waits this long, so that a normal election has ended by then.
   private static final Duration FIRST_PAUSE = Duration.ofSeconds(3);
 
   private static final Duration PAUSE = Duration.ofSeconds(10);
@@ -41,7 +41,7 @@ public final class PeerHandshakes {
   private Optional<Duration> nextTry = Optional.empty();
   private Optional<String> failure = Optional.empty();
 
-  /// @param peerUrls of the members to call, which may include this machine's
+  /// @param peerUrls the peer URLs to connect to, which may include those of this machine's member
   public PeerHandshakes(
       Machine machine, MemberProcess process, Waiter waiter, List<String> peerUrls) {
     this.machine = machine;
@@ -55,12 +55,13 @@ public final class PeerHandshakes {
       return Optional.of(Endpoint.parse(url))
           .filter(port -> port.transport() == Endpoint.Transport.TLS);
     } catch (IllegalArgumentException odd) {
-      // Members may advertise anything.
+      // A member may advertise a URL that cannot be parsed.
       return Optional.empty();
     }
   }
 
-  /// {@return what is waited for, with a failing handshake if that may be the cause}
+  /// {@return the description of a wait, extended by a failing handshake if that may be the cause
+  /// of the wait}
   public Advice explain(Code code, Advice awaited) throws IOException {
     if (ports.size() < 2 || (code != Code.NO_QUORUM && code != Code.MEMBER_NOT_READY)) {
       return awaited;
@@ -77,12 +78,14 @@ public final class PeerHandshakes {
         .orElse(awaited);
   }
 
-  /// {@return why this member and another would not accept each other now}
+  /// {@return why a TLS handshake between this member and another member would fail now}
   public Optional<String> findFailure() throws IOException {
     return ports.isEmpty() ? Optional.empty() : findFiles().flatMap(this::findFailure);
   }
 
-  /// A separate certificate for calling peers comes after the one that the port shows.
+  /// Returns the files with which the member connects to its peers. If etcd has a separate client
+  /// certificate for that, it is listed after the peer port's certificate, so the last entry is
+  /// used.
   private Optional<TlsFiles> findFiles() throws IOException {
     return UsedCertificates.ofMember(machine, process).stream()
         .filter(use -> use.role() == CertificateUse.Role.ETCD_TO_PEERS)
@@ -109,7 +112,7 @@ public final class PeerHandshakes {
     }
   }
 
-  /// {@return why this member would not accept the certificate that a port shows}
+  /// {@return why this member would reject the certificate that a port presents}
   private static Optional<String> findRejection(Socket plain, Endpoint port, TlsFiles files) {
     try (SSLSocket socket =
         (SSLSocket)

@@ -23,15 +23,16 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Finds the last backup in which a damaged certificate was still good. The newest backup rarely
-/// is that one, because each run saves the files as they are.
+/// Finds the last backup in which a damaged certificate was still good. That is rarely the newest
+/// backup, because each backup run saves the files even if they are damaged.
 ///
-/// @param history the operator's choice, where the backups have several
+/// @param history the value of `--history`
 public record SavedCertificates(Machine machine, Catalog catalog, Optional<String> history) {
-  /// The number of different sets of files that are read for one hint.
+  /// The maximum number of different saved sets of files that are read for one hint.
   private static final int MAX_SETS = 20;
 
-  /// {@return the finding of a flaw, with the command that brings a good file back if there is one}
+  /// {@return the finding for a flaw} If the backups have a good copy of the file, the hint is the
+  /// command that restores it.
   public Finding explain(CertificateFlaw flaw, Instant now) throws InterruptedIOException {
     Finding plain = flaw.finding();
     if (flaw.kind() != CertificateFlaw.Kind.DAMAGED) {
@@ -54,7 +55,7 @@ public record SavedCertificates(Machine machine, Catalog catalog, Optional<Strin
     } catch (InterruptedIOException interrupted) {
       throw interrupted;
     } catch (Fault | IOException unread) {
-      // The plain hint needs no backup.
+      // The backups cannot be read, so the finding keeps its general hint.
     }
     return plain;
   }
@@ -68,7 +69,7 @@ public record SavedCertificates(Machine machine, Catalog catalog, Optional<Strin
       }
       tried.add(stored);
       FileSet set = files.read(stored);
-      // A machine that was set up again has another id.
+      // The member's name counts too, because a reinstalled machine has a new id.
       if (!files.machine().equals(machine.id())
           && !set.source().member().equals(Optional.of(machine.name()))) {
         break;
@@ -89,12 +90,13 @@ public record SavedCertificates(Machine machine, Catalog catalog, Optional<Strin
     return Optional.empty();
   }
 
-  /// Sets may share a revision, so the time is what tells them apart.
+  /// An older set is named by its time, because several sets may have the same revision.
   private static String pointOf(StoredSet stored, MachineFiles files) {
     return stored.equals(files.newest()) ? "latest" : stored.name().timeOrEpoch().toString();
   }
 
-  /// A certificate and its key come back together, because either may have been replaced since.
+  /// A certificate and its key are restored together, because either may have been replaced since
+  /// the backup.
   private static List<Path> affected(CertificateFlaw flaw) {
     return flaw.isOfAuthorities()
         ? List.of(flaw.file())

@@ -26,8 +26,8 @@ import java.util.stream.Stream;
 
 /// Finds the certificates that the programs of this machine use, by their flags.
 ///
-/// The kubelet renews its own certificates, and nothing in the control plane uses `admin.conf`, so
-/// those are left out.
+/// The kubelet's certificates are left out because it renews them itself, and `admin.conf` because
+/// nothing in the control plane uses it.
 public final class UsedCertificates {
   private UsedCertificates() {}
 
@@ -42,8 +42,9 @@ public final class UsedCertificates {
     }
   }
 
-  /// {@return those with which a recovery would start the member, and kubeadm's other pods} Without
-  /// kubeadm, they are known from the running member and from its unit, but not from a script.
+  /// {@return the certificates with which a recovery would start the member, and with kubeadm the
+  /// other pods} Without kubeadm, they are read from the flags of the running member and of its
+  /// systemd unit. Flags inside a start script are not found.
   public static List<CertificateUse> ofMember(Machine machine, MemberProcess process)
       throws IOException {
     if (machine.findKubeadm().isPresent()) {
@@ -88,8 +89,9 @@ public final class UsedCertificates {
                     .flatMap(path -> findReadable(process, path))));
   }
 
-  /// {@return the machine's own path of a file, unless the process has another file there} In a
-  /// container, a missing file cannot be told from a process that has just ended.
+  /// {@return the path at which a file of the process can be read} That is the plain path if it
+  /// leads to the same file, and otherwise a path under `/proc`. For a process in a container, a
+  /// missing file is left out, because the process may merely have just exited.
   private static Optional<Path> findReadable(RunningMember process, Path path) {
     Path inside = process.reach(path);
     if (Files.exists(inside)) {
@@ -121,7 +123,7 @@ public final class UsedCertificates {
                     .filter(Files::exists)));
   }
 
-  /// {@return those of a cluster's clients on this machine that [#ofMember] leaves out}
+  /// {@return the certificates of this machine's etcd clients that [#ofMember] does not return}
   public static List<CertificateUse> besideMember(
       Settings.Cluster cluster, Optional<Path> kubeadm) {
     return kubeadm.isPresent()
@@ -146,12 +148,13 @@ public final class UsedCertificates {
     try {
       return ofKubeadm(folder).stream().filter(use -> use.role() == Role.KUBECONFIG);
     } catch (Fault | IOException unread) {
-      // The backup of the files reports a manifest that cannot be read.
+      // An unreadable manifest is already reported when the files are backed up.
       return Stream.empty();
     }
   }
 
-  /// {@return the one with which Fireweed calls a cluster} A wrong key already fails each call.
+  /// {@return the certificate with which Fireweed connects to a cluster} Its key is not checked,
+  /// because a wrong key makes every call fail anyway.
   public static List<CertificateUse> ofClient(Settings.Cluster cluster, Issuer issuer) {
     ClientOptions client = cluster.client();
     return client.tls().identity().filter(_ -> isEncrypted(client)).stream()
@@ -229,7 +232,7 @@ public final class UsedCertificates {
     try {
       return Kubeconfig.findCertificate(CertificateReport.readFile(kubeconfig)).isPresent();
     } catch (IOException unread) {
-      // The backup of the files reports that.
+      // An unreadable kubeconfig is already reported when the files are backed up.
       return false;
     }
   }

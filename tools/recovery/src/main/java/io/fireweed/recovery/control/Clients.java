@@ -5,7 +5,7 @@ import java.io.IOException;
 /// The etcd clients on this machine. They must be stopped during a recovery, because they would
 /// write the old state back from their caches.
 public interface Clients {
-  /// Returns when none of them runs.
+  /// Stops the clients, and returns when none of them runs.
   void stop() throws IOException;
 
   void start() throws IOException;

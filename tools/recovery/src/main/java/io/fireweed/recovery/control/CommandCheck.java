@@ -24,11 +24,12 @@ import java.util.stream.Stream;
 /// Checks the commands that start and stop the member and its clients, without running them. It
 /// also checks the flags of the running member.
 ///
-/// @param process of this machine's member, if it can be seen
+/// @param process the process of this machine's member, if it is visible
 public record CommandCheck(Machine machine, Optional<RunningMember> process) {
   private static final Duration LIMIT = Duration.ofSeconds(10);
 
-  /// Only the plain words with which a command begins can be judged.
+  /// Matches the literal words at the beginning of a command. Anything that the shell would expand
+  /// cannot be checked.
   private static final Pattern WORD =
       Pattern.compile("\\G[ \\t]*(?:'([^']*)'|\"([^\"$`\\\\]*)\"|([\\w./:@%+,-]+))(?=[\\s;&|]|$)");
 
@@ -43,14 +44,14 @@ public record CommandCheck(Machine machine, Optional<RunningMember> process) {
     if (!machine.isPod()) {
       flaws.addAll(
           kubeadm.isPresent()
-              ? inPods(kubeadm.get())
-              : inPair("member", machine.member().start(), machine.member().stop()));
+              ? findSecondManifests(kubeadm.get())
+              : checkStartAndStop("member", machine.member().start(), machine.member().stop()));
     }
     Optional<Settings.Clients> clients = machine.member().clients();
     if (clients.isPresent()) {
       flaws.addAll(
           new CommandCheck(machine, Optional.empty())
-              .inPair(
+              .checkStartAndStop(
                   "clients",
                   clients.map(Settings.Clients::start),
                   clients.map(Settings.Clients::stop)));
@@ -71,8 +72,8 @@ public record CommandCheck(Machine machine, Optional<RunningMember> process) {
     return start.isPresent() ? start : find("member.stop", machine.member().stop(), STARTING);
   }
 
-  private List<Finding> inPair(String part, Optional<String> start, Optional<String> stop)
-      throws IOException {
+  private List<Finding> checkStartAndStop(
+      String part, Optional<String> start, Optional<String> stop) throws IOException {
     List<Finding> flaws = new ArrayList<>();
     find(part + ".start", start, STOPPING).ifPresent(flaws::add);
     find(part + ".stop", stop, STARTING).ifPresent(flaws::add);
@@ -86,7 +87,7 @@ public record CommandCheck(Machine machine, Optional<RunningMember> process) {
     return flaws;
   }
 
-  private static List<Finding> inPods(KubeadmFolder folder) throws IOException {
+  private static List<Finding> findSecondManifests(KubeadmFolder folder) throws IOException {
     List<Finding> flaws = new ArrayList<>();
     for (Component component : Component.values()) {
       for (Path copy : folder.copiesOf(component, folder.manifests())) {
@@ -138,7 +139,7 @@ public record CommandCheck(Machine machine, Optional<RunningMember> process) {
         && !Files.isRegularFile(Path.of(words.get(1)))) {
       return flaw(setting, "calls the script " + words.get(1) + ", which is missing");
     }
-    // Of several commands, a later one may do the work.
+    // If the setting has several commands, a later `systemctl` may be the one that matters.
     return name.equals("systemctl")
             && operands.size() > 1
             && !SEVERAL.matcher(command.get().strip()).find()

@@ -15,22 +15,24 @@ import java.util.Objects;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// Gives a member that root has built to the user as whom etcd runs. It may be repeated.
+/// Changes the owner of a member that root has built to the user as whom etcd runs. It can safely
+/// be repeated.
 ///
-/// On a new disk the directories around the member are root's too. One of them changes its owner
-/// only if it keeps etcd out and holds nothing but the member's files, so that a mistyped setting
-/// never gives away a directory such as `/var/lib`.
+/// On a new disk, the parent directories belong to root too. Such a directory gets a new owner only
+/// if it denies etcd access and holds nothing but the member's files, so that a mistyped setting
+/// never changes the owner of a directory such as `/var/lib`.
 record HandOver(Disk disk, MemberDir place, FileOwner.Account account) {
   private static final int SEARCH = 01;
   private static final int ALL = 07;
 
-  /// What mkfs, etcd and Fireweed put into a member's directories, or beside them.
+  /// Matches the names that mkfs, etcd and Fireweed create in or beside a member's directories.
   private static final Pattern OURS =
       Pattern.compile(
           "lost\\+found|member|\\.?fireweed-.*|.*\\.(wal|tmp|broken)|(.*\\.)?(%s.*|%s)"
               .formatted(Directories.BEFORE, NearbyDirectories.STAGE));
 
-  /// {@return the directories that hold other files, and still keep etcd from writing}
+  /// {@return the directories that etcd still cannot write to, because they hold other files and so
+  /// have kept their owner}
   List<Path> run() throws IOException {
     MemberDir real = MemberDir.of(place.dataDir().toRealPath(), place.walDir().toRealPath());
     for (Path file : disk.list(real.walDir())) {
@@ -40,22 +42,24 @@ record HandOver(Disk disk, MemberDir place, FileOwner.Account account) {
     }
     List<Path> closed = new ArrayList<>();
     for (Path directory : List.of(real.walDir(), real.dataDir())) {
-      if (!open(directory, ALL, real)) {
+      if (!grantAccess(directory, ALL, real)) {
         closed.add(directory);
       }
     }
     for (Path directory : List.of(real.walDir(), real.dataDir(), place.dataDir(), place.walDir())) {
       for (Path above = directory.getParent(); above != null; above = above.getParent()) {
-        // An access list or a further group may let etcd through one that stays as it is.
-        boolean _ = open(above.toRealPath(), SEARCH, real);
+        // A parent that keeps its owner is not reported, because an access control list or a
+        // supplementary group may still let etcd through.
+        boolean _ = grantAccess(above.toRealPath(), SEARCH, real);
       }
     }
     FileOwner.giveTree(real.memberDir(), account);
     return closed;
   }
 
-  /// {@return whether etcd has those rights to a directory now}
-  private boolean open(Path directory, int rights, MemberDir real) throws IOException {
+  /// Gives a directory to etcd's user if that is both needed and safe. Returns whether etcd has the
+  /// rights afterwards.
+  private boolean grantAccess(Path directory, int rights, MemberDir real) throws IOException {
     PosixFileAttributes owner = Files.readAttributes(directory, PosixFileAttributes.class);
     int mode = (int) Files.getAttribute(directory, "unix:mode");
     if (owner.owner().equals(account.user())

@@ -18,7 +18,8 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/// The clients that the configuration names, and with kubeadm the pods above etcd.
+/// Stops and starts the clients with the commands under `clients:`. With kubeadm, the other pods of
+/// the control plane are clients too.
 public final class MachineClients implements Clients {
   private static final Duration COMMAND_LIMIT = Duration.ofMinutes(10);
 
@@ -47,7 +48,7 @@ public final class MachineClients implements Clients {
         : Optional.of(new MachineClients(machine, disk, waiter));
   }
 
-  /// The clients cannot be observed, so the exit code of `clients.stop` is trusted.
+  /// Fireweed cannot see whether the clients run, so it trusts the exit code of `clients.stop`.
   @Override
   public void stop() throws IOException {
     if (commands.isPresent() && !hasRunStop) {

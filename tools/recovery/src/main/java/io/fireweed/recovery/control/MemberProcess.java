@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/// This machine's member as a process.
+/// Stops, starts and inspects the process of this machine's member.
 public interface MemberProcess {
   static MemberProcess of(Machine machine, Disk disk, Directories directories, Waiter waiter) {
     if (machine.isPod()) {
@@ -29,8 +29,8 @@ public interface MemberProcess {
   /// Stops the member. Call this even if it is down, so that no service manager restarts it.
   void stop() throws IOException;
 
-  /// Gives the member that was built to the user as whom it will run. A failure is only a warning,
-  /// because on some file systems etcd can open the files of any owner.
+  /// Changes the owner of a newly built member to the user as whom etcd will run. A failure is only
+  /// a warning, because on some file systems etcd can open the files of any owner.
   ///
   /// @param saved the user that the backups have recorded
   default void handOver(Supplier<Optional<EtcdUser>> saved) throws IOException {}
@@ -38,35 +38,38 @@ public interface MemberProcess {
   /// Starts the member unless it is running, and returns without waiting for it.
   void start() throws IOException;
 
-  /// {@return where `--force-new-cluster` is set, if it is in settings that can be read}
+  /// {@return the place that sets `--force-new-cluster`, if the flag is in any settings that can be
+  /// read}
   Optional<String> findForceFlag() throws IOException;
 
-  /// {@return the quota with which the member would start, if its settings certainly show it}
+  /// {@return the quota with which the member would start, if its settings leave no doubt about it}
   default Optional<Long> findQuotaBytes() throws IOException {
     return Optional.empty();
   }
 
-  /// {@return the flags with which a unit will start etcd, if they and their paths are certain}
+  /// {@return the flags with which a systemd unit will start etcd, if the flags and the paths in
+  /// them are known for certain}
   default Optional<EtcdFlags> findUnitFlags() throws IOException {
     return Optional.empty();
   }
 
-  /// {@return the directories that etcd's own settings name, as far as those can be read}
+  /// {@return the directories that etcd's own settings name, as far as those settings can be read}
   default List<MemberDir> configuredDirectories() throws IOException {
     return List.of();
   }
 
-  /// {@return a finding if the start would certainly run etcd on other directories}
+  /// {@return a finding if starting the member would certainly run etcd on other directories than
+  /// the configured ones}
   default Optional<Finding> findOtherDirectory() throws IOException {
     return Optional.empty();
   }
 
-  /// {@return a setting with which the member could not be stopped or started}
+  /// {@return a finding if a setting would keep the member from being stopped or started}
   default Optional<Finding> findFlaw() throws IOException {
     return Optional.empty();
   }
 
-  /// Fails if the member that is waited for does not run.
+  /// Throws if the member's start has failed. Callers repeat this while they wait for the member.
   void requireAlive() throws IOException;
 
   /// {@return the members that run on this machine, as far as their processes can be seen}

@@ -75,13 +75,14 @@ final class PermitProcess implements MemberProcess {
     }
   }
 
-  /// The flags of etcd are in another container.
+  /// etcd runs in another container, whose flags cannot be read from here.
   @Override
   public Optional<String> findForceFlag() {
     return Optional.empty();
   }
 
-  /// The script restarts a member that has ended, for as long as it has the permit.
+  /// Only the permit is checked, because the script `run-etcd` keeps restarting etcd for as long as
+  /// the permit exists.
   @Override
   public void requireAlive() throws IOException {
     if (!permit.exists()) {

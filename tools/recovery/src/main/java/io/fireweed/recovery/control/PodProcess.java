@@ -79,8 +79,8 @@ final class PodProcess implements MemberProcess {
         .map(pod -> pod.file().toString());
   }
 
-  /// Only the manifest's command line is read. It does not show the quota if the pod may get one
-  /// from a variable or a file.
+  /// Only the manifest's command line is read. So the quota is unknown if the pod may get it from a
+  /// variable or a file.
   @Override
   public Optional<Long> findQuotaBytes() throws IOException {
     return folder

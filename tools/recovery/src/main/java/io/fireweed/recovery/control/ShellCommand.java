@@ -15,12 +15,13 @@ import java.util.stream.Collectors;
 
 /// A command of the configuration, run by `/bin/sh`.
 ///
-/// @param log the suffix of the work file that receives the output. A pipe would end a background
-///     program when this process exits.
+/// @param log the suffix of the work file that receives the output. A pipe is not used, because a
+///     background program would die on writing to it after this process has exited.
 record ShellCommand(Machine machine, Disk disk, String log) {
   private static final int SHOWN_BYTES = 1500;
 
-  /// The variable that a command passes on to all its processes, by which they are recognized.
+  /// An environment variable that all processes started by the command inherit, so that
+  /// [#hasLaunched] can recognize them.
   private static final String MARK = "STARTED_BY_FIREWEED";
 
   Process launch(String command) throws IOException {
@@ -38,7 +39,8 @@ record ShellCommand(Machine machine, Disk disk, String log) {
     return process;
   }
 
-  /// {@return whether this command has started a process, other than through a service manager}
+  /// {@return whether this command has started the given process directly, and not through a
+  /// service manager}
   boolean hasLaunched(RunningMember process) {
     return process.flags().findVariable(MARK).equals(Optional.of(machine.workFile(log).toString()));
   }

@@ -35,9 +35,9 @@ import java.util.stream.Collectors;
 final class ShellProcess implements MemberProcess {
   private static final Duration STOP_LIMIT = Duration.ofMinutes(2);
 
-  /// Testing a member's locks just as it takes them makes its start fail, so they are tested
-  /// rarely.
-  private static final Duration LOOK_INTERVAL = Duration.ofSeconds(30);
+  /// The member's locks are tested rarely, because a test at the moment when etcd takes them makes
+  /// its start fail.
+  private static final Duration CHECK_INTERVAL = Duration.ofSeconds(30);
 
   private final Machine machine;
   private final ShellCommand start;
@@ -46,7 +46,7 @@ final class ShellProcess implements MemberProcess {
   private final Waiter waiter;
   private Optional<Process> starting = Optional.empty();
   private Set<Long> earlierPids = Set.of();
-  private Duration looked;
+  private Duration lastCheck;
   private int missCount;
   private int elsewhereCount;
 
@@ -56,10 +56,11 @@ final class ShellProcess implements MemberProcess {
     this.machine = machine;
     this.directories = directories;
     this.waiter = waiter;
-    this.looked = waiter.elapsed();
+    this.lastCheck = waiter.elapsed();
   }
 
-  /// The command may fail merely because the member is down. That is only a warning.
+  /// A failure of `member.stop` is only a warning if the member is down afterwards, because the
+  /// command may fail for a member that was already stopped.
   @Override
   public void stop() throws IOException {
     Process command = stop.launch(machine.member().stop().orElseThrow());
@@ -105,8 +106,9 @@ final class ShellProcess implements MemberProcess {
     }
   }
 
-  /// A unit that runs etcd itself is certain. A script or a container may change the user, so then
-  /// the owner of the replaced directory counts, and for a lost one what the backups saw.
+  /// If a unit runs etcd directly, the unit's user is certain. A script or a container may switch
+  /// to another user. In that case the owner of the replaced directory is used, or if that
+  /// directory is lost, the user that the backups have recorded.
   private Optional<EtcdUser> findUser(Supplier<Optional<EtcdUser>> saved) throws IOException {
     List<StartedUnit> units = units();
     List<StartedUnit> ofEtcd = units.stream().filter(StartedUnit::runsEtcdItself).toList();
@@ -148,7 +150,7 @@ final class ShellProcess implements MemberProcess {
       waiter.say("starting " + machine.name());
       earlierPids = running().stream().map(RunningMember::pid).collect(Collectors.toSet());
       starting = Optional.of(start.launch(machine.member().start().orElseThrow()));
-      looked = waiter.elapsed();
+      lastCheck = waiter.elapsed();
     }
   }
 
@@ -174,7 +176,8 @@ final class ShellProcess implements MemberProcess {
     return settings().values().stream().flatMap(flags -> flags.findPlace().stream()).toList();
   }
 
-  /// A command inherits variables, and may run a script. So it shows a quota only if it names one.
+  /// A plain command may inherit variables or run a script. So its quota is known only if the
+  /// command itself names one.
   @Override
   public Optional<Long> findQuotaBytes() throws IOException {
     String command = machine.member().start().orElse("");
@@ -186,8 +189,8 @@ final class ShellProcess implements MemberProcess {
     return flags.find(EtcdFlags.QUOTA).flatMap(_ -> LocalQuota.findIn(flags));
   }
 
-  /// {@return etcd's flags, by the place in which they are set} Flags inside a script are not
-  /// found.
+  /// {@return etcd's flags, keyed by a description of where they are set} Flags inside a script are
+  /// not found.
   private Map<String, EtcdFlags> settings() throws IOException {
     String command = machine.member().start().orElse("");
     Map<String, EtcdFlags> settings = new LinkedHashMap<>();
@@ -227,7 +230,8 @@ final class ShellProcess implements MemberProcess {
         .map(other -> onOtherDirectory(unit + " runs", other));
   }
 
-  /// Of several commands, an earlier one may change the unit's settings, or start another etcd.
+  /// Returns whether `member.start` is a single command that starts a single unit. With several
+  /// commands, an earlier command may change the unit's settings or start another etcd.
   private boolean startsOneUnit() {
     String command = machine.member().start().orElse("");
     return command.strip().matches("[^;&|\\n]*") && UnitSettings.startedBy(command).size() == 1;
@@ -254,18 +258,18 @@ final class ShellProcess implements MemberProcess {
   public void requireAlive() throws IOException {
     boolean hasFailed =
         starting.filter(command -> !command.isAlive() && command.exitValue() != 0).isPresent();
-    if (hasFailed || waiter.elapsed().minus(looked).compareTo(LOOK_INTERVAL) > 0) {
-      looked = waiter.elapsed();
+    if (hasFailed || waiter.elapsed().minus(lastCheck).compareTo(CHECK_INTERVAL) > 0) {
+      lastCheck = waiter.elapsed();
       starting = starting.filter(Process::isAlive);
-      int lookLimit = hasFailed ? 1 : 2;
+      int checkLimit = hasFailed ? 1 : 2;
       boolean isInUse = directories.isInUse();
       Optional<RunningMember> elsewhere = isInUse ? Optional.empty() : findStartedElsewhere();
       elsewhereCount = elsewhere.isPresent() ? elsewhereCount + 1 : 0;
-      if (elsewhereCount >= lookLimit) {
+      if (elsewhereCount >= checkLimit) {
         stopOrWarn(elsewhere.orElseThrow());
       }
       missCount = isInUse || starting.isPresent() ? 0 : missCount + 1;
-      if (missCount >= lookLimit) {
+      if (missCount >= checkLimit) {
         throw new UnavailableException(
             Code.COMMAND_FAILED,
             "member.start has run, but no member is running on "
@@ -278,7 +282,8 @@ final class ShellProcess implements MemberProcess {
     }
   }
 
-  /// {@return an etcd that the start has brought up, if none of those runs on the member's place}
+  /// {@return an etcd that `member.start` has started on other directories, unless it has also
+  /// started an etcd on the member's directories}
   private Optional<RunningMember> findStartedElsewhere() {
     List<String> units = UnitSettings.startedBy(machine.member().start().orElse(""));
     List<RunningMember> started =
@@ -299,8 +304,9 @@ final class ShellProcess implements MemberProcess {
         : started.stream().findFirst();
   }
 
-  /// Such an etcd has begun empty, so it is stopped before more clients write to it. But a command
-  /// that is still at work may start several, such as one for events first, and then the member.
+  /// Stops an etcd that was started on the wrong directories, before clients write to what may be
+  /// an empty cluster. If `member.start` is still running, this only warns, because the command may
+  /// start several etcds, such as one for Kubernetes' events and then the member.
   private void stopOrWarn(RunningMember other) throws IOException {
     Finding flaw = onOtherDirectory("member.start has started", other.place());
     if (starting.filter(command -> command.pid() != other.pid()).isPresent() && !startsOneUnit()) {

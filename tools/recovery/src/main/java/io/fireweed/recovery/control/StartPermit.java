@@ -12,8 +12,8 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 
-/// The file that lets the script `run-etcd` run a pod's etcd. It stays on the volume, so that an
-/// intact member restarts without Fireweed and without the repository.
+/// The file that allows the script `run-etcd` to run a pod's etcd. The file is on the pod's volume,
+/// so that an intact member can restart without Fireweed and without the repository.
 ///
 /// ```
 /// fireweed permit 1

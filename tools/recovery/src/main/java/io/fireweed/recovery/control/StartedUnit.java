@@ -11,11 +11,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/// A systemd service that `member.start` starts: as whom it would run etcd, and where.
+/// A systemd service that `member.start` starts. It shows as which user and on which directories
+/// etcd would run.
 ///
-/// @param shown what `systemctl show` prints; nothing if systemd does not answer
+/// @param shown the output of `systemctl show`; empty if systemd does not answer
 record StartedUnit(String name, String shown, EtcdFlags flags) {
-  /// With these settings, a path of the service may be another one of the machine.
+  /// With any of these settings, a path may mean another file for the service than for the rest of
+  /// the machine.
   static final List<String> OTHER_PATHS = List.of("RootDirectory", "RootImage", "BindPaths");
 
   /// {@return whether its program is etcd, and not a script or a container runtime}
@@ -23,19 +25,21 @@ record StartedUnit(String name, String shown, EtcdFlags flags) {
     return flags.words().getFirst().matches("(.*/)?etcd");
   }
 
-  /// systemd then chooses a user at each start, and gives it the directories.
+  /// With `DynamicUser=`, systemd chooses a user at each start, and changes the owner of the
+  /// directories itself.
   boolean hasDynamicUser() {
     return find("DynamicUser").equals(Optional.of("yes"));
   }
 
-  /// {@return its user; nothing for root}
+  /// {@return the unit's user; nothing for root}
   Optional<EtcdUser> findUser() {
     return find("User")
         .map(user -> new EtcdUser(List.of(user), find("Group").stream().toList()))
         .filter(user -> !user.isRoot());
   }
 
-  /// {@return the quota with which it will run etcd, if that is certain}
+  /// {@return the quota with which the unit will run etcd, if the unit's flags are known for
+  /// certain}
   Optional<Long> findQuotaBytes() {
     return areFlagsCertain() ? LocalQuota.findIn(flags) : Optional.empty();
   }
@@ -62,13 +66,15 @@ record StartedUnit(String name, String shown, EtcdFlags flags) {
         : named;
   }
 
-  /// Directories that are still to be made are the same if they will be made in the same place.
+  /// Two directories that do not exist yet are the same if they have the same name in the same
+  /// parent.
   private static boolean isSame(Path one, Path other) throws IOException {
     if (Files.exists(one) && Files.exists(other)) {
       return Files.isSameFile(one, other);
     }
     if (Files.isSymbolicLink(one) || Files.isSymbolicLink(other)) {
-      // A link that leads nowhere has its own refusal, and a loop of links ends here.
+      // A dangling link counts as equal, because another check refuses it. This also ends the
+      // recursion for a loop of links.
       return !Files.exists(Files.isSymbolicLink(one) ? one : other);
     }
     Path above = one.getParent();
@@ -87,7 +93,7 @@ record StartedUnit(String name, String shown, EtcdFlags flags) {
         .findFirst();
   }
 
-  /// Its variables may hold secrets.
+  /// A record would print all its fields, and the unit's variables may hold secrets.
   @Override
   public String toString() {
     return "the unit " + name;

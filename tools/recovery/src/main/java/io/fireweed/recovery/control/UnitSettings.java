@@ -40,7 +40,7 @@ public final class UnitSettings {
 
   private UnitSettings() {}
 
-  /// {@return the units that a command for the shell starts}
+  /// {@return the units that a shell command starts}
   static List<String> startedBy(String command) {
     return all(START, command.replaceAll("['\"]", ""))
         .flatMap(words -> Stream.of(words.split("\\s+")))
@@ -66,13 +66,14 @@ public final class UnitSettings {
     }
     systemctl.destroy();
     String shown = EtcdFlags.text(machine.workFile(show.log()));
-    // Its variables may hold secrets.
+    // The output is deleted at once, because the unit's variables may hold secrets.
     disk.delete(machine.workFile(show.log()));
     return new StartedUnit(unit, shown, of(shown, file -> text(file, skipped)));
   }
 
-  /// {@return whether every variable of a unit's command is known before it starts} A file in
-  /// `/run` is written at the start, and systemd sets some variables itself.
+  /// {@return whether every variable in a unit's command is known before the unit starts} That is
+  /// not so if an environment file is in `/run`, where it is written only at the start, or if
+  /// systemd sets a variable itself.
   static boolean isComplete(String shown) {
     Map<String, String> variables = variables(shown, file -> text(file, _ -> {}));
     return environmentFiles(shown).stream()

@@ -18,10 +18,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// What the repositories and this machine say of a cluster, and what follows from that for the
-/// answers of its members.
+/// What the repositories and this machine know about a cluster. The methods use that knowledge to
+/// interpret the answers of the members.
 ///
-/// @param other the second repository, unless it has not answered
+/// @param other the second repository; [OtherRepository#NONE] if it has not answered
 record Background(
     Optional<SavedFacts> stored,
     Diagnosis.Saved saved,
@@ -74,7 +74,8 @@ record Background(
         serving.get().responder());
   }
 
-  /// A plan beside the cluster that it is to replace has not begun, as before going back in time.
+  /// {@return the open plan, unless the cluster that it is to replace still serves} Such a plan has
+  /// not begun: it may have been written in advance, to go back in time.
   Optional<PlanFacts.Open> findPlanUnderWay(MemberRound round) {
     return plans()
         .open()
@@ -120,10 +121,10 @@ record Background(
     return alarms.isEmpty() ? Facts.Service.SERVES : Facts.Service.NO_SPACE;
   }
 
-  /// {@return the voters by the newest backup}
+  /// {@return the names of the voters that the newest backup has recorded}
   ///
-  /// @param hasOwnBackups whether the cluster that serves has been backed up beside an earlier one,
-  ///     which is then meant
+  /// @param hasOwnBackups whether the serving cluster has backups of its own beside those of an
+  ///     earlier cluster. The voters of the earlier cluster are then returned.
   List<String> savedVoters(MemberRound.Answer serving, boolean hasOwnBackups) {
     return heads().stream()
         .filter(head -> !hasOwnBackups || head.clusterId() != serving.responder().clusterId())
@@ -133,7 +134,7 @@ record Background(
         .orElse(List.of());
   }
 
-  /// {@return what the backup runs on a voter's machine say of its disk}
+  /// {@return the state of a voter's disk, as the last backup run on its machine has recorded it}
   Facts.DiskState notedDisk(Peer voter, Instant now) {
     return heads().stream()
         .filter(head -> head.notes(Head.MEMBER).equals(List.of(voter.name())))
@@ -143,8 +144,8 @@ record Background(
         .orElse(Facts.DiskState.UNKNOWN);
   }
 
-  /// {@return the machines that have missed a recovery} One that the operator has removed from
-  /// `cluster.endpoints` is not expected back.
+  /// {@return the names of the members that have missed a recovery} A member that the operator has
+  /// removed from `cluster.endpoints` is not expected back, and is not listed.
   List<String> leftOut(MemberRound.Answer serving, Machine machine) {
     List<String> listed = serving.listed().stream().map(Member::getName).toList();
     List<Address> configured =

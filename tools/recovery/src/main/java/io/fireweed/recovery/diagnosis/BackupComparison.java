@@ -11,14 +11,15 @@ import java.util.Optional;
 
 /// How a cluster that has a quorum relates to its backups.
 ///
-/// @param service `SERVES` if it continues them
-/// @param earlier the backups that it contradicts, if it has been backed up beside them since
+/// @param service `SERVES` if the cluster continues its backups
+/// @param earlier the backups that the cluster contradicts, if it has since been backed up beside
+///     them
 record BackupComparison(
     Facts.Service service, Optional<Finding> cause, Optional<ClusterGeneration> earlier) {
   private static final BackupComparison DISPUTED =
       new BackupComparison(Facts.Service.DISPUTED, Optional.empty(), Optional.empty());
 
-  /// {@return nothing if the member has stopped answering}
+  /// {@return the comparison; nothing if the member has stopped answering}
   static Optional<BackupComparison> of(
       BackupLineage lineage, SavedFacts saved, ClientProbe.Responder serving) throws IOException {
     return switch (lineage.of(serving)) {
@@ -31,7 +32,8 @@ record BackupComparison(
     };
   }
 
-  /// A break that the other repository explains has cures of its own, which the checks name.
+  /// A contradiction that the other repository explains is classed as disputed. It needs another
+  /// remedy, which the full checks of `doctor` name.
   private static BackupComparison ofBreak(
       BackupLineage lineage, SavedFacts saved, ClientProbe.Responder serving, Finding finding)
       throws IOException {

@@ -8,13 +8,15 @@ import java.util.stream.Collectors;
 
 /// One thing that the operator does.
 ///
-/// @param action what is done, in words
-/// @param machines the members on whose machines it is done; none if the command names its pod
-/// @param advice a command, and any words about its risk; empty if there is no command for it
+/// @param action a description of the step
+/// @param machines the members on whose machines the step is done; empty if the command itself
+///     names a pod
+/// @param advice the command, followed by any warning about its risk; empty if the step has no
+///     command
 public record CureStep(Kind kind, String action, List<String> machines, Advice advice) {
   public enum Kind {
     NEXT,
-    /// It applies only if the condition at the beginning of its action holds.
+    /// The step applies only if the condition at the beginning of its action holds.
     ELSE;
 
     public String word() {

@@ -16,8 +16,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
 
-/// Puts a situation into words, and into the steps that end it. Each method adds the steps of one
-/// situation, and returns its summary.
+/// Describes a situation, and lists the steps that resolve it. Each situation has a method that
+/// adds its steps and returns its summary.
 final class Cures {
   private static final Advice START = Advice.toRun("fireweed node start");
   private static final Advice STOP = Advice.toRun("fireweed node stop");
@@ -84,9 +84,10 @@ final class Cures {
 
   private String memberStopped() {
     List<String> stopped = facts.names(Facts.Voter::mayStart);
-    doubtUnseenDisks();
+    noteUnexaminedDisks();
     steps.next("start the member", stopped, START);
-    return said(stopped, " is stopped", " are stopped") + "; the cluster has a quorum, and serves";
+    return withVerb(stopped, " is stopped", " are stopped")
+        + "; the cluster has a quorum, and serves";
   }
 
   private String memberSilent() {
@@ -102,14 +103,15 @@ final class Cures {
     }
     steps.next("if it stays so, stop the member", hanging, STOP);
     steps.next("then start it again", hanging, START);
-    return said(
+    return withVerb(
             facts.names(voter -> voter.reach() != Facts.Reach.ANSWERS),
             " does not answer",
             " do not answer")
         + "; the cluster has a quorum, and serves";
   }
 
-  /// `node start` refuses an empty directory, and `node join` needs a quorum.
+  /// These steps use etcd's own tools for the unstarted member, because `node start` refuses an
+  /// empty directory and `node join` needs a quorum.
   private String memberUnstarted() {
     List<String> ids = facts.names(Facts.Voter::isUnstarted);
     List<String> urls =
@@ -136,13 +138,13 @@ final class Cures {
           machine.isPod() ? here : everyVoter(),
           RECOVER);
     }
-    return said(ids, " is listed as a member, but has", " are listed as members, but have")
+    return withVerb(ids, " is listed as a member, but has", " are listed as members, but have")
         + " never started; the cluster has "
         + (hasQuorum ? "a quorum, and serves" : "no quorum");
   }
 
   private String diskLost() {
-    doubtMounts();
+    notePossiblyUnmountedDisks();
     replaceLostMembers("replace the member");
     steps.next("start the member", facts.names(Facts.Voter::mayStart), START);
     return lostDisks() + "; the other members have a quorum, and serve";
@@ -150,7 +152,7 @@ final class Cures {
 
   private String quorumDown() {
     List<String> stopped = facts.names(Facts.Voter::mayStart);
-    List<String> unseen = doubtUnseenDisks();
+    List<String> unseen = noteUnexaminedDisks();
     steps.next(
         stopped.size() > 1 && !machine.isPod()
             ? "start the members side by side"
@@ -174,7 +176,7 @@ final class Cures {
           RECOVER);
     }
     return "the cluster has no quorum, because "
-        + said(facts.names(voter -> !voter.runs()), " is down", " are down")
+        + withVerb(facts.names(voter -> !voter.runs()), " is down", " are down")
         + "; starting "
         + ListText.of(stopped)
         + (isCertain ? " brings it back" : " brings it back, unless disks are lost");
@@ -194,11 +196,11 @@ final class Cures {
     }
     steps.next("start the member", facts.names(Facts.Voter::mayStart), START);
     steps.next("see whether the cluster comes back", here, Advice.toRun("fireweed node wait"));
-    return said(running, " runs", " run") + ", but no quorum has answered in time";
+    return withVerb(running, " runs", " run") + ", but no quorum has answered in time";
   }
 
   private String quorumLost() {
-    doubtMounts();
+    notePossiblyUnmountedDisks();
     if (machine.isPod()) {
       cautions.add("make sure that no deleted pod still runs on a node that is cut off");
     }
@@ -211,7 +213,7 @@ final class Cures {
     List<String> answering = facts.names(voter -> !voter.isSilent() && !voter.isUnstarted());
     unknown.add(
         "whether "
-            + said(
+            + withVerb(
                 silent, " is switched off or only cut off", " are switched off or only cut off"));
     checkMachines(silent);
     steps.next("when every machine is back, diagnose again", here, DOCTOR);
@@ -227,7 +229,7 @@ final class Cures {
     }
     return "the cluster has no quorum here: "
         + (facts.any(Facts.Voter::hasLostDisk) ? lostDisks() + ", and " : "")
-        + said(silent, " is silent", " are silent");
+        + withVerb(silent, " is silent", " are silent");
   }
 
   private String recoveryWaiting(PlanFacts.Open plan) {
@@ -278,7 +280,7 @@ final class Cures {
           everyVoter(),
           Advice.NONE);
     }
-    return said(facts.leftOut(), " has", " have")
+    return withVerb(facts.leftOut(), " has", " have")
         + " missed a recovery; the recovered cluster serves";
   }
 
@@ -310,7 +312,8 @@ final class Cures {
     return "the cluster serves, but lacks writes that the backups have, as after a start on empty disks or on old data";
   }
 
-  /// A few members have founded a cluster of their own, and the real one may well have survived.
+  /// Adds the steps for a minority of members that have founded a cluster of their own. The real
+  /// cluster may well have survived on the other members.
   private void returnToMajority(List<String> absent) {
     unknown.add(
         "whether %s, which this cluster does not list, still have the real one"
@@ -377,7 +380,8 @@ final class Cures {
         + refusal.message();
   }
 
-  /// Under kubeadm and with `clients:`, a recovery stops and starts the clients by itself.
+  /// With kubeadm or `clients:`, a recovery stops and starts the clients itself. Otherwise the
+  /// operator is told to do so.
   private void recover(Advice command, List<String> voters) {
     boolean controlsClients =
         machine.findKubeadm().isPresent() || machine.member().clients().isPresent();
@@ -403,7 +407,8 @@ final class Cures {
         : Advice.toRun("fireweed node recover --lost " + commas(lostPods()));
   }
 
-  /// A pod on a blank volume cannot report for its former self, which may run on another node.
+  /// Returns the pods to name in `--lost`. A pod on a blank volume cannot confirm that its member
+  /// is stopped, because the former pod may still run on another node.
   private List<String> lostPods() {
     return facts.names(
         voter -> !voter.runs() && !(here.contains(voter.name()) && voter.mayStart()));
@@ -430,8 +435,9 @@ final class Cures {
     }
   }
 
-  /// {@return the stopped members whose disks this machine has not seen}
-  private List<String> doubtUnseenDisks() {
+  /// Notes in the diagnosis that the disks of some stopped members were not examined. Returns those
+  /// members.
+  private List<String> noteUnexaminedDisks() {
     List<String> unseen =
         facts.names(voter -> voter.mayStart() && voter.disk() == Facts.DiskState.UNKNOWN);
     if (!unseen.isEmpty()) {
@@ -443,7 +449,7 @@ final class Cures {
     return unseen;
   }
 
-  private void doubtMounts() {
+  private void notePossiblyUnmountedDisks() {
     List<String> empty =
         facts.names(voter -> voter.hasLostDisk() && voter.disk() == Facts.DiskState.EMPTY);
     if (!empty.isEmpty() && !machine.isPod()) {
@@ -469,12 +475,13 @@ final class Cures {
     return machine.isPod() ? "" : " " + EtcdctlFlags.of(client, client.endpoints());
   }
 
-  /// A member that has never started has no machine that could run a command.
+  /// Leaves out members that have never started, because they have no machine on which a command
+  /// could run.
   private List<String> everyVoter() {
     return facts.names(voter -> !voter.isUnstarted());
   }
 
-  private static String said(List<String> names, String ofOne, String ofSeveral) {
+  private static String withVerb(List<String> names, String ofOne, String ofSeveral) {
     return ListText.of(names) + (names.size() == 1 ? ofOne : ofSeveral);
   }
 

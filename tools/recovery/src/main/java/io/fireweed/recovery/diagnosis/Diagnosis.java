@@ -7,8 +7,8 @@ import java.util.Set;
 /// What has happened, what is safe, and what to do.
 ///
 /// @param summary what has happened, in one line
-/// @param unknown what this machine cannot find out, and would change the advice
-/// @param cautions what to keep in mind before the steps
+/// @param unknown the facts that this machine cannot find out, and that could change the advice
+/// @param cautions what the operator should know before taking the steps
 /// @param needsKit whether a step reads encrypted backups
 /// @param isInSecondRepository whether the commands must use the second repository, which has the
 ///     newest recovery plan
@@ -24,7 +24,7 @@ public record Diagnosis(
 
   /// What the backups hold.
   public sealed interface Saved {
-    /// @param time up to which every write is saved
+    /// @param time the time up to which every write is backed up
     record UpTo(long revision, Instant time) implements Saved {}
 
     record Unknown(String reason) implements Saved {}

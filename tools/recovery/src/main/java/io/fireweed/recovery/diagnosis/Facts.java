@@ -3,10 +3,10 @@ package io.fireweed.recovery.diagnosis;
 import java.util.List;
 import java.util.function.Predicate;
 
-/// All that [Triage] decides by.
+/// The facts on which [Triage] bases its decision.
 ///
-/// @param voters none if nothing tells who they are
-/// @param awaited the machines that a recovery under way waits for
+/// @param voters empty if the voters are unknown
+/// @param awaited the machines that an ongoing recovery waits for
 /// @param leftOut the machines that have missed a recovery, and have not joined since
 /// @param hasMassDeletion whether an agent has just seen many keys deleted
 record Facts(
@@ -16,27 +16,29 @@ record Facts(
     List<String> leftOut,
     boolean hasMassDeletion) {
 
-  /// What the cluster does for a client.
+  /// How the cluster behaves towards a client.
   enum Service {
     SERVES,
-    /// It has a quorum, and etcd's alarm NOSPACE is raised.
+    /// The cluster has a quorum, but etcd's alarm NOSPACE is raised.
     NO_SPACE,
     CONTRADICTS_BACKUPS,
-    /// Something serves, but only the full checks can say what it is worth: two clusters, one that
-    /// a recovery has replaced, or one with etcd's alarm CORRUPT.
+    /// A cluster serves, but only the full checks can say whether its data is right. For example,
+    /// two clusters answer, a recovery has replaced this cluster, or etcd's alarm CORRUPT is
+    /// raised.
     DISPUTED,
-    /// No member has shown a quorum, and one refuses this machine's login or certificate.
+    /// No member has shown a quorum, and at least one member refuses this machine's login or
+    /// certificate.
     REFUSES_ACCESS,
     NO_QUORUM
   }
 
   enum Reach {
-    /// It answers, or it runs and this machine cannot reach its client port.
+    /// The member answers, or its peer port is open and this machine cannot reach its client port.
     ANSWERS,
-    /// It accepts clients, and does not answer. Upstream's etcd also does that from its start until
-    /// it has had a quorum.
+    /// The member accepts connections from clients, but does not answer. Upstream etcd also behaves
+    /// like this from its start until it first has a quorum.
     LISTENS,
-    /// Its machine refuses connections.
+    /// The member's machine refuses connections.
     STOPPED,
     SILENT
   }
@@ -47,7 +49,7 @@ record Facts(
     FULL,
     EMPTY,
     DAMAGED,
-    /// It holds a cluster that a recovery has replaced.
+    /// The disk holds a member of a cluster that a recovery has replaced.
     OUTDATED,
     /// The member was added, and has never started.
     NEW
@@ -66,13 +68,13 @@ record Facts(
       return disk == DiskState.NEW && !runs();
     }
 
-    /// {@return whether it is stopped, and cannot start on what its disk holds}
+    /// {@return whether the member is stopped, and cannot start from its disk}
     boolean hasLostDisk() {
       return reach == Reach.STOPPED
           && (disk == DiskState.EMPTY || disk == DiskState.DAMAGED || disk == DiskState.OUTDATED);
     }
 
-    /// {@return whether it is stopped, and nothing is known that speaks against starting it}
+    /// {@return whether the member is stopped, and there is no known reason not to start it}
     boolean mayStart() {
       return reach == Reach.STOPPED && !hasLostDisk() && !isUnstarted();
     }

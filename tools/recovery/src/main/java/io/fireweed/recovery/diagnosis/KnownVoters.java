@@ -14,10 +14,13 @@ import java.util.stream.Stream;
 final class KnownVoters {
   private KnownVoters() {}
 
-  /// {@return the voters by the best source: a member, the backups, or this disk}
+  /// {@return the voters from the first source that lists any: a running member, the backups, or
+  /// this machine's disk}
   ///
-  /// @param answers those of clusters that no recovery has replaced, and likewise the heads
-  /// @param onDisk none if a recovery has replaced the cluster of this disk
+  /// @param answers the members' answers. Like `heads`, they must not include clusters that a
+  ///     recovery has replaced.
+  /// @param onDisk the voters in this machine's db; empty if a recovery has replaced that db's
+  ///     cluster
   static List<Peer> of(List<MemberRound.Answer> answers, List<Head> heads, List<Peer> onDisk) {
     return Stream.of(
             answers.stream()
@@ -33,7 +36,7 @@ final class KnownVoters {
         .toList();
   }
 
-  /// {@return the voters of the newest backup; none unless each has a known address}
+  /// {@return the voters in the newest backup; empty unless an address is known for each of them}
   private static List<Peer> inBackups(List<Head> heads) {
     List<Head> newestFirst =
         heads.stream().sorted(Comparator.comparing(Head::reached).reversed()).toList();
@@ -70,7 +73,8 @@ final class KnownVoters {
         .toList();
   }
 
-  /// {@return where to look whether a voter runs} Only its peer port must be open to this machine.
+  /// {@return the addresses to probe to see whether a voter runs} Peer addresses are preferred,
+  /// because a firewall may close the client port to this machine.
   static List<Address> addresses(Peer voter) {
     return Address.all(voter.peerUrls().isEmpty() ? voter.clientUrls() : voter.peerUrls());
   }

@@ -20,7 +20,8 @@ import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 
-/// Asks members side by side, each on a thread of its own, so that one which hangs delays no other.
+/// Asks members in parallel, each on its own thread, so that a member that hangs does not delay the
+/// others.
 final class MemberRound implements AutoCloseable {
   private final Network network;
   private final ClientOptions options;
@@ -30,8 +31,8 @@ final class MemberRound implements AutoCloseable {
 
   sealed interface Reply {}
 
-  /// @param listed the members that it knows, with the learners
-  /// @param serves whether it has shown a quorum
+  /// @param listed the members that the answering member lists, including learners
+  /// @param serves whether the member has shown that it has a quorum
   record Answer(ClientProbe.Responder responder, List<Member> listed, boolean serves)
       implements Reply {
     List<Peer> voters() {
@@ -54,7 +55,7 @@ final class MemberRound implements AutoCloseable {
     this.options = options;
   }
 
-  /// Asks at the endpoints that have not answered yet, and returns within the limit.
+  /// Asks the endpoints that have not answered yet, and returns within the limit.
   void ask(List<Endpoint> endpoints, Duration limit) throws IOException {
     List<Errand<Reply>> errands =
         endpoints.stream()
@@ -92,7 +93,7 @@ final class MemberRound implements AutoCloseable {
     return refusals.stream().map(Refusal::finding).findFirst();
   }
 
-  /// {@return where a member has answered, if only with a refusal}
+  /// {@return the addresses at which a member has answered, even if the answer was a refusal}
   List<Address> heard() {
     return Stream.concat(
             answers.stream().map(answer -> answer.responder().endpoint()),
@@ -120,7 +121,8 @@ final class MemberRound implements AutoCloseable {
           .<Reply>map(finding -> new Refusal(endpoint, finding))
           .orElse(new Silence());
     } catch (RefusedException refused) {
-      // Only a refused login has a code. The other cause is a TLS file that cannot be used.
+      // The exception has a code only for a refused login. Without a code, the cause is a TLS file
+      // that cannot be used.
       return new Refusal(endpoint, Finding.of(refused, Code.CERTIFICATE_UNUSABLE, ""));
     }
   }

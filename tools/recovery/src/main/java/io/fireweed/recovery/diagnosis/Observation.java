@@ -6,12 +6,15 @@ import io.fireweed.restore.plan.Peer;
 import java.util.List;
 import java.util.Optional;
 
-/// The facts of a [Survey], and the details that only the words of a diagnosis need.
+/// The result of a [Survey]: the facts for [Triage], and further details that [Cures] needs for its
+/// texts.
 ///
 /// @param cause why the cluster contradicts the backups, or refuses access
-/// @param earlierHistory the backups to recover, if the running cluster has its own beside them
-/// @param savedVoters the voters of the cluster that those backups are of
-/// @param isComplete whether the repository, the comparison with it and the disk were in time
+/// @param earlierHistory the history to recover, if the running cluster has begun backups of its
+///     own beside it
+/// @param savedVoters the voters that the backups to recover have recorded
+/// @param isComplete whether the repository was read, the cluster compared with it, and the disk
+///     examined within the time limit
 record Observation(
     Facts facts,
     List<Peer> voters,

@@ -15,13 +15,13 @@ import java.util.Optional;
 
 /// The disk of this machine's member.
 ///
-/// @param cluster the id in its log
-/// @param voters those in its db; none if that cannot be read
+/// @param cluster the cluster id in the member's WAL
+/// @param voters the voters in the member's db; empty if the db cannot be read
 record OwnDisk(Facts.DiskState state, Optional<Long> cluster, List<Peer> voters) {
   static final OwnDisk UNKNOWN = new OwnDisk(Facts.DiskState.UNKNOWN, Optional.empty(), List.of());
 
-  /// Reads the directory without its locks, so that a member may start at any moment. Damage does
-  /// not show in this way.
+  /// Takes a quick look at the directory. It takes no locks, so that the member can start at any
+  /// moment, and it does not find damage inside the files.
   static OwnDisk glance(MemberDir place) throws IOException {
     if (!MemberCheck.isOpen(place.dataDir())) {
       return UNKNOWN;

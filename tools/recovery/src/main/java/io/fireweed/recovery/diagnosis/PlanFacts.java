@@ -18,7 +18,8 @@ import java.util.stream.Stream;
 ///
 /// @param replaced the ids of the clusters that must not run again
 /// @param unjoined the members that a recovery has left out
-/// @param newest when the last plan that still counts was opened
+/// @param newest when the last plan was opened, if that plan is still open or has replaced the
+///     cluster
 record PlanFacts(
     Set<Long> replaced, List<Peer> unjoined, Optional<Open> open, Optional<Instant> newest) {
   static final PlanFacts NONE =
@@ -26,9 +27,9 @@ record PlanFacts(
 
   /// A plan that machines may still follow.
   ///
-  /// @param awaited the machines that have not been heard from, and without which it does not go on
+  /// @param awaited the machines that the plan waits for and has not heard from
   /// @param unfinished the machines whose members are not in the new cluster yet
-  /// @param rewind the revision to which it goes back in time
+  /// @param rewind the revision to which the plan goes back, if it has `--at`
   record Open(
       String id,
       List<Long> oldClusters,
@@ -36,7 +37,7 @@ record PlanFacts(
       List<String> unfinished,
       Optional<Long> rewind) {}
 
-  /// @param plans those of one repository, the oldest first
+  /// @param plans the plans of one repository, the oldest first
   static PlanFacts of(List<Plan> plans, Instant now) throws IOException {
     if (plans.isEmpty()) {
       return NONE;

@@ -26,10 +26,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// The diagnosis of a machine that has no configuration, but a recovery kit.
+/// Diagnoses a machine that has a recovery kit but no configuration.
 ///
-/// @param configuration the file that is missing or says nothing
-/// @param location of the repository, as the kit names it
+/// @param configuration the configuration file, which is missing or has no settings
+/// @param location the repository's location, as the kit names it
 /// @param machineId the id under which this machine has backed up, if the operator has given it
 public record Reinstalled(
     Path configuration, String location, Optional<String> machineId, Instant now) {
@@ -48,7 +48,7 @@ public record Reinstalled(
     BY_KUBEADM_RECOVERY
   }
 
-  /// @param own the member whose machine this is
+  /// @param own the name of the member that belongs on this machine, if that is known
   /// @param mayHaveQuorum whether most members accept connections
   private record Found(
       Diagnosis.Saved saved,

@@ -22,7 +22,7 @@ import java.util.Optional;
 
 /// What the repository says about a cluster. Reading it needs no recovery kit.
 ///
-/// @param massDeletion the pin with which an agent has answered a recent mass deletion
+/// @param massDeletion the pin that an agent has set because it recently saw a mass deletion
 record SavedFacts(
     Catalog catalog,
     List<Plan> plans,
@@ -63,9 +63,9 @@ record SavedFacts(
         .anyMatch(ObjectName::isEncrypted);
   }
 
-  /// {@return the earlier of two clusters in the backups, if it ended before the other began} That
-  /// is what a cluster leaves that has started empty or from old data. The backups of a clone
-  /// overlap with those of its original.
+  /// {@return the earlier of two clusters in the backups, if its backups ended before those of the
+  /// other cluster began} That happens when a cluster restarts empty or from old data. The backups
+  /// of a clone would overlap in time with those of its original.
   Optional<ClusterGeneration> findSuperseded() throws IOException {
     List<ClusterGeneration> all =
         new ClusterGenerations(catalog)

@@ -2,7 +2,7 @@ package io.fireweed.recovery.diagnosis;
 
 import java.util.Locale;
 
-/// What has happened to a cluster. Scripts rely on the words, so none is ever renamed.
+/// What has happened to a cluster. Scripts rely on these names, so they must not change.
 public enum Situation {
   MEMBER_STOPPED,
   /// The cluster has a quorum, and a member hangs or its machine is silent.
@@ -10,12 +10,14 @@ public enum Situation {
   /// A voter was added, and has never started. That may have cost the quorum.
   MEMBER_UNSTARTED,
   DISK_LOST,
-  /// Starting members would bring the quorum back, unless disks are lost that nobody has seen.
+  /// Starting the stopped members would bring the quorum back, unless disks that were not examined
+  /// are lost.
   QUORUM_DOWN,
-  /// A majority runs, and shows no quorum.
+  /// A majority of the members run, but they have no quorum.
   NO_LEADER,
   QUORUM_LOST,
-  /// The machines that answer cannot make a quorum, and another may only be cut off.
+  /// The machines that answer cannot form a quorum, and a silent machine may only be cut off by the
+  /// network.
   MACHINE_SILENT,
   REINSTALLED,
   RECOVERY_WAITING,
@@ -32,7 +34,7 @@ public enum Situation {
     return name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 
-  /// {@return whether it may well be intended, so that nothing needs to be done}
+  /// {@return whether the situation may be intended, so that the operator may have nothing to do}
   public boolean isNote() {
     return this == KEYS_DELETED;
   }

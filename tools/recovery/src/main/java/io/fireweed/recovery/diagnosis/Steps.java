@@ -7,8 +7,8 @@ import io.fireweed.recovery.machine.Machine;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Collects the steps of a cure. In the pods of a StatefulSet, each command gets its `kubectl
-/// exec`.
+/// Collects the steps of a diagnosis. For the pods of a StatefulSet, each command is prefixed with
+/// `kubectl exec`.
 final class Steps {
   private final Machine machine;
   private final List<CureStep> all = new ArrayList<>();
@@ -21,14 +21,14 @@ final class Steps {
     add(CureStep.Kind.NEXT, action, machines, advice);
   }
 
-  /// @param action begins with its condition
+  /// @param action a description that begins with the condition under which the step applies
   void otherwise(String action, List<String> machines, Advice advice) {
     add(CureStep.Kind.ELSE, action, machines, advice);
   }
 
-  /// Adds a step that has a `kubectl` command of its own for each pod.
+  /// Adds one step with a `kubectl` command for each pod.
   ///
-  /// @param verb such as `logs -c etcd`
+  /// @param verb the command's words after `kubectl`, such as `logs -c etcd`
   void forPods(String action, List<String> pods, String verb) {
     for (String pod : pods) {
       all.add(

@@ -29,17 +29,19 @@ import java.util.stream.Stream;
 
 /// Looks at the members, the repository and this machine's disk, and makes a [Diagnosis].
 ///
-/// Any of them may hang, so each is read on a thread of its own, in two rounds with a time limit
-/// each. The first finds out who the voters are. The second looks at those that have not answered,
-/// and compares a cluster that serves with its backups. What does not answer in time is unknown.
+/// Any of these may hang, so each is read on its own thread, in two rounds with a time limit each.
+/// The first round finds out who the voters are. The second round probes the voters that have not
+/// answered, and compares a serving cluster with its backups. Whatever does not answer in time
+/// counts as unknown.
 public final class Survey {
-  /// How long a survey may take, and how far it goes.
+  /// How long a survey may take, and how thorough it is.
   public enum Depth {
-    /// For a program that runs beside the member. It never reads the whole data directory.
+    /// For a program that runs beside the member. This survey never reads the whole data directory.
     GLANCE(4500, 3000),
-    /// For somebody who waits for the first line.
+    /// For an operator who is waiting for the first line of output.
     QUICK(4500, 3000),
-    /// For a repository, a comparison or a disk that was too slow for a quick survey.
+    /// For a second attempt, if the repository, the comparison or the disk was too slow for a quick
+    /// survey.
     PATIENT(20_000, 40_000);
 
     private final long firstMillis;
@@ -59,8 +61,10 @@ public final class Survey {
     }
   }
 
-  /// @param diagnosis nothing if the cluster is well, or if only the full checks can tell
-  /// @param isComplete whether the repository, the comparison with it and the disk were in time
+  /// @param diagnosis nothing if the cluster is healthy, or if only the full checks can say what is
+  ///     wrong
+  /// @param isComplete whether the repository was read, the cluster compared with it, and the disk
+  ///     examined within the time limit
   public record Result(Optional<Diagnosis> diagnosis, boolean isComplete) {}
 
   private final Network network = new SocketNetwork();
@@ -69,7 +73,7 @@ public final class Survey {
   private final Repository repository;
   private final Instant now;
 
-  /// @param repository the first of the settings
+  /// @param repository the first repository in the settings
   public Survey(Machine machine, Settings settings, Repository repository, Instant now) {
     this.machine = machine;
     this.settings = settings;
@@ -100,7 +104,7 @@ public final class Survey {
     }
   }
 
-  /// @param history the operator's choice, where the backups have several
+  /// @param history the value of `--history`
   public Result run(Depth depth, Optional<String> history) throws IOException {
     try (MemberRound round = new MemberRound(network, machine.cluster().client());
         OtherRepository other = openOther()) {
@@ -249,9 +253,10 @@ public final class Survey {
     };
   }
 
-  /// A member does not hang just because a firewall hides its client port, because its certificate
-  /// does not fit, or because it advertises an address such as 127.0.0.1, at which this machine's
-  /// own member answers.
+  /// Returns whether a member seems to hang: one of its client ports is open, but no reply came
+  /// from that address. So a member does not count as hanging if a firewall hides its client port,
+  /// if its certificate is rejected, or if it advertises an address such as 127.0.0.1 at which this
+  /// machine's own member answers.
   private static boolean ignoresClients(
       Peer voter, Map<Address, Network.Port> ports, MemberRound round) {
     List<Address> answered = round.heard();

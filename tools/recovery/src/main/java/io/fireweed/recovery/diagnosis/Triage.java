@@ -4,12 +4,14 @@ import java.util.Optional;
 
 /// Names the one situation that an operator must deal with first.
 ///
-/// A recovery replaces the cluster, so it is advised only when the facts rule out every gentler
-/// cure. A disk that nobody has seen counts as sound, and a silent machine as one that may return.
+/// A recovery replaces the cluster, so it is advised only when the facts rule out every milder
+/// remedy. A disk that was not examined is assumed to be sound, and a silent machine is assumed to
+/// be able to return.
 final class Triage {
   private Triage() {}
 
-  /// {@return nothing if the cluster is well, or if only the full checks can say what is wrong}
+  /// {@return the situation; nothing if the cluster is healthy, or if only the full checks can say
+  /// what is wrong}
   static Optional<Situation> decide(Facts facts) {
     if (!facts.awaited().isEmpty()) {
       return Optional.of(Situation.RECOVERY_WAITING);
@@ -22,7 +24,8 @@ final class Triage {
     };
   }
 
-  /// The members come before the db, because a defragmentation needs all of them.
+  /// Problems with members come before a full db, because the defragmentation that frees space
+  /// needs all members.
   private static Optional<Situation> withQuorum(Facts facts) {
     if (!facts.leftOut().isEmpty()) {
       return Optional.of(Situation.RECOVERY_MISSED);

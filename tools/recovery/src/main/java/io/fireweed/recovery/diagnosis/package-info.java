@@ -1,5 +1,5 @@
-/// What has happened to the cluster, and what to run on each machine. Nothing here changes
-/// anything.
+/// Finds out what has happened to the cluster, and what the operator should run on each machine.
+/// Nothing here changes anything.
 ///
 /// | step | type | job |
 /// |---|---|---|
@@ -8,7 +8,7 @@
 /// | | [Background], [KnownVoters], [BackupComparison] | turn those sources into facts |
 /// | 2. Decide | [Triage] | names the [Situation] from plain [Facts] |
 /// | 3. Advise | [Cures] | puts the situation into words and steps: a [Diagnosis] |
-/// | | [Steps] | spells a [CureStep] for machines or for pods |
+/// | | [Steps] | adapts each [CureStep] to machines or to pods |
 ///
 /// [Reinstalled] does all three on a machine that has only the recovery kit.
 @NullMarked

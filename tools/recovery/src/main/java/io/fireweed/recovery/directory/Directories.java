@@ -23,10 +23,11 @@ public interface Directories {
   ///
   /// @param unstarted the cluster token of a new directory on which etcd has certainly not started
   ///     yet; otherwise empty
-  /// @param peerUrls of the new member. They are kept here because the cluster forgets them between
-  ///     removing the member and adding it again.
+  /// @param peerUrls the peer URLs of the new member. They are kept here because the cluster
+  ///     forgets them between removing the member and adding it again.
   record Note(String plan, String unstarted, List<String> peerUrls) {
-    /// {@return whether the old member was stopped for the plan, and nothing has taken its place}
+    /// {@return whether the old member was stopped for the plan, and no new member has replaced it
+    /// yet}
     public boolean isAboutStop() {
       return peerUrls.isEmpty();
     }
@@ -61,35 +62,37 @@ public interface Directories {
   /// After a restore by etcd 3.4, the db also lists the members from before the restore.
   Optional<Roster> findRoster() throws IOException;
 
-  /// {@return the index of the last entry of the log; 0 without one}
+  /// {@return the index of the log's last entry; 0 if there is no log}
   default long logEnd() throws IOException {
     return logEnd(place());
   }
 
   long logEnd(MemberDir at) throws IOException;
 
-  /// {@return the times at which the log is known to have been made or written, the oldest first}
+  /// {@return the times at which the log's files were created and last written, the oldest first}
   default List<Instant> logTimes() throws IOException {
     return List.of();
   }
 
-  /// {@return how far the member is, if its db and its log can be read}
+  /// {@return the member's position in the raft log, if its db and its log can be read}
   default Optional<RaftPosition> findRaftPosition() throws IOException {
     return Optional.empty();
   }
 
-  /// {@return the member's files, if any is left}
+  /// {@return the member's directories, if they still hold a log or a db that was used}
   Optional<MemberDir> findRemains() throws IOException;
 
   /// {@return whether a directory has a log, or a db that was used}
   boolean hasRemains(MemberDir at) throws IOException;
 
-  /// {@return the data directories around this one, and folders `member` that were renamed}
+  /// {@return other data directories near this one, and `member` folders that were renamed}
   ///
-  /// @param former directories in which the member has run, which are included wherever they are
+  /// @param former directories in which the member has run before; they are included even if they
+  ///     are not nearby
   List<MemberDir> nearby(List<MemberDir> former) throws IOException;
 
-  /// {@return a file of the log that was renamed, or moved up within the data directory}
+  /// {@return a WAL file that etcd would not find, because it was renamed or moved up within the
+  /// data directory}
   default Optional<Path> findStrayLog() throws IOException {
     return Optional.empty();
   }
@@ -106,11 +109,11 @@ public interface Directories {
   /// {@return whether a db was written no more than a week before a time}
   boolean isRecent(MemberDir at, Instant time) throws IOException;
 
-  /// Moves the old files aside and the staged files into place. {@return where the old files are
-  /// now}
+  /// Moves the old files aside and the staged files into place. Returns the directories that now
+  /// hold the old files.
   List<Path> replace(MemberDir stage, String tag) throws IOException;
 
-  /// {@return the member that was first put aside under a tag}
+  /// {@return the first directory that was moved aside under a tag}
   Optional<MemberDir> findMovedAside(String tag) throws IOException;
 
   Optional<RecoveryMark> findMark() throws IOException;
@@ -125,8 +128,8 @@ public interface Directories {
 
   void deleteNote() throws IOException;
 
-  /// Notes that a plan relies on this member staying stopped, so that the guard knows it even
-  /// without the store.
+  /// Notes that a plan relies on this member staying stopped, so that the guard refuses a start
+  /// even if it cannot reach the repository.
   default void noteStopped(String plan) throws IOException {
     if (findNote().filter(note -> !note.unstarted().isEmpty()).isEmpty()) {
       writeNote(new Note(plan, "", List.of()));

@@ -52,12 +52,14 @@ import java.util.stream.Stream;
 
 /// Reads a member's directories on a real disk, and replaces their content.
 ///
-/// The data directory and the WAL directory themselves stay, since either may be a mount point;
-/// their content moves. The old content goes to `<directory>.before-<tag>` beside it, or to
-/// `before-<tag>` inside a mount point, and the new is built in such a place too.
+/// The data directory and the WAL directory themselves are never renamed, because either may be a
+/// mount point. Only their content moves. The old content goes to `<directory>.before-<tag>` beside
+/// the directory, or to `before-<tag>` inside a mount point. The new member is built in a folder at
+/// the same level.
 ///
-/// The log moves in last. Until then nothing here has the new member's id, so a killed command may
-/// build it all again; `.fireweed-node` in the data directory says that it may.
+/// The new log is moved in last. Until then no file in place has the new member's id, so a command
+/// that was killed can safely build the member again. The note `.fireweed-node` in the data
+/// directory tells the next command that it may do so.
 public final class DiskDirectories implements Directories {
   private static final String NOTE = ".fireweed-node";
   private static final String NOTE_KIND = "node";
@@ -66,7 +68,8 @@ public final class DiskDirectories implements Directories {
   private final MemberDir place;
   private final Consumer<String> skipped;
 
-  /// For callers that read only the member's identity and locks, where every failure is thrown.
+  /// Creates a reader that gives no warnings. That is enough for callers that read only the
+  /// member's identity and locks, because those methods throw on every failure.
   public DiskDirectories(Disk disk, MemberDir place) {
     this(disk, place, _ -> {});
   }
@@ -172,7 +175,8 @@ public final class DiskDirectories implements Directories {
     }
   }
 
-  /// A running member may overwrite pages while they are read, which is no damage.
+  /// Warns only if the member is stopped. A running member may overwrite pages while they are being
+  /// read, which looks like damage.
   private void reportUnreadableDb(MemberDir at, String cause) {
     if (RunningMember.all().stream().noneMatch(member -> member.runsOn(at))) {
       skipped.accept(
@@ -207,7 +211,7 @@ public final class DiskDirectories implements Directories {
         }
       }
     }
-    // A file system without a time of creation may give 1970.
+    // A file system that does not record creation times may report 1970.
     return times.stream().filter(Instant.EPOCH::isBefore).sorted().toList();
   }
 
@@ -275,7 +279,7 @@ public final class DiskDirectories implements Directories {
     if (!hasRemains(place)) {
       return Optional.empty();
     }
-    // A log on another disk may be all that is left.
+    // The data directory may be gone while the log survives on another disk.
     createOwned(place.dataDir());
     createOwned(place.memberDir());
     return Optional.of(place);
@@ -304,10 +308,12 @@ public final class DiskDirectories implements Directories {
     }
   }
 
-  /// Refuses disks on which a new member does not fit beside the old one.
+  /// Refuses if the disks have no room for a new member beside the old member, or if the
+  /// directories are nested so that their content cannot be swapped.
   ///
-  /// @param placedBytes of the new db that are on the data disk already
-  /// @param scratch where the old db is salvaged, and the point is built again
+  /// @param placedBytes how much of the new db is already on the data disk
+  /// @param scratch the temporary folder in which the old db is salvaged and the restore point is
+  ///     rebuilt
   public void requireRoom(long dbBytes, long placedBytes, Path scratch) throws IOException {
     if (hasSeparateWalDir()
         && (place.walDir().startsWith(place.memberDir())
@@ -334,8 +340,8 @@ public final class DiskDirectories implements Directories {
     }
   }
 
-  /// {@return the folder in which a db can be built for the new member} The room that
-  /// [#requireRoom] asks for stays free there.
+  /// {@return the folder in which a db can be built for the new member, with the space that must
+  /// stay free there for [#requireRoom]}
   public Scratch.Destination destination() throws IOException {
     Path around = sibling(place.dataDir(), NearbyDirectories.STAGE).resolveSibling("");
     return new Scratch.Destination(
@@ -363,7 +369,8 @@ public final class DiskDirectories implements Directories {
     LinkTargets.requireLinked(directory);
     if (!disk.exists(directory)) {
       createOwned(parent);
-      // Renaming comes last, so that a crash cannot leave the directory with the wrong owner.
+      // The directory gets its owner under a temporary name, so that a crash cannot leave it with
+      // the wrong owner.
       Path unnamed = parent.resolve("." + directory.getFileName() + AtomicFile.PART);
       disk.createDirectories(unnamed);
       Ownership.copy(disk, directory, unnamed);
@@ -430,12 +437,13 @@ public final class DiskDirectories implements Directories {
     }
   }
 
-  /// Lets etcd enter a kept directory that is moved back.
+  /// Gives the directory with the old files the owner and mode of the original, so that etcd can
+  /// use it if the operator moves it back.
   private static void copyAccess(Path directory, Path aside) throws IOException {
     try {
       FileOwner.copyWithMode(directory, aside);
     } catch (FileSystemException forbidden) {
-      // Only root can give a directory away, and the new member does not depend on it.
+      // Only root can change the owner, and the new member works without this change.
     }
   }
 
@@ -446,7 +454,9 @@ public final class DiskDirectories implements Directories {
     disk.forceDirectory(into);
   }
 
-  /// {@return a place to and from which the content of a directory can be renamed}
+  /// {@return a path on the same mount as a directory, so that the directory's content can be moved
+  /// there by renaming} The path is beside the directory, or inside it if it is a mount point or
+  /// its parent is not writable.
   private static Path sibling(Path directory, String word) throws IOException {
     boolean exists = Files.exists(directory);
     Path real = exists ? directory.toRealPath() : directory;

@@ -14,12 +14,12 @@ import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// Lists folders in a search for a member's data, and names those that cannot be read.
+/// Lists folders in a search for a member's data, and warns of folders that cannot be read.
 ///
-/// The search also passes folders of other programs and users, which are often closed. So only a
-/// path that may hold this member's data gets a warning.
+/// The search also meets the folders of other programs and users, which often cannot be read. So
+/// only a path that may hold this member's data gets a warning.
 ///
-/// @param skipped receives those warnings
+/// @param skipped receives the warnings
 record FolderSearch(MemberDir place, Consumer<String> skipped) {
   /// {@return the first entries of a folder; none if it is missing or unreadable}
   List<Path> list(Path folder) {

@@ -11,8 +11,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
-/// Where symbolic links led to a member's directories. `rm -rf DIR` takes only the link, and leaves
-/// the member's last writes there.
+/// Records in a machine's head where symbolic links to the member's directories led. `rm -rf DIR`
+/// deletes only such a link, so the member's last writes may survive at its target.
 public final class LinkTargets {
   private static final String NOTE = "real-dir";
 
@@ -42,7 +42,7 @@ public final class LinkTargets {
     }
   }
 
-  /// Refuses a member whose files lie behind a link that leads nowhere.
+  /// Refuses if one of the member's directories is a symbolic link whose target is missing.
   public static void requireLinked(MemberDir place) throws IOException {
     for (Path link : List.of(place.dataDir(), place.memberDir(), place.snapDir(), place.walDir())) {
       requireLinked(link);

@@ -14,7 +14,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// Finds the data directories that a mistyped path may have meant, or that were put aside.
+/// Finds other data directories near the configured one. The member's real data may be there, if
+/// the path was mistyped or the directory was moved aside.
 public final class NearbyDirectories {
   /// Part of the name of a directory in which a new member is being built.
   public static final String STAGE = "fireweed-new";
@@ -36,7 +37,8 @@ public final class NearbyDirectories {
   /// {@return the data directories beside and below the member's, and beside its link target} If
   /// the parent folder is missing, the search begins at the nearest folder that exists.
   ///
-  /// @param former places that count too, if a directory is still there
+  /// @param former directories in which the member has run before; they are included if they still
+  ///     exist
   List<MemberDir> find(List<MemberDir> former) throws IOException {
     MemberDir place = search.place();
     Path data = place.dataDir();
@@ -96,7 +98,8 @@ public final class NearbyDirectories {
         found.addAll(children(around));
       }
     }
-    // What the operator had moved into a data directory is put aside with it.
+    // A directory that a command has moved aside may contain older copies that the operator had put
+    // into it.
     found.addAll(
         found.stream()
             .distinct()
@@ -156,7 +159,8 @@ public final class NearbyDirectories {
         .toList();
   }
 
-  /// {@return folders of any name, but none of those that our commands have made or moved}
+  /// {@return the folders below a folder, except those that Fireweed's commands have created or
+  /// moved aside}
   private Stream<Path> below(Path folder, int depth) {
     return children(folder).stream()
         .filter(one -> !isOurs(one) && !Files.isSymbolicLink(one))

@@ -17,14 +17,15 @@ import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.PosixFilePermission;
 import java.util.List;
 
-/// Gives new files the owner, group and modes of those that they replace.
+/// Gives new files the owner, group and mode of the files that they replace.
 final class Ownership {
   private Ownership() {}
 
-  /// Does it for a tree. Each entry is like the old one of its name, else like one with its ending;
-  /// without either it keeps its mode and belongs to whom the nearest directory does.
+  /// Copies the ownership from the tree `old` to the tree `fresh`. The model for each new entry is
+  /// the old entry with the same name or, for a name with a dot, the same extension. An entry
+  /// without a model keeps its mode, and gets the owner of the nearest old directory.
   ///
-  /// @param old need not exist
+  /// @param old a path that need not exist
   static void copy(Disk disk, Path old, Path fresh) throws IOException {
     if (Files.isDirectory(fresh, LinkOption.NOFOLLOW_LINKS)) {
       List<Path> models = Files.isDirectory(old) ? disk.list(old) : List.of();
@@ -38,25 +39,27 @@ final class Ownership {
             entry);
       }
     }
-    // A directory is given away last, so that its new owner cannot swap what is in it meanwhile.
+    // A directory changes its owner after its content, so that the new owner cannot swap entries
+    // while root is still working on them.
     Path model = old;
     while (model.getParent() != null && !Files.exists(model)) {
       model = model.getParent();
     }
     try (FileChannel opened =
         FileChannel.open(fresh, StandardOpenOption.READ, LinkOption.NOFOLLOW_LINKS)) {
-      giveAway(fresh, model, model.equals(old));
+      changeOwner(fresh, model, model.equals(old));
       opened.force(true);
     }
   }
 
-  /// A member cannot start on files that are not its own, so this must not fail in silence.
-  private static void giveAway(Path fresh, Path model, boolean replacesModel) throws IOException {
+  /// A member cannot start on files of another owner, so a failure must not be ignored.
+  private static void changeOwner(Path fresh, Path model, boolean replacesModel)
+      throws IOException {
     try {
       if (replacesModel && Files.isDirectory(model) == Files.isDirectory(fresh)) {
         FileOwner.copyWithMode(model, fresh);
       } else if (replacesModel || FileOwner.isRoots(fresh)) {
-        // Who is not root cannot give files away, and need not where nothing was there.
+        // Only root can change an owner. Any other user may keep a file that replaces nothing.
         FileOwner.copy(model, fresh);
       }
     } catch (FileSystemException forbidden) {
@@ -71,7 +74,8 @@ final class Ownership {
     }
   }
 
-  /// Kubernetes shares a volume through its group, and the files keep the owner of an earlier pod.
+  /// Returns whether etcd can use a file in a pod although its owner differs. Kubernetes grants
+  /// access to a volume through the group, and old files may belong to the user of an earlier pod.
   private static boolean isSharedInPod(Path fresh, Path model) throws IOException {
     PosixFileAttributes own =
         Files.readAttributes(fresh, PosixFileAttributes.class, LinkOption.NOFOLLOW_LINKS);

@@ -17,14 +17,16 @@ public record Revisions(long revision, long authRevision) {
   /// The revisions of a cluster that has just been founded.
   public static final Revisions EMPTY = new Revisions(1, 1);
 
-  /// Stands for an auth revision that no backup has recorded. No state is beyond it.
+  /// Stands for an auth revision that no backup has recorded. It is the highest value, so that no
+  /// state counts as ahead of it.
   private static final long UNKNOWN = Long.MAX_VALUE;
 
   public static Revisions of(ReadTx db) {
     return new Revisions(HashKv.currentRevision(db), Ancestry.authRevisionOf(db));
   }
 
-  /// {@return the furthest that a cluster can have been when it began}
+  /// {@return the highest revisions with which a cluster can have started, according to the
+  /// recorded restores}
   public static Revisions atStartOf(long cluster, Catalog catalog) throws IOException {
     return RestoreGraph.of(catalog).into(cluster).stream()
         .map(record -> new Revisions(record.startRevision(), record.reachedAuth()))

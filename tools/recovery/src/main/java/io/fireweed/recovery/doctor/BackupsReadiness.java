@@ -77,7 +77,8 @@ record BackupsReadiness(Machine machine, OtherRepository other, Instant now, Che
     Overview overview = Overview.of(catalog, now, Optional.of(Alarms.silence(every)));
     for (RepositoryProblem problem : overview.findings()) {
       if (problem.isAboutLaterWrites()) {
-        // A recovery stops for such writes only if the restore was meant to have all.
+        // Such writes make a recovery refuse only if the restore was of the newest point. A restore
+        // of an earlier point has left writes out on purpose.
         boolean stopsRecovery =
             plans.findOutdated(catalog, overview.generations().getFirst()).isPresent();
         checks.add(
@@ -85,7 +86,7 @@ record BackupsReadiness(Machine machine, OtherRepository other, Instant now, Che
             stopsRecovery ? State.FAILED : State.WARNING,
             new Finding(problem.code(), problem.text(), BackupHints.ACCEPT));
       } else if (problem.subject() != RepositoryProblem.Subject.SETTINGS) {
-        // Wrong settings are reported with their machines.
+        // Wrong settings are left out here, because MachinesReadiness reports them.
         checks.add(
             Part.BACKUPS,
             State.FAILED,

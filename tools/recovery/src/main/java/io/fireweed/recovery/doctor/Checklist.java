@@ -22,13 +22,14 @@ final class Checklist {
     void run() throws IOException;
   }
 
-  /// Runs a check. If that throws, the failure is its result.
+  /// Runs a check, and records an exception as a failed result.
   void attempt(Part part, Try work) throws InterruptedIOException {
     try {
       work.run();
     } catch (Fault fault) {
       String message = FailureText.of(fault);
-      // The work may have listed the cause before it failed on it; the failure has the better hint.
+      // The check may have listed the same problem before it threw. The exception is kept instead,
+      // because it has the better hint.
       items.removeIf(item -> item.part() == part && item.message().equals(message));
       items.add(new Item(part, State.FAILED, fault.code(), message, fault.hint()));
     } catch (InterruptedIOException interrupted) {

@@ -39,7 +39,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/// Checks that the cluster has a quorum, equal members, and the writes of its backups.
+/// Checks that the cluster has a quorum, that its members have the same keys, and that it has all
+/// writes of its backups.
 record ClusterReadiness(
     Machine machine,
     Repository repository,
@@ -116,7 +117,7 @@ record ClusterReadiness(
       checks.attempt(
           Part.CLUSTER,
           () -> {
-            // It fails if the members that answer have different keys.
+            // This check throws if the members that answer have different keys.
             if (HashAgreement.check(probe, id -> id == serving.clusterId(), _ -> List.of())
                 instanceof HashAgreement.Result.Pending(_, Advice what)) {
               checks.add(
@@ -238,7 +239,8 @@ record ClusterReadiness(
     }
   }
 
-  /// The directory of a stopped member may have writes that the running cluster lacks.
+  /// Checks that this machine's data directory has no writes that the running cluster lacks, as it
+  /// may if the member is stopped.
   void examineDirectory(Backups backups, Optional<String> history) throws IOException {
     if (MemberCheck.isOpen(machine.place().dataDir())) {
       LocalContext.startCheck(

@@ -19,7 +19,7 @@ import io.fireweed.restore.files.MachineFiles;
 import java.io.IOException;
 import java.util.Optional;
 
-/// Checks that this machine's certificates and settings are saved as they are.
+/// Checks that the backups have the current version of this machine's certificates and settings.
 record FilesReadiness(Machine machine, FileSelection files, Checklist checks) {
   void examine(Catalog catalog, Optional<String> history) throws IOException {
     Keys keys = catalog.repository().keys();

@@ -23,7 +23,7 @@ import java.util.stream.Stream;
 public final class FleetReadiness {
   private FleetReadiness() {}
 
-  /// @param catalog of the whole repository
+  /// @param catalog the catalog of the whole repository
   public static List<Readiness.Item> examine(Settings settings, Catalog catalog)
       throws IOException {
     ConfiguredClusters clusters = settings.configured();
@@ -60,8 +60,9 @@ public final class FleetReadiness {
     return items;
   }
 
-  /// {@return what the other clusters add to the checks of a member} Their mistakes do not hinder
-  /// its recovery.
+  /// {@return the additional results for a machine that has a member and also backs up other
+  /// clusters} A mistake in another cluster's file is only a warning, because it does not hinder
+  /// the member's recovery.
   public static List<Readiness.Item> examineBesideMember(Settings settings) {
     return Stream.concat(
             settings.configured().broken().stream()

@@ -7,13 +7,13 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 
-/// Whether the steps of a diagnosis would work, going by the checks of [Readiness].
+/// Judges from the checks of [Readiness] whether the steps of a diagnosis would work.
 ///
-/// A check that fails because of the diagnosed situation is no obstacle, and its own advice would
-/// only compete with the steps.
+/// A check that fails only because of the diagnosed situation is no obstacle. Its hint is dropped,
+/// because it would compete with the steps.
 public record Prognosis(Diagnosis diagnosis, List<Readiness.Item> checks) {
-  /// What follows from any member that is down.
-  private static final Set<Code> OF_AN_OUTAGE =
+  /// The findings that are to be expected whenever a member is down.
+  private static final Set<Code> OUTAGE_SYMPTOMS =
       Set.of(
           Code.NO_QUORUM,
           Code.MEMBER_NOT_READY,
@@ -22,9 +22,10 @@ public record Prognosis(Diagnosis diagnosis, List<Readiness.Item> checks) {
           Code.BACKUP_FAILING);
 
   public enum Outlook {
-    /// No check speaks against the steps. For a recovery, its restore point was built.
+    /// No check has found an obstacle. If the steps include a recovery, its restore point was built
+    /// successfully.
     WORKS,
-    /// No check speaks against a recovery, but its restore point was not built.
+    /// No check has found an obstacle to the recovery, but its restore point was not built.
     UNPROVEN,
     BLOCKED;
 
@@ -49,7 +50,8 @@ public record Prognosis(Diagnosis diagnosis, List<Readiness.Item> checks) {
     return diagnosis.recovers() && !wasBuilt ? Outlook.UNPROVEN : Outlook.WORKS;
   }
 
-  /// {@return the failed checks that the steps neither explain nor can do without}
+  /// {@return the failed checks that the situation does not explain, and on whose subject the steps
+  /// depend}
   public List<Readiness.Item> obstacles() {
     return checks.stream()
         .filter(
@@ -60,14 +62,14 @@ public record Prognosis(Diagnosis diagnosis, List<Readiness.Item> checks) {
         .toList();
   }
 
-  /// {@return whether any check has seen the situation too}
+  /// {@return whether a check of the cluster has found a symptom of the diagnosed situation}
   public boolean isConfirmed() {
     return checks.stream()
         .anyMatch(item -> item.part() == Readiness.Part.CLUSTER && isExplained(item));
   }
 
-  /// {@return the checks, with advice only for failures that the steps do not cover} A warning can
-  /// wait until the cluster is well.
+  /// {@return the checks, with hints only for the failures that the steps do not cover} Warnings
+  /// lose their hints too, because they can wait until the cluster is healthy.
   public List<Readiness.Item> checksWithoutRepeatedAdvice() {
     return checks.stream()
         .map(
@@ -84,7 +86,7 @@ public record Prognosis(Diagnosis diagnosis, List<Readiness.Item> checks) {
   }
 
   private boolean explains(Code code) {
-    boolean isOfOutage = OF_AN_OUTAGE.contains(code);
+    boolean isOfOutage = OUTAGE_SYMPTOMS.contains(code);
     return switch (diagnosis.situation()) {
       case KEYS_DELETED, REINSTALLED -> false;
       case DB_FULL -> code == Code.NOSPACE_ALARM || code == Code.DB_FILLING_UP;

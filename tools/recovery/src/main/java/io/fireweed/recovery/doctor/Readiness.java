@@ -57,7 +57,7 @@ public final class Readiness {
     OK,
     /// The check could not run, or found something that makes a recovery harder.
     WARNING,
-    /// A recovery would fail or refuse, or its cluster would accept no writes.
+    /// A recovery would fail or be refused, or the recovered cluster would accept no writes.
     FAILED
   }
 
@@ -112,7 +112,7 @@ public final class Readiness {
 
   /// {@return the results, sorted by part}
   ///
-  /// @param history the operator's choice, where the backups have several
+  /// @param history the value of `--history`
   public List<Item> examine(
       Probe store, Optional<String> history, Scratch scratch, Progress progress)
       throws IOException {

@@ -23,7 +23,7 @@ import java.util.Optional;
 final class SecretsReadiness {
   private SecretsReadiness() {}
 
-  /// {@return nothing if the point has nothing of Kubernetes}
+  /// {@return the results; none if the point has no data of Kubernetes}
   static List<Item> examine(Machine machine, Backups backups, BuiltPoint point) throws IOException {
     PointSecrets secrets = PointSecrets.of(backups.scratch().disk(), point.file());
     if (secrets.isEmpty()) {
@@ -49,7 +49,8 @@ final class SecretsReadiness {
     misfit.ifPresent(found -> items.add(ofMisfit(found)));
     secrets.findPlainRefusal(local, saved).ifPresent(found -> items.add(failed(found)));
     if (items.isEmpty() && report.decryptedCount() > 0) {
-      // An API server here that reads everything has a file that is only not saved yet.
+      // If this machine's API server can read everything, its key file merely has not been saved
+      // yet, which is only a warning.
       items.add(
           report
               .findOutdated()
@@ -71,7 +72,8 @@ final class SecretsReadiness {
     return items;
   }
 
-  /// Names the file to save, if this machine has it.
+  /// Adds the path of the key file to the finding, if this machine has the file that the backups
+  /// lack.
   private static Finding withOwnFile(
       Finding lack, SecretsReport report, Optional<LocalKeys> local) {
     return local

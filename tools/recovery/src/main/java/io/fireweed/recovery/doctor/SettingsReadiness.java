@@ -54,7 +54,7 @@ record SettingsReadiness(
     MemberCheck.Result result = new MemberCheck(machine, network, leftOut).of(seen, awaited);
     for (Finding flaw : result.flaws()) {
       if (flaw.code() == Code.MEMBER_LEFT_OUT) {
-        // It hinders a recovery no more than a member that is down.
+        // A member that was left out hinders a recovery no more than a member that is down.
         checks.add(Part.CLUSTER, State.WARNING, flaw);
       } else {
         checks.add(Part.SETTINGS, State.FAILED, flaw);

@@ -26,7 +26,7 @@ import java.util.Optional;
 
 /// Runs the [MachinePreflight] of a recovery for `doctor`.
 ///
-/// @param voters none if the cluster did not answer
+/// @param voters empty if the cluster did not answer
 record StartReadiness(Machine machine, List<Peer> voters) {
   List<Item> examine(Optional<SavedCertificates> saved, Scratch scratch, Instant now)
       throws IOException {
@@ -73,8 +73,8 @@ record StartReadiness(Machine machine, List<Peer> voters) {
     return items;
   }
 
-  /// systemd's answers pass through the work directory, which this user may lack the right to
-  /// write, and which a recovery may be using.
+  /// Uses a temporary work directory. The output of `systemctl` is written to the work directory,
+  /// and this user may not be allowed to write to the real one, or a recovery may be using it.
   private MemberProcess process(Scratch scratch, Waiter waiter) throws IOException {
     Disk disk = new LocalDisk();
     Path workDir = scratch.fresh("unit");
@@ -94,8 +94,8 @@ record StartReadiness(Machine machine, List<Peer> voters) {
         .toList();
   }
 
-  /// It is only a warning, because etcd may expect another name in a certificate than that of its
-  /// URL, as with discovery by DNS.
+  /// A failed handshake is only a warning, because etcd may check a certificate against another
+  /// name than the host in the URL, as with discovery by DNS.
   private static Item ofHandshake(String failure) {
     return Item.warning(
         Part.SETTINGS,

@@ -24,13 +24,13 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Compares the certificates of a control plane with a new address.
+/// Checks that the certificates of a control plane are valid for a machine's new address.
 public record Certificates(KubeadmFolder folder) {
-  /// One that a program shows to its callers.
-  private record Served(Path certificate, Path key) {}
+  /// A certificate that a program presents to its callers, with its key.
+  private record ServerCertificate(Path certificate, Path key) {}
 
-  /// Refuses manifests and certificates that are not for the address which a plan gives this
-  /// member.
+  /// Refuses unless etcd's manifest and the server certificates name the address that a plan gives
+  /// this member.
   public void requireFor(String oldHost, String newHost) throws IOException {
     StaticPod etcd = folder.require(Component.ETCD);
     String host = Readdressing.bare(newHost);
@@ -42,9 +42,9 @@ public record Certificates(KubeadmFolder folder) {
               .formatted(host, etcd.file(), String.join(", ", KubeadmSettings.peerUrls(etcd))),
           "replace the old address in the manifests and kubeconfigs; then run the command again");
     }
-    List<Served> unfit = new ArrayList<>();
+    List<ServerCertificate> unfit = new ArrayList<>();
     Set<String> names = new TreeSet<>();
-    for (Served served : served()) {
+    for (ServerCertificate served : served()) {
       List<String> own = namesOf(served.certificate());
       if (own.stream().noneMatch(name -> isSame(name, host))) {
         unfit.add(served);
@@ -68,12 +68,13 @@ public record Certificates(KubeadmFolder folder) {
                   .map(ShellWord::of)
                   .collect(Collectors.joining(" "))
               + "\n  "
-              + issuing(host, names));
+              + reissueCommand(host, names));
     }
   }
 
-  /// kubeadm makes only what is missing, with the authorities that are there.
-  private String issuing(String host, Set<String> names) throws IOException {
+  /// Returns the command that issues the certificates again. It creates only the missing
+  /// certificates, and signs them with the existing authorities.
+  private String reissueCommand(String host, Set<String> names) throws IOException {
     Optional<StaticPod> server = folder.find(Component.API_SERVER);
     return "kubeadm init phase certs all --apiserver-advertise-address "
         + ShellWord.of(host)
@@ -96,15 +97,16 @@ public record Certificates(KubeadmFolder folder) {
             : " --apiserver-cert-extra-sans " + ShellWord.of(String.join(",", names)));
   }
 
-  private List<Served> served() throws IOException {
-    List<Served> served = new ArrayList<>();
+  private List<ServerCertificate> served() throws IOException {
+    List<ServerCertificate> served = new ArrayList<>();
     add(Component.ETCD, "cert-file", "key-file", served);
     add(Component.ETCD, "peer-cert-file", "peer-key-file", served);
     add(Component.API_SERVER, "tls-cert-file", "tls-private-key-file", served);
     return served;
   }
 
-  private void add(Component component, String certificate, String key, List<Served> served)
+  private void add(
+      Component component, String certificate, String key, List<ServerCertificate> served)
       throws IOException {
     folder
         .find(component)
@@ -112,7 +114,11 @@ public record Certificates(KubeadmFolder folder) {
             pod ->
                 folder
                     .findPath(pod, certificate)
-                    .flatMap(one -> folder.findPath(pod, key).map(other -> new Served(one, other))))
+                    .flatMap(
+                        one ->
+                            folder
+                                .findPath(pod, key)
+                                .map(other -> new ServerCertificate(one, other))))
         .ifPresent(served::add);
   }
 

@@ -33,17 +33,18 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Reads a configuration, and with `kubeadm:` the manifests too, so that these stay the source.
+/// Reads Fireweed's configuration. With `kubeadm:`, the member's settings come from the manifests
+/// each time, so that no second copy of them can become outdated.
 public final class KubeadmSettings {
   private KubeadmSettings() {}
 
-  /// {@return what a configuration says} Where etcd's manifest cannot be read it has no member, and
-  /// is still good for reading the repository.
+  /// {@return the settings in a configuration file} If etcd's manifest cannot be read, the settings
+  /// have no member, but can still be used to read the repository.
   public static Settings read(Path file, Map<String, String> environment) throws IOException {
     return SettingsFile.read(file, environment, reader(environment));
   }
 
-  /// {@return the same by [SettingsFile#readOwn]}
+  /// Works like [#read], but reads the file with [SettingsFile#readOwn].
   public static Settings readOwn(Path file, Map<String, String> environment) throws IOException {
     return SettingsFile.readOwn(file, environment, reader(environment));
   }
@@ -66,7 +67,8 @@ public final class KubeadmSettings {
     };
   }
 
-  /// A pod cannot tell whether the node has an optional file unless a volume shows its place.
+  /// Adds a doubt for each optional file whose directory is not mounted in this pod, because the
+  /// pod cannot tell whether the node has that file.
   static FileSelection doubtingUnmounted(
       FileSelection files, KubeadmFolder folder, MountTable mounts) throws IOException {
     List<String> doubts = new ArrayList<>(files.doubts());
@@ -80,7 +82,8 @@ public final class KubeadmSettings {
     return new FileSelection(files.needed(), files.optional(), doubts, files.source());
   }
 
-  /// {@return the settings, unless they lack a member that manifests should have told}
+  /// {@return the given settings} Throws if they have `kubeadm:`, but the member could not be read
+  /// from etcd's manifest.
   public static Settings requireManifest(Settings settings) throws IOException {
     if (settings.kubeadm().isPresent() && settings.member().isEmpty()) {
       ControlPlane _ = describe(new KubeadmFolder(settings.kubeadm().get()));
@@ -108,7 +111,7 @@ public final class KubeadmSettings {
     return sources;
   }
 
-  /// @throws Fault if etcd's manifest is not there, or is not of kubeadm
+  /// @throws Fault if etcd's manifest is missing, or is not in the form that kubeadm writes
   public static ControlPlane describe(KubeadmFolder folder) throws IOException {
     StaticPod etcd = folder.require(Component.ETCD);
     Settings.Member member =
@@ -126,7 +129,8 @@ public final class KubeadmSettings {
     return new ControlPlane(client(folder, etcd), member, files(folder, etcd));
   }
 
-  /// {@return a warning if the API server keeps some resources where these backups do not reach}
+  /// {@return a warning if the API server keeps some resources in another etcd, which these backups
+  /// do not cover}
   public static Optional<Finding> findOtherEtcd(KubeadmFolder folder) throws IOException {
     String resources =
         EtcdServers.of(folder).elsewhere().entrySet().stream()
@@ -175,8 +179,8 @@ public final class KubeadmSettings {
     }
     Path authority = requirePath(folder, etcd, "trusted-ca-file");
     Path check = authority.resolveSibling("healthcheck-client.crt");
-    // Where certificates come from elsewhere that one may be absent. A member's is good for clients
-    // too.
+    // The health check certificate may be missing if kubeadm has not issued the certificates. The
+    // member's peer certificate works as a client certificate too.
     return client.withTls(
         Files.exists(check)
             ? TlsFiles.trusting(authority)

@@ -18,17 +18,21 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Moves manifests out of the kubelet's folder, and back.
+/// Stops and starts static pods, by moving their manifests from the kubelet's folder to the folder
+/// of stopped manifests and back.
 ///
-/// The two folders may be on different disks. So a manifest is durable in the one before it leaves
-/// the other, and a command that is killed between leaves two copies, never none.
+/// The two folders may be on different disks. So a manifest is written durably to its new folder
+/// before it is deleted from its old folder. A command that is killed in between leaves two copies,
+/// and never loses the manifest.
 public record Manifests(KubeadmFolder folder) {
   private static final Disk DISK = LocalDisk.allowingShares();
 
-  /// Among the stopped ones: the names of those that the guard has moved, and may move back.
+  /// The file in the folder of stopped manifests that lists the manifests which the guard has moved
+  /// there. The guard may move only these back.
   private static final String HELD = ".held-by-guard";
 
-  /// Takes a pod from the kubelet, also its copies under other names. {@return what was moved}
+  /// Moves a pod's manifest out of the kubelet's folder, together with any copies under other
+  /// names. Returns the former paths of the moved files.
   public List<Path> takeOut(Component component) throws IOException {
     List<Path> files = new ArrayList<>(folder.copiesOf(component, folder.manifests()));
     Stream.of(folder.manifests().resolve(component.fileName()))
@@ -38,7 +42,7 @@ public record Manifests(KubeadmFolder folder) {
       DISK.createDirectories(folder.stopped());
       Path aside = folder.stopped().resolve(String.valueOf(file.getFileName()));
       Bytes content = Bytes.of(Files.readAllBytes(file));
-      keepIfOther(aside, content);
+      renameIfDifferent(aside, content);
       write(aside, content, file);
       DISK.delete(file);
       DISK.forceDirectory(folder.manifests());
@@ -46,7 +50,8 @@ public record Manifests(KubeadmFolder folder) {
     return files;
   }
 
-  /// Gives a pod to the kubelet. One that it has already stays as it is.
+  /// Moves a stopped manifest back into the kubelet's folder. If that folder already has a manifest
+  /// of this name, that manifest is not overwritten.
   public void putIn(String fileName) throws IOException {
     Path aside = folder.stopped().resolve(fileName);
     Path file = folder.manifests().resolve(fileName);
@@ -57,7 +62,7 @@ public record Manifests(KubeadmFolder folder) {
       DISK.createDirectories(folder.manifests());
       write(file, Bytes.of(Files.readAllBytes(aside)), aside);
     }
-    keepIfOther(aside, Bytes.of(Files.readAllBytes(file)));
+    renameIfDifferent(aside, Bytes.of(Files.readAllBytes(file)));
     DISK.delete(aside);
     DISK.forceDirectory(folder.stopped());
   }
@@ -66,7 +71,8 @@ public record Manifests(KubeadmFolder folder) {
     return Files.exists(folder.stopped().resolve(component.fileName()));
   }
 
-  /// {@return the stopped pods that are none of kubeadm's, such as a load balancer}
+  /// {@return the file names of the stopped manifests that are not part of the control plane, such
+  /// as a load balancer's}
   public List<String> othersOut() throws IOException {
     List<Path> others = new ArrayList<>(KubeadmFolder.entries(folder.stopped()));
     for (Component component : Component.values()) {
@@ -76,7 +82,7 @@ public record Manifests(KubeadmFolder folder) {
     return others.stream().map(file -> String.valueOf(file.getFileName())).toList();
   }
 
-  /// Changes a manifest where it is. {@return whether that was needed}
+  /// Edits a manifest in its current folder. Returns whether the text has changed.
   public boolean edit(StaticPod pod, UnaryOperator<StaticPod> change) throws IOException {
     String text = change.apply(pod).text();
     if (!text.equals(pod.text())) {
@@ -85,7 +91,8 @@ public record Manifests(KubeadmFolder folder) {
     return !text.equals(pod.text());
   }
 
-  /// Takes all pods from the kubelet, so that [#release] can undo it.
+  /// Stops all pods of the control plane for the guard, and records their manifests so that
+  /// [#release] can move them back.
   public void hold() throws IOException {
     List<String> names =
         Stream.of(Component.values())
@@ -111,7 +118,7 @@ public record Manifests(KubeadmFolder folder) {
     return !held().isEmpty();
   }
 
-  /// {@return whether any was held}
+  /// Moves back the manifests that [#hold] has moved. Returns whether there were any.
   public boolean release() throws IOException {
     List<String> names = held();
     for (String name : names) {
@@ -121,7 +128,8 @@ public record Manifests(KubeadmFolder folder) {
     return !names.isEmpty();
   }
 
-  /// From now on it is not for the guard to start them.
+  /// Deletes the list that [#hold] has written, so that the guard no longer moves those manifests
+  /// back. A command calls this when it stops or starts the pods itself.
   public void forgetHold() throws IOException {
     if (Files.exists(folder.stopped().resolve(HELD))) {
       DISK.delete(folder.stopped().resolve(HELD));
@@ -138,7 +146,7 @@ public record Manifests(KubeadmFolder folder) {
     return Stream.of(Component.values()).map(Component::fileName).filter(names::contains).toList();
   }
 
-  private void keepIfOther(Path aside, Bytes content) throws IOException {
+  private void renameIfDifferent(Path aside, Bytes content) throws IOException {
     for (int round = 1;
         Files.exists(aside) && !Bytes.of(Files.readAllBytes(aside)).equals(content);
         round++) {
@@ -149,7 +157,8 @@ public record Manifests(KubeadmFolder folder) {
     }
   }
 
-  /// The kubelet would run a part under its usual name, so the part's begins with a dot.
+  /// The temporary file's name begins with a dot, because the kubelet would run any other file in
+  /// its folder as a pod.
   private static void write(Path target, Bytes content, Path like) throws IOException {
     Path part = target.resolveSibling("." + target.getFileName() + AtomicFile.PART);
     DISK.delete(part);

@@ -23,19 +23,22 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/// What shows that a static pod runs, without asking the kubelet or its runtime.
+/// Finds out whether a static pod runs, from its processes and its port, without asking the kubelet
+/// or the container runtime.
 record PodSigns(StaticPod pod) {
   private static final Path PROC = Path.of("/proc");
   private static final int MAX_WORDS_BYTES = 1 << 18;
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(5);
 
-  /// {@return a process of it, or its port} A container may not see the processes of others.
+  /// {@return a description of the pod's process, or else of its open port} The port is needed
+  /// because Fireweed may run in a container that cannot see other processes.
   Optional<String> findRunning() throws IOException {
     return findProcess(_ -> true)
         .or(() -> pod.findProbed().filter(PodSigns::isOpen).map(uri -> "port " + uri.getPort()));
   }
 
-  /// {@return whether a process of it has other flags than the manifest has now}
+  /// {@return whether the pod's process lacks a flag that the manifest has now, and so has not been
+  /// restarted yet}
   boolean isOutdated() throws IOException {
     return findProcess(words -> !words.containsAll(pod.words().subList(1, pod.words().size())))
         .isPresent();
@@ -46,16 +49,18 @@ record PodSigns(StaticPod pod) {
     try (Stream<Path> processes = Files.list(PROC)) {
       return processes
           .filter(process -> String.valueOf(process.getFileName()).matches("\\d{1,9}"))
-          .filter(process -> byWords.and(this::isOwn).test(wordsOf(process)))
-          // Control planes of tenants run the same programs, in networks of their own.
+          .filter(process -> byWords.and(this::belongsToPod).test(wordsOf(process)))
+          // The control planes of tenants may run the same programs on this machine, but in other
+          // network namespaces.
           .filter(process -> networkOf(process).isEmpty() || networkOf(process).equals(network))
           .map(process -> "process " + process.getFileName())
           .findFirst();
     }
   }
 
-  /// A machine may have another etcd, and ours runs as `java`.
-  private boolean isOwn(List<String> words) {
+  /// etcd is recognized by its name and data directory instead of its program, because the machine
+  /// may run a second etcd, and Fireweed's etcd runs as `java`.
+  private boolean belongsToPod(List<String> words) {
     List<String> marks =
         pod.words().stream()
             .filter(word -> word.startsWith("--name=") || word.startsWith("--data-dir="))
@@ -96,13 +101,15 @@ record PodSigns(StaticPod pod) {
     }
   }
 
-  /// {@return whether it passes `/readyz`, lets no stranger ask, or is too old to have that}
+  /// {@return whether the pod passes `/readyz`} A pod also counts as ready if it demands a login
+  /// (401), or is too old to have that endpoint (404).
   boolean isReady() throws IOException {
     Optional<URI> probed = pod.findProbed();
     if (probed.isEmpty()) {
       return findRunning().isPresent();
     }
-    // As for the kubelet's probe, nothing is sent or believed that would need a certificate.
+    // Like the kubelet's probe, this accepts any certificate. That is safe, because the request has
+    // no secret and only the status code is read.
     try (HttpClient client =
         HttpClient.newBuilder()
             .proxy(HttpClient.Builder.NO_PROXY)

@@ -6,8 +6,8 @@ import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.UnavailableException;
 import java.time.Duration;
 
-/// Follows the start of etcd's pod. It tells a kubelet that is slow from an etcd that keeps
-/// exiting, because only the second is a reason to doubt the data directory.
+/// Watches the start of etcd's pod. It distinguishes a slow kubelet from an etcd that keeps
+/// exiting, because only the latter suggests a damaged data directory.
 public final class PodStartWatch {
   private static final String KUBELET_HINT = "see what holds it up: journalctl -u kubelet";
   private static final Advice ETCD_HINT =
@@ -15,23 +15,24 @@ public final class PodStartWatch {
               "read the pod's log under /var/log/pods. If its directory is damaged, this replaces it, and loses the writes that only it has: ")
           .run("fireweed node join --directory ignore");
 
-  /// An etcd that exits at each start is seen now and then, but not this often in a row.
-  private static final int STEADY_LOOKS = 3;
+  /// etcd counts as running steadily after its process was seen this many times in a row. An etcd
+  /// that exits at each start is seen only now and then.
+  private static final int STEADY_CHECKS = 3;
 
   private final AdviceSink say;
   private Duration since;
-  private int looksRunning;
+  private int runningCheckCount;
   private boolean hasStarted;
-  private boolean hasSaid;
+  private boolean hasReportedDelay;
 
-  /// What one look has found of etcd.
+  /// The evidence of etcd that one check has found.
   public enum Sign {
     NONE,
     NEW_LOG,
     PROCESS
   }
 
-  /// @param now when the kubelet got the manifest, by the clock of [#see]
+  /// @param now the time at which the kubelet got the manifest, by the same clock as in [#see]
   public PodStartWatch(Duration now, AdviceSink say) {
     this.since = now;
     this.say = say;
@@ -39,9 +40,9 @@ public final class PodStartWatch {
 
   /// @throws UnavailableException if etcd has not run steadily for [StaticPods#START_LIMIT]
   public void see(Sign sign, Duration now) {
-    looksRunning = sign == Sign.PROCESS ? looksRunning + 1 : 0;
-    if (looksRunning >= STEADY_LOOKS || (sign != Sign.NONE && !hasStarted)) {
-      hasSaid &= hasStarted;
+    runningCheckCount = sign == Sign.PROCESS ? runningCheckCount + 1 : 0;
+    if (runningCheckCount >= STEADY_CHECKS || (sign != Sign.NONE && !hasStarted)) {
+      hasReportedDelay &= hasStarted;
       hasStarted = true;
       since = now;
     }
@@ -53,8 +54,8 @@ public final class PodStartWatch {
           "after " + StaticPods.START_LIMIT.toMinutes() + " minutes, " + problem,
           hint);
     }
-    if (now.minus(since).toMinutes() > 0 && !hasSaid) {
-      hasSaid = true;
+    if (now.minus(since).toMinutes() > 0 && !hasReportedDelay) {
+      hasReportedDelay = true;
       say.accept(
           Advice.of(
                   (hasStarted ? "warning: " + Code.COMMAND_FAILED.tag(problem) : "note: " + problem)

@@ -7,8 +7,8 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Puts a machine's new address in place of its old one, in manifests, kubeconfigs and the
-/// kubelet's settings. Certificates must be issued again instead.
+/// Replaces a machine's old address with its new address in manifests, kubeconfigs and the
+/// kubelet's settings. Certificates cannot be edited, and must be issued again.
 public record Readdressing(String oldHost, String newHost) {
   public SavedFile apply(SavedFile file, FileSource source) {
     String name = String.valueOf(file.path().getFileName());
@@ -26,7 +26,8 @@ public record Readdressing(String oldHost, String newHost) {
 
   private String apply(String text) {
     String old = bare(oldHost);
-    // A plain host name is also the name of the member and of the node, which stay.
+    // A host name without a domain is replaced only in URLs, because it is also the name of the
+    // member and of the node, which must not change.
     String before = old.matches(".*[.:].*") ? "(?<![\\w.:-])" : "(?<=://)";
     String after = old.contains(":") ? "(?![\\w.:])" : "(?![\\w.-])";
     return Pattern.compile(before + Pattern.quote(old) + after, Pattern.CASE_INSENSITIVE)

@@ -18,11 +18,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// Compares this machine's service-account key and client authority with those of a restored point.
+/// Checks that this machine still has the service account key and the client authority that were in
+/// use at a restore point. Otherwise Kubernetes may refuse the tokens and certificates from that
+/// time.
 ///
-/// @param saved the files of the machines in the point's history
+/// @param saved the saved files of each machine in the point's history
 public record SigningKeys(KubeadmFolder folder, List<MachineFiles> saved, long revision) {
-  /// The files of one machine, and the command that brings one of them back.
+  /// One saved set of a machine's files, from which a single file can be restored.
   private record Source(MachineFiles machine, StoredSet stored, FileSet set) {
     Advice restoring(Path file) {
       return Advice.toRun(
@@ -39,7 +41,7 @@ public record SigningKeys(KubeadmFolder folder, List<MachineFiles> saved, long r
     saved = List.copyOf(saved);
   }
 
-  /// {@return a warning for each that was replaced}
+  /// {@return a warning for each of the two files that differs from all saved copies}
   public List<Advice> check() throws IOException {
     List<Advice> warnings = new ArrayList<>();
     List<Source> sources = sources(warnings);
@@ -54,7 +56,8 @@ public record SigningKeys(KubeadmFolder folder, List<MachineFiles> saved, long r
     return warnings;
   }
 
-  /// Those at the point first, then those that may have replaced them just before it.
+  /// Returns the files that each machine had saved by the point's revision, followed by each
+  /// machine's next set of files if that may already have been in use at the point.
   private List<Source> sources(List<Advice> warnings) throws IOException {
     List<Source> sources = new ArrayList<>();
     for (boolean isNext : List.of(false, true)) {

@@ -25,23 +25,26 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/// Stops and starts the pods of a control plane. The kubelet does it some time after their
-/// manifests have moved, so that is waited for. Every call can be repeated.
+/// Stops and starts the pods of a control plane. The kubelet reacts to a moved manifest only after
+/// a delay, so most methods wait for it. Every call can safely be repeated.
 ///
 /// @param say takes a line for the operator
 public record StaticPods(KubeadmFolder folder, Consumer<String> say) {
-  /// A pod gets 30 s to end, and a kubelet that has missed the change looks again after 20 s.
+  /// A pod gets 30 seconds to exit, and a kubelet that has missed the move reads its folder again
+  /// after 20 seconds.
   private static final Duration STOP_LIMIT = Duration.ofMinutes(3);
 
-  /// Enough to pull an image, and for the startup probe.
+  /// Long enough to pull an image, and to pass the startup probe.
   public static final Duration START_LIMIT = Duration.ofMinutes(10);
 
-  /// A container that was about to start again may still do so.
-  private static final Duration QUIET = Duration.ofSeconds(2);
+  /// The shortest wait after a manifest was moved, because the kubelet may still start a container
+  /// that it was about to restart.
+  private static final Duration SETTLE_TIME = Duration.ofSeconds(2);
 
-  private static final Duration LOOK = Duration.ofMillis(250);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
 
-  /// The check of our member's `/readyz` that fails until all members are in.
+  /// The check in `/readyz` of Fireweed's etcd that fails until all members of a recovery vote and
+  /// have caught up.
   private static final String RECOVERY_CHECK = "recovery";
 
   private static final String STATE = "initial-cluster-state";
@@ -50,8 +53,8 @@ public record StaticPods(KubeadmFolder folder, Consumer<String> say) {
   /// The flag that [#neverFounding] adds.
   public static final String NEVER_FOUNDING = "--" + STATE + "=" + EXISTING;
 
-  /// Stops etcd, and with it an API server that has no other member. That API server could serve
-  /// nothing, and would let the kubelet's calls hang for a minute before the kubelet starts etcd
+  /// Stops etcd, and also the API server if it uses no other member. That API server could serve
+  /// nothing, and the kubelet's calls to it would hang for a minute before the kubelet starts etcd
   /// again.
   public void stopEtcd() throws IOException {
     stop(
@@ -60,7 +63,7 @@ public record StaticPods(KubeadmFolder folder, Consumer<String> say) {
             : List.of(Component.ETCD));
   }
 
-  /// Returns when no process of them is left.
+  /// Stops the given pods, and returns when none of them runs.
   public void stop(List<Component> components) throws IOException {
     Manifests manifests = new Manifests(folder);
     manifests.forgetHold();
@@ -73,10 +76,10 @@ public record StaticPods(KubeadmFolder folder, Consumer<String> say) {
       }
       folder.find(component).map(PodSigns::new).ifPresent(pods::add);
     }
-    Retry retry = Retry.every(LOOK).within(STOP_LIMIT);
-    Retry quiet = Retry.every(LOOK).within(hasMoved ? QUIET : Duration.ZERO);
+    Retry retry = Retry.every(POLL_INTERVAL).within(STOP_LIMIT);
+    Retry settling = Retry.every(POLL_INTERVAL).within(hasMoved ? SETTLE_TIME : Duration.ZERO);
     for (List<String> left = running(pods);
-        !left.isEmpty() || !quiet.isOver();
+        !left.isEmpty() || !settling.isOver();
         left = running(pods)) {
       if (!left.isEmpty() && retry.isOver()) {
         throw new RefusedException(
@@ -102,8 +105,8 @@ public record StaticPods(KubeadmFolder folder, Consumer<String> say) {
     return pod.isPresent() && new PodSigns(pod.get()).findRunning().isPresent();
   }
 
-  /// {@return the logs of etcd's containers, with their times} These change at each start, also of
-  /// a container that ends too soon to be seen.
+  /// {@return the log files of etcd's containers, with their modification times} They change at
+  /// each start, even if the container exits before its process can be seen.
   public Map<Path, FileTime> etcdLogs() {
     Path pods = folder.resolve(Path.of("/var/log/pods"));
     Map<Path, FileTime> logs = new HashMap<>();
@@ -121,8 +124,8 @@ public record StaticPods(KubeadmFolder folder, Consumer<String> say) {
 
   /// Keeps etcd's startup probe from killing a member that waits for a late machine.
   ///
-  /// It stays so, since a change would restart the pod: the check is gone with the plan, and Go's
-  /// etcd has none.
+  /// The change to the manifest is never undone, because that would restart the pod. It does no
+  /// harm: the excluded check ends with the plan, and upstream etcd has no such check.
   public void spareWaitingMember() throws IOException {
     Manifests manifests = new Manifests(folder);
     if (manifests.isOut(Component.ETCD)) {
@@ -131,10 +134,11 @@ public record StaticPods(KubeadmFolder folder, Consumer<String> say) {
     }
   }
 
-  /// Returns when etcd is ready with the manifest as it is now. It may take its 30 s to end.
+  /// Waits until etcd runs with the flags of its current manifest, and is ready. The old process
+  /// may take 30 seconds to exit.
   public void awaitRestartedEtcd() throws IOException {
     PodSigns etcd = new PodSigns(folder.require(Component.ETCD));
-    Retry retry = Retry.every(LOOK.multipliedBy(4)).within(START_LIMIT);
+    Retry retry = Retry.every(POLL_INTERVAL.multipliedBy(4)).within(START_LIMIT);
     while (etcd.isOutdated() || !etcd.isReady()) {
       if (retry.isOver()) {
         throw new UnavailableException(
@@ -146,13 +150,14 @@ public record StaticPods(KubeadmFolder folder, Consumer<String> say) {
     }
   }
 
-  /// Does not wait for it.
+  /// Gives etcd's manifest back to the kubelet, and returns without waiting for etcd.
   public void startEtcd() throws IOException {
     Manifests manifests = new Manifests(folder);
     manifests.forgetHold();
     Units units = new Units(folder);
     if (manifests.isOut(Component.ETCD) && units.isGuardEnabled()) {
-      // Else the guard would add it at the next start of the kubelet, on all machines at once.
+      // The flag is added while the pod is stopped anyway. Otherwise the guard would add it at the
+      // kubelet's next start, which could restart etcd on all machines at once.
       try {
         boolean _ = manifests.edit(stopped(Component.ETCD), StaticPods::neverFounding);
       } catch (RefusedException unedited) {
@@ -163,7 +168,8 @@ public record StaticPods(KubeadmFolder folder, Consumer<String> say) {
     units.startKubelet();
   }
 
-  /// {@return etcd's manifest with the flag by which it ends on a blank disk}
+  /// {@return etcd's manifest with the flag that makes etcd exit on a blank disk, instead of
+  /// founding an empty cluster}
   public static StaticPod neverFounding(StaticPod etcd) {
     return etcd.withFlag(STATE, EXISTING);
   }
@@ -182,12 +188,13 @@ public record StaticPods(KubeadmFolder folder, Consumer<String> say) {
         || !manifests.othersOut().isEmpty();
   }
 
-  /// Starts the API server, and when that is ready, controller manager and scheduler.
+  /// Starts the API server, waits until it is ready, and then starts the controller manager and the
+  /// scheduler.
   public void startClients() throws IOException {
     startOthers();
     start(Component.API_SERVER);
     Optional<StaticPod> server = folder.find(Component.API_SERVER);
-    Retry retry = Retry.every(LOOK.multipliedBy(4)).within(START_LIMIT);
+    Retry retry = Retry.every(POLL_INTERVAL.multipliedBy(4)).within(START_LIMIT);
     while (server.isPresent() && !new PodSigns(server.get()).isReady()) {
       if (retry.isOver()) {
         throw new UnavailableException(
@@ -205,7 +212,8 @@ public record StaticPods(KubeadmFolder folder, Consumer<String> say) {
     start(Component.SCHEDULER);
   }
 
-  /// Starts the same pods without waiting for the API server. The others retry until it is ready.
+  /// Starts the same pods as [#startClients], without waiting for the API server. The other pods
+  /// retry until it is ready.
   public void startClientsAtOnce() throws IOException {
     startOthers();
     for (Component client : Component.CLIENTS) {
@@ -221,7 +229,8 @@ public record StaticPods(KubeadmFolder folder, Consumer<String> say) {
     }
   }
 
-  /// The kubelet starts no pod whose volume of the type `File` or `Directory` is missing.
+  /// Creates the missing directories and output files that a pod mounts, because the kubelet starts
+  /// no pod whose volume of the type `File` or `Directory` is missing.
   private void provideVolumes(StaticPod pod) throws IOException {
     for (Path directory : pod.volumesOfType("Directory")) {
       Files.createDirectories(folder.resolve(directory));

@@ -19,14 +19,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/// What Fireweed has to do with systemd on a machine of the control plane.
+/// Installs and starts Fireweed's systemd units on a machine of the control plane.
 ///
-/// The guard's unit runs `fireweed node guard --hold` before each start of the kubelet. It belongs
-/// to no package of Kubernetes, so an upgrade leaves it alone.
+/// The guard's unit runs `fireweed node guard --hold` before each start of the kubelet. No
+/// Kubernetes package owns that unit, so an upgrade of Kubernetes does not change it.
 public record Units(KubeadmFolder folder) {
   public static final String GUARD = "fireweed-kubelet-guard.service";
 
-  /// The links that enable backups. If both are there, the agent runs.
+  /// The links that enable the agent or the backup timer. If both exist, the agent is started.
   private static final List<String> BACKUP_LINKS =
       List.of(
           "multi-user.target.wants/fireweed-agent.service",
@@ -40,8 +40,8 @@ public record Units(KubeadmFolder folder) {
     return unit().resolveSibling("kubelet.service.wants").resolve(GUARD);
   }
 
-  /// {@return what makes a new machine run the guard and the backups as this one does; some of it
-  /// may be absent}
+  /// {@return the files that a new machine needs to run the guard and the backups as this machine
+  /// does} Some of the files may not exist.
   List<Path> files() {
     Stream<String> units =
         Stream.of(
@@ -59,8 +59,8 @@ public record Units(KubeadmFolder folder) {
 
   /// Writes and enables the guard's unit.
   ///
-  /// @param programs the folder of `fireweed`
-  /// @param needed what it reads
+  /// @param programs the folder that contains the program `fireweed`
+  /// @param needed the paths that the guard reads; the unit starts after their disks are mounted
   public void installGuard(Path programs, Path configuration, List<Path> needed)
       throws IOException {
     Files.createDirectories(link().resolveSibling(""));
@@ -94,7 +94,8 @@ public record Units(KubeadmFolder folder) {
         .replace("%", "%%");
   }
 
-  /// {@return the units that would mount some paths, or a folder above one}
+  /// {@return the names that systemd's mount units would have for the given paths and all their
+  /// parents}
   private static String mounts(List<Path> paths) {
     SortedSet<String> units = new TreeSet<>();
     for (Path path : paths) {
@@ -114,12 +115,14 @@ public record Units(KubeadmFolder folder) {
     return String.join(" ", units);
   }
 
-  /// Tells systemd of new units. If that fails, the next boot does.
+  /// Makes systemd read new units. A failure is ignored, because systemd reads them at the next
+  /// boot anyway.
   public void reload() throws IOException {
     ifSystemdRuns("systemctl daemon-reload");
   }
 
-  /// A package may leave the kubelet disabled, and `kubeadm reset` stops it.
+  /// The kubelet may not be running: a package may install it disabled, and `kubeadm reset` stops
+  /// it.
   void startKubelet() throws IOException {
     ifSystemdRuns("systemctl is-active -q kubelet || systemctl enable --now --no-block kubelet");
   }
@@ -135,8 +138,8 @@ public record Units(KubeadmFolder folder) {
     }
   }
 
-  /// Starts the agent or the timer if it is enabled. A new machine has got that link with its
-  /// files, and would otherwise wait for its next boot.
+  /// Starts the agent or the timer if it is enabled. On a new machine, the enabling link was
+  /// restored with the other files, so the backups would otherwise begin only at the next boot.
   public void resumeBackups(Consumer<String> say) throws IOException {
     Optional<String> enabled = findEnabledBackup();
     if (enabled.isPresent()) {

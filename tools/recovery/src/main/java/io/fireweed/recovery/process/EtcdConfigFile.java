@@ -15,8 +15,8 @@ import org.snakeyaml.engine.v2.nodes.NodeTuple;
 import org.snakeyaml.engine.v2.nodes.ScalarNode;
 import org.snakeyaml.engine.v2.nodes.SequenceNode;
 
-/// Looks up flags in the YAML or JSON of etcd's `--config-file`. It refuses nothing, because the
-/// file belongs to an etcd of any release.
+/// Looks up flags in the YAML or JSON of etcd's `--config-file`. It accepts any content, because
+/// the file may be written for any release of etcd.
 record EtcdConfigFile(String text) {
   private static final Pattern TLS_FLAG =
       Pattern.compile("(peer-)?((?:client-)?(?:cert|key)-file|trusted-ca-file)");
@@ -50,8 +50,8 @@ record EtcdConfigFile(String text) {
         : Optional.empty();
   }
 
-  /// {@return the values of a key, beginning with the one that counts} That is the last of the map
-  /// itself, or else one that `<<` merges into it.
+  /// {@return the values of a key, beginning with the value that etcd uses} That is the last value
+  /// in the map itself, or else a value that `<<` merges into the map.
   private static Stream<Node> values(Node map, String key, int depth) {
     return depth == 0
         ? Stream.empty()
@@ -77,8 +77,8 @@ record EtcdConfigFile(String text) {
         : Stream.empty();
   }
 
-  /// etcd may start with a file that this parser rejects, and safety checks must still see its
-  /// flags.
+  /// Searches the lines of a file that the parser rejects. etcd may accept that file, and the
+  /// safety checks must still see its flags.
   private Optional<String> findInLine(String flag) {
     return Pattern.compile(
             "(?m)^[\"']?" + Pattern.quote(flag) + "[\"']?\\s*:[ \\t]*[\"']?([^\"'#\\s]*)")

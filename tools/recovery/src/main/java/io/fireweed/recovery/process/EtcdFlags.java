@@ -16,8 +16,9 @@ import java.util.function.UnaryOperator;
 /// The flags of an etcd process, from its configuration file, command line or environment.
 ///
 /// @param words the command line, beginning with the program
-/// @param variables each `NAME=value`; of two with one name the first counts
-/// @param files gives the text of a file that a flag names; none if it cannot be read
+/// @param variables the environment as `NAME=value`; if a name occurs twice, the first value counts
+/// @param files returns the text of a file that a flag names, or an empty text if the file cannot
+///     be read
 public record EtcdFlags(List<String> words, List<String> variables, UnaryOperator<String> files) {
   public static final String FORCE = "force-new-cluster";
   public static final String QUOTA = "quota-backend-bytes";
@@ -50,7 +51,8 @@ public record EtcdFlags(List<String> words, List<String> variables, UnaryOperato
     return value.matches("(?i)true|t|1|yes|y|on");
   }
 
-  /// {@return the value of a flag, unless it is empty} With a file, etcd ignores all other sources.
+  /// {@return the value of a flag, unless it is empty} If `--config-file` is given, etcd ignores
+  /// the command line and the environment, and so does this method.
   public Optional<String> find(String name) {
     return findConfigFile()
         .map(file -> new EtcdConfigFile(files.apply(file)).find(name))
@@ -63,7 +65,7 @@ public record EtcdFlags(List<String> words, List<String> variables, UnaryOperato
     return findGiven("config-file").filter(file -> !file.isEmpty());
   }
 
-  /// {@return the flags of a program that runs etcd inside itself, with the settings of that file}
+  /// {@return the flags of a program that embeds etcd, and configures it from the given file}
   public EtcdFlags withConfigFile(Path file) {
     return new EtcdFlags(List.of("etcd", "--config-file=" + file), variables, files);
   }
@@ -90,12 +92,12 @@ public record EtcdFlags(List<String> words, List<String> variables, UnaryOperato
         .findFirst();
   }
 
-  /// {@return the start of a file; nothing of one that cannot be read}
+  /// {@return the text of a file up to a size limit; empty if the file cannot be read}
   public static String text(Path file) {
     try {
       return read(file);
     } catch (IOException unreadable) {
-      // In /proc, the process has ended or belongs to another user.
+      // For a file in /proc, this means that the process has ended or belongs to another user.
       return "";
     }
   }
@@ -103,7 +105,8 @@ public record EtcdFlags(List<String> words, List<String> variables, UnaryOperato
   public static String read(Path file) throws IOException {
     try (InputStream in = Files.newInputStream(file)) {
       byte[] bytes = in.readNBytes(MAX_TEXT_BYTES);
-      // Only a byte order mark counts: the zero bytes in files of /proc do not mean UTF-16.
+      // The encoding is detected only by a byte order mark, because files in /proc have zero bytes
+      // without being UTF-16.
       return bytes.length > 0 && bytes[0] < 0
           ? HumanText.decodeLeniently(bytes)
           : new String(bytes, StandardCharsets.UTF_8);

@@ -17,10 +17,13 @@ import java.util.Optional;
 
 /// The user and group as whom etcd runs.
 ///
-/// The backups record them in the machine's head, so they survive the loss of the disks.
+/// The backups record both in the machine's head, so that they are still known after the disks are
+/// lost.
 ///
-/// @param users a name or a number, and then what to try if this machine does not know it
-/// @param groups the same; without any, the user's own group is meant
+/// @param users the user's name or number, followed by alternatives to try if this machine has no
+///     such user
+/// @param groups the group's name or number, with alternatives likewise; empty for the user's
+///     primary group
 public record EtcdUser(List<String> users, List<String> groups) {
   private static final String USER = "user";
   private static final String GROUP = "group";
@@ -31,8 +34,9 @@ public record EtcdUser(List<String> users, List<String> groups) {
     groups = List.copyOf(groups);
   }
 
-  /// {@return the owner of a running member's db} A container has accounts of its own, and keeps
-  /// their numbers on a new machine. What this machine calls those numbers is then left out.
+  /// {@return the owner of a running member's db} If etcd runs in a container with its own
+  /// accounts, only the numeric ids are returned. They will be the same on a new machine, while the
+  /// names that the host has for them may differ.
   public static Optional<EtcdUser> findRunning(MemberDir place, List<RunningMember> running) {
     boolean hasOwnAccounts =
         running.stream().anyMatch(process -> process.runsOn(place) && !hasOurAccounts(process));
@@ -44,7 +48,8 @@ public record EtcdUser(List<String> users, List<String> groups) {
                     : owner);
   }
 
-  /// The mount namespace would not tell, because systemd gives one to a unit with `PrivateTmp=`.
+  /// Compares the two files `/etc/passwd`. A separate mount namespace would not prove a container,
+  /// because systemd also creates one for a unit with `PrivateTmp=`.
   private static boolean hasOurAccounts(RunningMember process) {
     try {
       return Files.isSameFile(process.reach(ACCOUNTS), ACCOUNTS);
@@ -76,8 +81,8 @@ public record EtcdUser(List<String> users, List<String> groups) {
         .filter(found -> !found.users.isEmpty());
   }
 
-  /// {@return as whom the backups last saw a member run} A member with a new name gets the user
-  /// that all others had.
+  /// {@return the user as whom a member ran at its last backup} For a member that the backups do
+  /// not know, this is the user of the other members, provided that they all have the same.
   public static Optional<EtcdUser> findSaved(Catalog catalog, String member) {
     List<Head> heads =
         catalog.folders().stream()
@@ -102,7 +107,8 @@ public record EtcdUser(List<String> users, List<String> groups) {
     return users.contains("root") || users.contains("0");
   }
 
-  /// {@return the account on this machine, whose numbers may differ from those of the old one}
+  /// {@return this machine's account for the user and group} Its numeric ids may differ from those
+  /// on the old machine.
   public Optional<FileOwner.Account> findAccount() throws IOException {
     UserPrincipalLookupService names = FileSystems.getDefault().getUserPrincipalLookupService();
     for (String user : users) {
@@ -112,14 +118,15 @@ public record EtcdUser(List<String> users, List<String> groups) {
               new FileOwner.Account(
                   names.lookupPrincipalByName(user), names.lookupPrincipalByGroupName(group)));
         } catch (UserPrincipalNotFoundException unknown) {
-          // The numbers come after the names.
+          // The next alternative may be a numeric id, which needs no account.
         }
       }
     }
     return Optional.empty();
   }
 
-  /// A user from a directory service keeps root's group, which is enough for the owner of a file.
+  /// A user who is not in `/etc/passwd`, as with LDAP, gets root's group. That does no harm,
+  /// because the owner of a file does not depend on its group.
   private static String primaryGroup(String user) {
     return EtcdFlags.text(ACCOUNTS)
         .lines()

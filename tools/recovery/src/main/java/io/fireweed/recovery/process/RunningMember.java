@@ -16,9 +16,10 @@ import java.util.stream.Stream;
 
 /// A process of this machine that has an etcd's db open, as `/proc` shows it.
 ///
-/// The open files show its directories, however those were configured.
+/// The open files show the member's directories, no matter how they were configured.
 ///
-/// @param place the paths as the process sees them, which may differ inside a container
+/// @param place the directories as the process sees them; inside a container they may have other
+///     paths than on the machine
 /// @param openDb the descriptor of its db, `/proc/PID/fd/N`
 /// @param isDeleted whether its db was deleted while it was open
 public record RunningMember(long pid, MemberDir place, Path openDb, boolean isDeleted) {
@@ -36,8 +37,9 @@ public record RunningMember(long pid, MemberDir place, Path openDb, boolean isDe
         .toList();
   }
 
-  /// {@return the members in processes of any name, such as k3s} This is too slow for every backup
-  /// run. A program that only copies the db has no log open, and is left out.
+  /// {@return the members in processes of any name, such as k3s} This search is too slow to repeat
+  /// in every backup run. A process must have a WAL open too, so that a program which only copies
+  /// the db does not count.
   ///
   /// @param proc where the kernel lists the processes
   public static List<RunningMember> ofAnyProgram(Path proc) {
@@ -62,7 +64,7 @@ public record RunningMember(long pid, MemberDir place, Path openDb, boolean isDe
       try {
         open.put(Files.readSymbolicLink(file).toString(), file);
       } catch (IOException closed) {
-        // It was open a moment ago.
+        // The process has closed the file since it was listed.
       }
     }
     return open;
@@ -99,7 +101,8 @@ public record RunningMember(long pid, MemberDir place, Path openDb, boolean isDe
     return link.endsWith(DELETED) ? link.substring(0, link.length() - DELETED.length()) : link;
   }
 
-  /// {@return whether its db is that of a directory of this machine, or was until it was deleted}
+  /// {@return whether this process has the db of the given directory open, even if that db has
+  /// since been deleted}
   public boolean runsOn(MemberDir other) {
     try {
       return isDeleted
@@ -113,7 +116,7 @@ public record RunningMember(long pid, MemberDir place, Path openDb, boolean isDe
     }
   }
 
-  /// {@return the service of systemd that it belongs to}
+  /// {@return the systemd service to which this process belongs}
   public Optional<String> findUnit() {
     return findUnit(EtcdFlags.text(file("cgroup")));
   }
@@ -126,7 +129,7 @@ public record RunningMember(long pid, MemberDir place, Path openDb, boolean isDe
                 !unit.matches("(docker|containerd|cri-?o|podman|kubelet|snap\\.|k3s|k0s|rke2).*"));
   }
 
-  /// {@return the unit of its control group, even if that runs much more than etcd}
+  /// {@return the unit of this process's control group, even if that unit runs much more than etcd}
   public Optional<String> findAnyUnit() {
     return findAnyUnit(EtcdFlags.text(file("cgroup")));
   }
@@ -159,17 +162,19 @@ public record RunningMember(long pid, MemberDir place, Path openDb, boolean isDe
     }
   }
 
-  /// {@return where others can read what this process has at an absolute path}
+  /// {@return the path under `/proc` at which other processes can read the file that this process
+  /// sees at `path`}
   public Path reach(Path path) {
     return file("root").resolve(Path.of("/").relativize(path));
   }
 
-  /// {@return where others can read its directories, even inside a container}
+  /// {@return the paths at which other processes can read this member's directories, even if it
+  /// runs in a container}
   public MemberDir readablePlace() {
     return MemberDir.of(reach(place.dataDir()), reach(place.walDir()));
   }
 
-  /// {@return a file of its folder in `/proc`}
+  /// {@return a file in this process's folder in `/proc`}
   public Path file(String name) {
     return openDb.resolve("../..").normalize().resolve(name);
   }
