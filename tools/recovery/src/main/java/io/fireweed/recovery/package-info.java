@@ -9,7 +9,7 @@
 /// | `guard` | keeps etcd from starting on a replaced or empty directory |
 /// | `machine`, `process`, `directory` | this machine's configuration, running etcd and data |
 /// | `control`, `kubeadm` | stop and start its member and clients |
-/// | `certificates` | finds and checks the certificates that those use |
+/// | `certificates` | finds and checks the certificates of the member and its clients |
 /// | `probe`, `saved` | ask running members, and read the repositories |
 /// | `context` | holds all of that for one command |
 /// | `settings`, `doctor` | check the configuration, and whether a recovery would work |

@@ -18,9 +18,10 @@ import java.util.Optional;
 final class KubeadmFileRestore {
   private KubeadmFileRestore() {}
 
-  /// Gets them from the repository that the configuration names, or without one, the recovery kit.
+  /// Restores the files from the repository that the configuration names, or that the recovery kit
+  /// names if there is no configuration.
   ///
-  /// @param copy a directory to take in place of that repository
+  /// @param copy a directory to use instead of that repository
   static void ifNeeded(Invocation call, Optional<String> copy) throws IOException {
     Optional<Settings> settings =
         Configuration.isFilledIn(call) ? Optional.of(Configuration.read(call)) : Optional.empty();
@@ -37,7 +38,7 @@ final class KubeadmFileRestore {
             copy.or(() -> location),
             settings,
             RepositoryFlags.patient(call, Persistence.Scope.DOWNLOADS))) {
-      // Without such files, the command goes on to tell what is missing.
+      // If the backups have no such files, the command goes on and reports what is missing.
       boolean _ =
           new NewMachine(
                   access.recentCatalogOfOne(),

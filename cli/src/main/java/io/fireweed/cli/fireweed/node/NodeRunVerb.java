@@ -77,7 +77,8 @@ record NodeRunVerb(Invocation call) implements PodLoop.Commands {
     return ExitCode.DONE;
   }
 
-  /// The loop runs for as long as the agent does, whose lock keeps a second process out.
+  /// The loop runs for as long as the agent does. The agent's lock keeps a second process from
+  /// running another loop.
   private record LoopThread(Thread thread) implements Agent.Supervisor {
     @Override
     public void ready() {

@@ -330,8 +330,8 @@ public final class NodeVerbs {
     }
   }
 
-  /// Peer URLs replace the check of this machine's address, so a pod's count only if they lead
-  /// here.
+  /// Given peer URLs replace the check of this machine's address, so a pod's own URLs are used only
+  /// if they resolve to this pod.
   private static List<String> peerUrls(Invocation call, Machine machine) {
     if (!call.isGiven("peer-urls")
         && machine.isPod()
@@ -347,7 +347,7 @@ public final class NodeVerbs {
       Machine machine, RecoveryOutcome outcome, WriteOut format, PrintStream out) {
     switch (format) {
       case TABLE -> {
-        outcome.recoveryPoint().ifPresent(verdict -> PlanPrinter.print(verdict, out));
+        outcome.recoveryPoint().ifPresent(point -> PlanPrinter.print(point, out));
         outcome.missing().forEach(text -> out.println(Advice.of("missing   ").and(text)));
         outcome.kept().forEach(path -> out.println("kept      " + path));
         out.println(
@@ -376,7 +376,7 @@ public final class NodeVerbs {
                 .value(machine.member().name())
                 .name("plan")
                 .value(outcome.plan().orElse(""));
-        outcome.recoveryPoint().ifPresent(verdict -> PlanPrinter.describe(json, verdict));
+        outcome.recoveryPoint().ifPresent(point -> PlanPrinter.describe(json, point));
         outcome.agreement().ifPresent(agreement -> describe(json, agreement));
         outcome
             .clients()

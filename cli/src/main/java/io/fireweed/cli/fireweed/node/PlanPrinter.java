@@ -25,7 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// Prints a recovery plan: in JSON, one line for each.
+/// Prints recovery plans. In JSON, each plan is one line.
 record PlanPrinter(PrintStream out, WriteOut format, InstantSource clock) {
   private record Line(
       String name, String state, List<String> peerUrls, String release, String disk) {}
@@ -204,7 +204,7 @@ record PlanPrinter(PrintStream out, WriteOut format, InstantSource clock) {
                     Advice.of("missing   ").and(StoredAdvice.read(StoredText.shown(text)))));
   }
 
-  /// Adds the member `point`.
+  /// Adds the JSON field `point`.
   static void describe(Json json, RecoveryPoint recoveryPoint) {
     json.name("point")
         .beginObject()

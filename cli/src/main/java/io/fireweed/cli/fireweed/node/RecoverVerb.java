@@ -165,7 +165,8 @@ public final class RecoverVerb {
     return new Plans(catalog.repository(), cluster);
   }
 
-  /// @param id empty for the newest plan, or those that were opened at once
+  /// @param id a plan's id; empty for the newest plan, or for all plans that were opened at the
+  ///     same time
   static ExitCode status(Invocation call, String id) throws IOException {
     PlanPrinter printer = new PlanPrinter(call.terminal().out(), WriteOut.of(call), call.clock());
     try (OpenRepository access = RepositoryFlags.open(call)) {
@@ -219,7 +220,8 @@ public final class RecoverVerb {
         .findFirst();
   }
 
-  /// The machines would refuse a step without the seal of an encrypted repository.
+  /// Refuses if the steps could not be sealed, because in an encrypted repository the machines
+  /// would reject an unsealed step.
   private static Catalog sealable(OpenRepository access) throws IOException {
     return access.recentCatalogOfOne().requireSealable();
   }

@@ -3,7 +3,7 @@ package io.fireweed.recovery.context;
 import io.fireweed.format.fault.Advice;
 import java.util.List;
 
-/// What an operator should know now that the clients run again.
+/// What an operator should know after a recovery has started the clients again.
 ///
 /// @param lost what the restored point lacks, in the clients' terms, such as Kubernetes objects
 /// @param next what is left to do

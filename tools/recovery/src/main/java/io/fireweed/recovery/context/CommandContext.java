@@ -40,7 +40,8 @@ import java.util.stream.Stream;
 
 /// What the parts of one command on one machine share.
 ///
-/// @param dbOperationsFactory makes the [DbOperations], which need the other parts of the node
+/// @param dbOperationsFactory creates the [DbOperations], which need the other parts of this
+///     context
 public record CommandContext(
     Machine machine,
     NodeOptions options,
@@ -79,8 +80,8 @@ public record CommandContext(
     }
   }
 
-  /// Reads the plans again, waiting out a store that fails, and refuses a plan that has ended. One
-  /// that the others have finished without this machine is still good for joining them.
+  /// Reads the plans again, and waits for the store if it fails. Refuses if the plan has ended,
+  /// unless the other machines have finished it, because this machine can then still join them.
   public void refresh(Plan plan) throws IOException {
     while (true) {
       try {
@@ -96,7 +97,7 @@ public record CommandContext(
     }
   }
 
-  /// {@return the plan that made the last cluster, if the backups hold nothing of that yet}
+  /// {@return the plan that created the latest cluster, if that cluster has no backups yet}
   public Optional<Plan> findUnsaved() throws IOException {
     return plans.replaced().values().stream()
         .max(Comparator.comparingLong(plan -> plan.definition().number()))
@@ -108,7 +109,8 @@ public record CommandContext(
                     .allMatch(plan.definition().oldClusters()::contains));
   }
 
-  /// {@return the directories around the member's, and those in which a backup has last seen it}
+  /// {@return the data directories near the member's directory, and those in which a backup has
+  /// last seen the member}
   public List<MemberDir> nearbyDirectories() throws IOException {
     return directories.nearby(
         Stream.concat(
@@ -160,12 +162,13 @@ public record CommandContext(
     return new ClientProbe(network, client(), urls, wait).warnOfTlsFailures(waiter::warnSkipped);
   }
 
-  /// {@return how to reach the configured members, and those that were learned}
+  /// {@return the options for connecting to the configured members, and to those that backups and
+  /// plans name}
   public ClientOptions client() {
     return machine.cluster().clientKnowing(learnedUrls());
   }
 
-  /// {@return where the members were at the last backup, and where the last plan has put them}
+  /// {@return the members' URLs at the last backup and in the last plan}
   private List<String> learnedUrls() {
     Endpoint own = machine.cluster().client().endpoints().getFirst();
     return Stream.concat(

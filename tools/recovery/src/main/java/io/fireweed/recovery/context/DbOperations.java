@@ -28,7 +28,7 @@ public interface DbOperations {
   ///
   /// @param content the hash of the restore point
   /// @param hash the HashKV that the member has when it starts
-  /// @param usersAndLeases the checksum of what HashKV does not cover
+  /// @param usersAndLeases a checksum of the users, roles and leases, which HashKV does not cover
   record Staged(MemberDir place, long content, long hash, long usersAndLeases) {}
 
   /// A restore point or running cluster that should have all writes of this machine's directories.
@@ -38,7 +38,7 @@ public interface DbOperations {
     Optional<Ancestry> of(MemberDir place, UncommittedTail tail) throws IOException;
   }
 
-  /// Refuses disks on which a new member does not fit beside the old one.
+  /// Refuses if the disks have no room for a new member beside the old member.
   void requireRoom(long dbBytes) throws IOException;
 
   /// Uploads to the repository the backups that wait in this machine's spool.
@@ -106,14 +106,14 @@ public interface DbOperations {
   /// Builds directories that hold only a member id and a cluster id, in a staging folder.
   MemberDir stageEmpty(WalMetadata identity) throws IOException;
 
-  /// Looks at the restored point as this machine's clients will.
+  /// Examines the restored point as this machine's clients will see it.
   ///
   /// @param late an old directory with writes beyond the point
   ClientNotes review(Plan plan, RecoveryPoint recoveryPoint, Optional<MemberDir> late)
       throws IOException;
 
-  /// {@return why Kubernetes cannot decrypt the Secrets of a plan's point} Lesser findings are
-  /// warned of.
+  /// {@return why Kubernetes cannot decrypt the Secrets of a plan's point} Less serious findings
+  /// are printed as warnings.
   ///
   /// @throws io.fireweed.format.fault.RefusedException if kubeadm's API server must first get a key
   ///     from the saved files
@@ -123,7 +123,7 @@ public interface DbOperations {
   /// history from which it was restored.
   void recordRestore(Plan plan, RecoveryPoint recoveryPoint, ClusterId made) throws IOException;
 
-  /// {@return whether a directory that a plan has built has changed users or roles since}
+  /// {@return whether users or roles have changed in a directory since a plan built it}
   boolean hasLaterUsers(MemberDir built, Plan plan, RecoveryPoint recoveryPoint) throws IOException;
 
   /// Checks whether the later directory, including its uncommitted log entries, has all committed

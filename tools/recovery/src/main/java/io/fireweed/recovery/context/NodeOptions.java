@@ -6,7 +6,8 @@ import java.util.Optional;
 /// The command line of a `fireweed node` command.
 ///
 /// @param plan the id of a plan, or its file
-/// @param peerUrls of a member that no plan and no cluster knows
+/// @param peerUrls the value of `--peer-urls`, which is needed for a member that neither a plan nor
+///     a cluster knows
 public record NodeOptions(
     Verb verb,
     Optional<String> plan,
@@ -20,7 +21,6 @@ public record NodeOptions(
     peerUrls = List.copyOf(peerUrls);
   }
 
-  /// The verb.
   public enum Verb {
     RECOVER,
     RESTORE,
@@ -40,10 +40,10 @@ public record NodeOptions(
     ANY
   }
 
-  /// Whether other machines see what this one writes.
+  /// Whether other machines can see what this machine writes to the repository.
   public enum Access {
     SHARED,
-    /// A copy that was brought by hand.
+    /// The repository is a copy that the operator has brought to this machine.
     COPY
   }
 }

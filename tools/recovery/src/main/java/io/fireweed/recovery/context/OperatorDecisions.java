@@ -42,7 +42,8 @@ public record OperatorDecisions(
 
   /// {@return a warning for each lost address that the plan does not know}
   ///
-  /// It is not refused: another machine may still tell the plan of a member there.
+  /// Such an address is not refused, because another machine may still add a member with that
+  /// address to the plan.
   public List<String> warnings(Plan plan) throws IOException {
     if (Address.all(lost).isEmpty()) {
       return List.of();
@@ -95,7 +96,7 @@ public record OperatorDecisions(
 
   /// Refuses names that are not in a plan, and a `--without` that leaves no member.
   ///
-  /// @param more names that the plan had before it was amended
+  /// @param more further valid names, which the plan had before it was amended
   public void requireFit(PlanDefinition definition, List<String> more) {
     requireFit(
         Stream.concat(definition.names().stream(), more.stream()).distinct().toList(),
@@ -177,7 +178,7 @@ public record OperatorDecisions(
     }
   }
 
-  /// Other machines look a lost address up by the plan's spelling.
+  /// Returns an address as the plan spells it, because other machines look it up by that spelling.
   private static Address spelledAsIn(Plan plan, Address typed) throws IOException {
     List<Address> known = addresses(plan);
     return known.contains(typed)

@@ -9,11 +9,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// Keeps restored members from starting while a client of the old ones runs.
+/// Keeps the new members from starting while a client of the old cluster still runs.
 ///
-/// A machine stops its clients before it reports, and the point waits for every report. Such a
-/// report has format 2, which a release without `clients:` refuses to read. A plan with one has a
-/// barrier, and there a report in format 1 is not enough: its machine may not know of clients.
+/// A machine stops its clients before it reports, and the recovery point waits for every report. A
+/// machine with clients writes its report in format 2, which releases without `clients:` refuse to
+/// read. Once a plan has such a report, it has a barrier: reports in format 1 are no longer enough,
+/// because their machines may run a release that does not stop clients.
 public record ClientBarrier(CommandContext context, Plan plan) {
   private static final int FORMAT = 2;
 
@@ -47,16 +48,16 @@ public record ClientBarrier(CommandContext context, Plan plan) {
 
   /// {@return the machines that take part, and whose reports say nothing of their clients}
   public List<String> unconfirmed() throws IOException {
-    List<String> unkept = new ArrayList<>();
+    List<String> machines = new ArrayList<>();
     for (String name : exists() ? plan.having(Step.REPORT) : List.<String>of()) {
       if (!plan.has(Step.WITHOUT, name)
           && plan.find(Step.REPORT, name).filter(ClientBarrier::confirmsStoppedClients).isEmpty()
           && plan.findRenewed(Step.REPORT, name)
               .filter(ClientBarrier::confirmsStoppedClients)
               .isEmpty()) {
-        unkept.add(name);
+        machines.add(name);
       }
     }
-    return unkept;
+    return machines;
   }
 }

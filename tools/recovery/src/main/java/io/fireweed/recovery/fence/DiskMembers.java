@@ -22,8 +22,8 @@ import java.util.stream.Stream;
 
 /// Finds members that only a directory on this machine lists, even if its data is not used.
 public record DiskMembers(CommandContext context) {
-  /// {@return the voters of each directory that a plan does not read, and that is beyond the
-  /// backups}
+  /// {@return the voters in each directory that is ahead of the backups, but is not used by the
+  /// plan}
   ///
   /// The voters of the directory that the plan does read are in this machine's report.
   List<List<Peer>> unreported(Plan plan) throws IOException {
@@ -69,7 +69,7 @@ public record DiskMembers(CommandContext context) {
 
   /// {@return a cluster that has a quorum at an address from any directory here, however old}
   ///
-  /// @param known members that are asked anyway
+  /// @param known members that the caller asks anyway
   public Optional<String> findServing(LongPredicate clusters, List<Peer> known) throws IOException {
     List<String> asked = clientUrls(known);
     for (MemberDir place :

@@ -15,8 +15,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/// The steps that say "this machine's member does not run". That can become untrue at any time, so
-/// a machine renews its step while it waits, and the others ask when it last did.
+/// Writes and reads the steps `down`, which say that a machine's member does not run. The member
+/// may start at any time, so a machine renews its step while it waits, and the other machines check
+/// when it last did so.
 public final class DownSteps {
   private static final Duration RENEWAL = Duration.ofSeconds(10);
   private static final Duration LIFE = Duration.ofSeconds(45);

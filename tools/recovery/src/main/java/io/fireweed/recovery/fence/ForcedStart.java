@@ -37,7 +37,7 @@ public final class ForcedStart {
                         .runAnywhere("fireweed node recover")));
   }
 
-  /// @param agreement of the member that was started
+  /// @param agreement the result of the hash check after the member's start
   public static void requireNone(ClientProbe probe, HashAgreement agreement) {
     if (agreement.names().size() == 1
         && probe

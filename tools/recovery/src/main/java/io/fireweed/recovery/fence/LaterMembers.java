@@ -14,10 +14,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// Members that the backups of a plan lack, and that another run has seen: on another machine, for
-/// the other repository, or for a spool.
+/// Finds members that the backups of a plan do not list, but that a later backup run has seen. That
+/// run may have been on another machine, or may have written to the other repository or to a spool.
 record LaterMembers(CommandContext context) {
-  /// {@return their client URLs}
+  /// {@return the client URLs of those members}
   List<String> urls(PlanDefinition definition) throws IOException {
     Catalog catalog = context.backups().catalog();
     Optional<Head> saved =
@@ -43,7 +43,7 @@ record LaterMembers(CommandContext context) {
         .toList();
   }
 
-  /// A change of members raises the raft index, and no revision.
+  /// The heads are compared by raft index, because a change of members creates no revision.
   private static Stream<String> added(Head saved, Head other) {
     boolean isLater =
         other.appliedIndex() > saved.appliedIndex()
@@ -56,8 +56,10 @@ record LaterMembers(CommandContext context) {
         : Stream.empty();
   }
 
-  /// A run that reads its revisions from a snapshot, as after a removal, leaves the raft index of
-  /// its head as it was. But a member that comes back at a removed address has a new id.
+  /// Returns whether `other` lists a removed member only because it is older than the removal. The
+  /// raft index cannot show that, because a run that reads its revisions from a snapshot, as after
+  /// a removal, does not update the index in its head. The member ids can, because a member that
+  /// returns at a removed address has a new id.
   private static boolean isFromBeforeRemoval(String url, Head saved, Head other) {
     Set<Long> listed = other.members().listed().keySet();
     return RemovedAddresses.of(List.of(saved)).has(url)

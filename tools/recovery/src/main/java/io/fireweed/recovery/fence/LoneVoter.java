@@ -38,7 +38,8 @@ public final class LoneVoter {
   ///
   /// After a day of backups, the operator is assumed to have made the cluster smaller on purpose.
   ///
-  /// @param skipped receives a warning if the plan is damaged, which keeps no member down
+  /// @param skipped receives a warning if the plan is damaged, because that must not keep a member
+  ///     from starting
   public static Optional<Finding> find(
       long cluster, List<Peer> voters, List<Plan> plans, Catalog catalog, Consumer<String> skipped)
       throws IOException {
@@ -110,7 +111,7 @@ public final class LoneVoter {
                     RECOVER));
   }
 
-  /// {@return a warning, if endpoints are silent beside a cluster of one}
+  /// {@return a warning if a one-member cluster serves while other configured endpoints are silent}
   public static Optional<String> findDoubt(
       ClientProbe probe, long cluster, List<Endpoint> endpoints) {
     List<Endpoint> silent =

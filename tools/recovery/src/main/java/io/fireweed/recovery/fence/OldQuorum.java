@@ -25,7 +25,7 @@ import java.util.function.Predicate;
 ///
 /// | a member or an unknown address of [PossibleMembers] that | counts as |
 /// |---|---|
-/// | answers, or takes connections | alive, whatever anybody says |
+/// | answers, or accepts connections | alive, whatever any report says |
 /// | its own machine has reported stopped | stopped |
 /// | its own machine has found down | stopped while that machine says so, or refuses connections |
 /// | the operator calls lost | stopped, unless a backup has just read from a quorum |
@@ -44,7 +44,6 @@ public record OldQuorum(CommandContext context, ClientProbe probe, Advisor advis
           .and(". To go back in time, stop etcd on every machine first: ")
           .runAnywhere("fireweed node stop");
 
-  /// The result of the count.
   public sealed interface Status {
     /// There can be no quorum.
     record Gone() implements Status {}
@@ -84,7 +83,8 @@ public record OldQuorum(CommandContext context, ClientProbe probe, Advisor advis
   /// One set of voters that the cluster may have.
   ///
   /// @param stopped the names that count as stopped
-  /// @param downBefore those whose machines once found them down, and have been silent since
+  /// @param downBefore the names of members whose machines once found them down, but have been
+  ///     silent since
   record VoterSet(List<Peer> voters, Set<String> stopped, Set<String> downBefore) {
     static VoterSet of(List<Peer> voters) {
       return new VoterSet(voters, Set.of(), Set.of());
@@ -95,7 +95,7 @@ public record OldQuorum(CommandContext context, ClientProbe probe, Advisor advis
     }
   }
 
-  /// Words the refusal for a cluster that serves. The advice depends on which cluster it is.
+  /// Writes the refusal for a cluster that serves. The advice depends on which cluster it is.
   public interface Advisor {
     Status.Alive explain(ClientProbe probe, ClientProbe.Responder serving) throws IOException;
   }
@@ -245,7 +245,7 @@ public record OldQuorum(CommandContext context, ClientProbe probe, Advisor advis
                   + ListText.of(open)
                   + ", which the backups of this plan lack as members, and which take connections but do not answer: run this command on their machines too, or stop what runs there"));
     }
-    // A voter forgets its leader within an election's time. A learner never does.
+    // A voter forgets a dead leader within an election timeout, but a learner never does.
     return probe.responders().stream()
         .filter(
             responder -> responder.status().getLeader() != 0 && !responder.status().getIsLearner())

@@ -61,7 +61,7 @@ public final class OtherClusters {
     this.now = now;
   }
 
-  /// {@return the alarm for the backups of a restored cluster}
+  /// {@return the alarm to raise in a restored cluster's backups, if an old cluster still runs}
   public static Optional<String> findAlarm(
       Settings.Cluster cluster,
       Catalog catalog,
@@ -92,7 +92,7 @@ public final class OtherClusters {
     }
   }
 
-  /// @param voters of the restored cluster
+  /// @param voters the voters of the restored cluster
   /// @param alive the states of a peer port in which a cluster without backups counts as running
   public Optional<Finding> findBeside(
       RestoreRecord restore, List<Peer> voters, Set<Network.Port> alive) throws IOException {
@@ -125,8 +125,8 @@ public final class OtherClusters {
     return new UnsavedClusters(former.network(), catalog, plans, other);
   }
 
-  /// {@return a member with writes that a restore has missed} It needs no quorum to tell its
-  /// revision.
+  /// {@return a finding if a member has writes that a restore has missed} A member can report its
+  /// revision without a quorum.
   public Optional<Finding> findAhead(PeerProbe probe, RestoreRecord restore) throws IOException {
     for (PeerProbe.MemberRevision member :
         probe.beyond(restore.reached(), id -> id != restore.clusterId())) {
@@ -168,7 +168,7 @@ public final class OtherClusters {
         .toList();
   }
 
-  /// @param cluster its description, as a noun phrase
+  /// @param cluster a description of the other cluster, as a noun phrase
   public static Finding also(String cluster) {
     return secondCluster("there is also " + cluster);
   }

@@ -50,7 +50,7 @@ public final class PossibleMembers {
   private final RemovedAddresses removed;
   private final Set<String> fenced;
 
-  /// The client URLs of members that have come since the backups.
+  /// The client URLs of members that were added after the backups.
   private final Set<String> added = new HashSet<>();
 
   public PossibleMembers(CommandContext context, PlanDefinition definition) throws IOException {
@@ -91,7 +91,7 @@ public final class PossibleMembers {
     return old;
   }
 
-  /// Adds the members that have come since the backups of a plan.
+  /// Adds the members that were added after a plan's backups.
   public void learn(PlanDefinition definition) throws IOException {
     learn(new LaterMembers(context).urls(definition));
   }
@@ -146,7 +146,8 @@ public final class PossibleMembers {
           .toList();
     }
 
-    /// A name that only the new cluster has may have joined the old one elsewhere.
+    /// Returns whether the old cluster had a member of this name. The new members are not searched,
+    /// because a name that only they have may have joined the old cluster at another address.
     boolean hadMember(String name) {
       return Stream.of(definition, first)
           .anyMatch(one -> one.findVoter(name).isPresent() || one.oldLearners().contains(name));
@@ -193,7 +194,7 @@ public final class PossibleMembers {
         .toList();
   }
 
-  /// The address of a removed member is still asked, but its silence means nothing.
+  /// The address of a removed member is still asked, but the recovery does not wait for it.
   private List<String> awaitedUrls(PlanView view) {
     return unknownUrls(view).stream()
         .filter(
@@ -220,7 +221,7 @@ public final class PossibleMembers {
         .toList();
   }
 
-  /// {@return whether this machine may be a member that the plan has still to learn of}
+  /// {@return whether this machine may have a member that the plan does not know yet}
   public boolean mayBeNew(PlanDefinition definition, List<Address> unknownAddresses)
       throws IOException {
     Optional<Peer> own = definition.findVoter(context.machine().name());
@@ -241,7 +242,8 @@ public final class PossibleMembers {
     }
   }
 
-  /// Amends a plan that was left open while its cluster ran on. {@return whether it has changed}
+  /// Updates the voters of a plan that was left open while its cluster kept running. Returns
+  /// whether the plan has changed.
   public boolean recordSavedVoters(Plan plan, BackupView.Saved saved) throws IOException {
     PlanDefinition before = plan.definition();
     Optional<Head> later =
@@ -311,7 +313,8 @@ public final class PossibleMembers {
         .filter(roster -> !view.definition().unknown(roster.voters()).isEmpty());
   }
 
-  /// A db may list members that are long gone, so each new one must be known from elsewhere too.
+  /// A db may list members that are long gone, so each additional voter must also be known from
+  /// another source.
   private boolean isCorroborated(PlanView view, Roster roster) {
     List<Address> unknownAddresses = Address.all(unknownUrls(view));
     OperatorDecisions decisions = context.options().decisions();

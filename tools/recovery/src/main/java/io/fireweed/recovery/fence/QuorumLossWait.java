@@ -34,14 +34,14 @@ import java.util.stream.Stream;
 /// Waits until the old cluster cannot have a quorum, and refuses if it has one. Each public method
 /// checks once, and may pause before it tells the caller to try again.
 ///
-/// Clocks may differ, so the first machine also watches the repository for the time of one backup
-/// run, at most a minute. A new read or tick in that time proves a quorum. A tick does not count if
-/// its machine takes part in the plan, or if `--lost` does not name its member.
+/// Clocks may differ, so the first machine also watches the repository for the length of one backup
+/// run, but at most a minute. A new read or tick in that time proves a quorum. A tick does not
+/// count if its machine takes part in the plan, or if `--lost` does not name its member.
 ///
-/// While the last read still counts, `down` steps are enough only if those of machines that have
-/// backed up their members leave no quorum, or if every machine with such a read takes part.
-/// Otherwise the machines watch in the same way. A read or tick in the first 15 seconds begins the
-/// watch again, and a later one is a refusal.
+/// While the last backup's read is still fresh, `down` steps are enough in only two cases: the
+/// steps of machines that have backed up their members rule out a quorum, or every machine with a
+/// fresh read takes part in the plan. Otherwise the machines watch the repository as above. A read
+/// or tick in the first 15 seconds restarts the watch, and a later one causes a refusal.
 ///
 /// If the furthest disk lists fewer voters than the backups, neither list may have a quorum. The
 /// machines also wait for the report of a learner, whose disk may hold the newest writes.
@@ -50,7 +50,7 @@ public final class QuorumLossWait {
   /// this long to report to each other that it is gone, even if another backup appears meanwhile.
   private static final Duration RECENT_GRACE = Duration.ofSeconds(15);
 
-  /// The same in a pod, where the others first have to notice the plan.
+  /// Pods get longer, because the other pods first have to notice the plan.
   private static final Duration RECENT_GRACE_IN_POD = Duration.ofMinutes(2);
 
   private final CommandContext context;
@@ -64,7 +64,8 @@ public final class QuorumLossWait {
   /// The voter lists in this machine's unused directories, which are read only once.
   private Optional<List<List<Peer>>> onDisks = Optional.empty();
 
-  /// How long the last backup still counted when this command began to wait for that to end.
+  /// How much longer the last backup's read was fresh when this command began to wait for it to
+  /// expire.
   private Optional<Duration> announced = Optional.empty();
 
   public QuorumLossWait(
@@ -175,7 +176,8 @@ public final class QuorumLossWait {
         Stream.concat(Stream.of(plan.definition().oldVoters()), more.stream()).toList()) {
       voterSets.add(count.of(voters));
     }
-    // A member that was forced lists itself alone, and the others may serve on without it.
+    // A member that was started with `--force-new-cluster` lists only itself, and the other members
+    // may still serve without it.
     if (LeftoverDirectory.mayBeForced(plan.first().oldVoters(), plan.definition().oldVoters())) {
       voterSets.add(count.of(plan.first().oldVoters()));
     }
@@ -220,8 +222,9 @@ public final class QuorumLossWait {
   /// {@return the recent backups that saw a quorum, if the machines' steps do not show that it has
   /// ended}
   ///
-  /// A machine that has never backed up its member may be a clone, whose original is still running.
-  /// Backups by machines that take part are ignored, because those would still see that quorum.
+  /// The steps of a machine that has never backed up its member do not count, because it may be a
+  /// clone whose original is still running. Backups by machines that take part in the plan are
+  /// ignored, because those machines would see the quorum themselves.
   private Optional<BackupReads.Activity> findUnexplainedBackups() throws IOException {
     Map<String, Head> heads = backupReads.freshHeads();
     Set<String> taking = takingPart();
@@ -301,7 +304,8 @@ public final class QuorumLossWait {
             "for the time of one backup, in case the machines that --lost names still serve and back up");
       }
       case OldQuorum.Status.Alive(Finding finding) -> {
-        // What answers may be the new cluster, which the others have made meanwhile.
+        // The cluster that answers may be the new cluster, which the other machines have created
+        // meanwhile.
         context.refresh(plan);
         if (!plan.has(Step.POINT, "")) {
           throw withdrawAndRefuse(ownName, finding);
@@ -337,8 +341,9 @@ public final class QuorumLossWait {
     return false;
   }
 
-  /// Pauses while the last backup counts. That time is waited only once: a read or tick that has
-  /// appeared since shows a living cluster, unless other machines soon report its end.
+  /// Pauses while the last backup's read is still fresh. The command waits for only one such read:
+  /// a read or tick that has appeared since shows a running cluster, unless other machines soon
+  /// report that it has stopped.
   private void waitOut(OldQuorum.Status.Recent recent, String ownName) throws IOException {
     Waiter waiter = context.waiter();
     Duration grace = context.machine().isPod() ? RECENT_GRACE_IN_POD : RECENT_GRACE;
@@ -357,8 +362,8 @@ public final class QuorumLossWait {
                 .formatted(announced.orElseThrow().toSeconds() + 1));
   }
 
-  /// Withdraws this machine from the plan as far as possible, because a quorum is running. {@return
-  /// the refusal}
+  /// Withdraws this machine from the plan as far as possible, because a quorum is running. Returns
+  /// the refusal to throw.
   private RefusedException withdrawAndRefuse(String ownName, Finding finding) throws IOException {
     plan.withdraw(ownName);
     context.updateGuard();

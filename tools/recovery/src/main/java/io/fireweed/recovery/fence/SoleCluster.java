@@ -38,8 +38,8 @@ public record SoleCluster(Settings.Cluster cluster, Consumer<String> notes, Inst
 
   /// {@return the id of the cluster at the configured endpoints}
   ///
-  /// @param catalog tells where else members have been
-  /// @throws UnavailableException if it has no quorum
+  /// @param catalog the backups, which show other addresses at which members have run
+  /// @throws UnavailableException if the cluster has no quorum
   /// @throws RefusedException if another quorum answers
   public long requireOnlyQuorum(Catalog catalog) throws IOException {
     Network network = new SocketNetwork();
@@ -92,7 +92,7 @@ public record SoleCluster(Settings.Cluster cluster, Consumer<String> notes, Inst
   ///
   /// A machine's backups have ended when it has missed two runs, or saves another cluster.
   ///
-  /// @throws RefusedException if they go on, or if it would take long to know
+  /// @throws RefusedException if those backups continue, or if it would take too long to find out
   public Catalog awaitEndOfOthers(Repository repository, String history) throws IOException {
     Map<String, Instant> reads = new HashMap<>();
     Retry retry = Retry.every(LOOK).within(LONGEST_WAIT.multipliedBy(2));

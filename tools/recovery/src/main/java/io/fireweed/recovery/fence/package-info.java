@@ -1,9 +1,9 @@
 /// Fencing: finds out who may still accept writes, so that a recovery never leaves two clusters.
 ///
-/// [QuorumLossWait] waits until the old cluster cannot have a quorum. [PossibleMembers] lists whom
-/// to ask, [DownSteps] has what other machines say of their members, and [OldQuorum] counts. A
-/// member that does not answer counts as running. [ClientBarrier] keeps the old cluster's clients
-/// away from the new one.
+/// [QuorumLossWait] waits until the old cluster cannot have a quorum. [PossibleMembers] lists the
+/// members to ask, [DownSteps] reads which members their own machines report as down, and
+/// [OldQuorum] counts the members that may still run. A member that does not answer counts as
+/// running. [ClientBarrier] keeps the old cluster's clients away from the new cluster.
 ///
 /// Outside a plan, [OtherClusters], [LaterCluster] and [SoleCluster] look for a second cluster, and
 /// [LoneVoter] and [ForcedStart] for a member that has become a cluster by itself.

@@ -32,8 +32,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/// Keeps etcd from starting without data in a cluster that has backups. Under its old id such a
-/// member would vote for any log, or found the cluster anew.
+/// Keeps etcd from starting without data in a cluster that has backups. Under its old id, such a
+/// member would vote for any candidate, or would found the cluster again, empty.
 ///
 /// @param skipped receives a warning for each head in the work directory that cannot be read
 public record EmptyStartCheck(Machine machine, Consumer<String> skipped) {
@@ -43,7 +43,7 @@ public record EmptyStartCheck(Machine machine, Consumer<String> skipped) {
           .and(". If they have none, on each machine: ")
           .runAnywhere("fireweed node recover");
 
-  /// For commands in which another check names the unreadable heads.
+  /// Gives no warnings. This is for commands that report unreadable heads in another check.
   public EmptyStartCheck(Machine machine) {
     this(machine, _ -> {});
   }
@@ -148,8 +148,9 @@ public record EmptyStartCheck(Machine machine, Consumer<String> skipped) {
 
   /// After `etcdctl member add`, a member has no name until it has started.
   ///
-  /// A cluster that grows from one member to two has no quorum until then, so nobody can log in. If
-  /// it also requires a login for its member list, the guard must allow the start.
+  /// A cluster that grows from one member to two has no quorum until the new member starts, so
+  /// nobody can log in. If that cluster also requires a login for its member list, the guard must
+  /// allow the start.
   private boolean mayBeNew(LastSeenMember seen, Head last) {
     ClientOptions options = KnownEndpoint.clientOf(machine.cluster(), last);
     try {

@@ -94,8 +94,8 @@ public final class Guard {
         : findBan(plans, findClusterId(), now).map(StartBan::plan);
   }
 
-  /// {@return whether a plan has replaced this directory's cluster} Only then is
-  /// [#findBannedExtract] worth a list of the backups.
+  /// {@return whether a plan has replaced this directory's cluster} Only then is it worth listing
+  /// the backups for [#findBannedExtract].
   public boolean isReplaced(List<Plan> plans) throws IOException {
     return findClusterId().filter(Plans.replaced(plans)::containsKey).isPresent();
   }
@@ -115,7 +115,7 @@ public final class Guard {
         : Optional.empty();
   }
 
-  /// {@return whether [#findUnderOtherName] is worth a list of the backups}
+  /// {@return whether it is worth listing the backups for [#findUnderOtherName]}
   public boolean mayBeRenamed(Plans plans) throws IOException {
     Optional<Long> cluster = findClusterId();
     return plans.ofOtherNames().stream()
@@ -222,8 +222,9 @@ public final class Guard {
                             + RecoveryMark.path(machine.place()))));
   }
 
-  /// {@return the mark of a directory that was built elsewhere} Once its plan is over, a machine
-  /// may change its id.
+  /// {@return the recovery mark of a directory that was built for another member or on another
+  /// machine} A different machine id is accepted once the plan has ended, because a machine may
+  /// change its id.
   public Optional<RecoveryMark> findCopied(List<Plan> plans, Instant now) throws IOException {
     return directories
         .findMark()
@@ -344,7 +345,8 @@ public final class Guard {
           .flatMap(ban -> ban.clusters().stream())
           .collect(Collectors.toSet());
     } catch (AccessDeniedException notRoot) {
-      // The unit of a client waits under its own user, who need not read the work directory.
+      // A client's unit waits for etcd under its own user, who need not be allowed to read the work
+      // directory.
       return Set.of();
     } catch (IOException unreadable) {
       skipped.accept(BANS_SKIPPED + FailureText.of(unreadable));

@@ -178,7 +178,8 @@ public final class GuardCheck {
   private boolean areRepositoriesEmpty() throws IOException {
     for (String location : settings.repositories()) {
       try (ObjectStore store = Stores.open(location, settings.environment())) {
-        // Without the mark, this may be the empty mount point of a disk that has backups.
+        // Without the repository's mark, this may be the empty mount point of a disk that has
+        // backups.
         if (!store.exists(Repository.MARK)
             || !ShortListing.isEmpty(store, machine.cluster().name() + "/")) {
           return false;
@@ -246,7 +247,7 @@ public final class GuardCheck {
         repository -> query.of(new Plans(repository, machine.cluster().name())));
   }
 
-  /// @param consequence begins the note if the read fails
+  /// @param consequence the beginning of the note that is given if the read fails
   private <T> Optional<T> await(Errand<T> read, String consequence) {
     try {
       return Optional.of(read.await());

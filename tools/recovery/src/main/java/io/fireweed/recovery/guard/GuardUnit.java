@@ -11,7 +11,7 @@ import java.util.Optional;
 
 /// Checks that systemd runs the [Guard] before it starts a member, and obeys the answer.
 ///
-/// @param root of the machine's files
+/// @param root the root directory of the machine's files
 public record GuardUnit(Path root) {
   private static final String NAME = "fireweed-guard.service";
   private static final String GUARDED = "etcd.service";

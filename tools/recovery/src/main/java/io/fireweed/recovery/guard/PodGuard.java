@@ -24,17 +24,18 @@ import java.nio.file.Files;
 import java.util.List;
 import java.util.Optional;
 
-/// The guard of a static pod. It cannot refuse the start, so it takes the manifests from the
-/// kubelet.
+/// The guard for etcd in a static pod. It cannot make the pod's start fail, so it moves the
+/// manifests out of the kubelet's folder instead.
 ///
-/// That happens only before the kubelet starts. For a disk that is emptied while it runs, the guard
-/// keeps `--initial-cluster-state=existing` in the manifest, with which etcd founds no cluster.
+/// The guard runs only before the kubelet starts, so it misses a disk that is emptied while the
+/// kubelet runs. For that case, it keeps `--initial-cluster-state=existing` in the manifest, with
+/// which etcd founds no new cluster.
 ///
 /// @param say takes a line for the operator
 public record PodGuard(Machine machine, AdviceSink say) {
-  /// Asks the store, which is needed only for a blank directory.
+  /// Asks the repository. That is needed only if the data directory is blank.
   public interface Store {
-    /// {@return true only if it has answered, and has none of the cluster}
+    /// {@return true only if the repository has answered, and has no backups of the cluster}
     boolean lacksBackups();
   }
 
@@ -42,7 +43,8 @@ public record PodGuard(Machine machine, AdviceSink say) {
     return new DiskDirectories(new LocalDisk(), machine.place());
   }
 
-  /// {@return why etcd must not start, if it would found a cluster in place of a known one}
+  /// {@return why etcd must not start, if it would found an empty cluster in place of a known
+  /// cluster}
   public Optional<RefusedException> findObjection(Store store) throws IOException {
     if (machine.findKubeadm().isEmpty()
         || directories().findWholeIdentity().isPresent()
@@ -62,8 +64,8 @@ public record PodGuard(Machine machine, AdviceSink say) {
                 .and(". For a new cluster, change cluster.name")));
   }
 
-  /// Takes the pods from the kubelet, if it has etcd's. Without that, `kubeadm join` may be at
-  /// work.
+  /// Moves the manifests out of the kubelet's folder. Nothing is moved if etcd's manifest is not
+  /// there, because `kubeadm join` may be running.
   public void hold() throws IOException {
     Optional<KubeadmFolder> folder =
         machine
@@ -86,7 +88,8 @@ public record PodGuard(Machine machine, AdviceSink say) {
     }
   }
 
-  /// Gives back the pods that it has taken, and sees that etcd's cannot found a cluster.
+  /// Moves back the manifests that [#hold] has moved, and adds the flag to etcd's manifest that
+  /// keeps it from founding a cluster.
   public void allow() throws IOException {
     Optional<Manifests> manifests = machine.findKubeadm().map(Manifests::new);
     if (manifests.isEmpty() || !(manifests.get().isHeld() || lacksFlag())) {
@@ -116,7 +119,7 @@ public record PodGuard(Machine machine, AdviceSink say) {
         && directories().findWholeIdentity().isPresent();
   }
 
-  /// Refuses if [#allow] would restart a member that its cluster cannot spare just now.
+  /// Refuses if [#allow] would restart a member that its cluster needs for a quorum right now.
   public void requireSpare() throws IOException {
     if (!lacksFlag()) {
       return;
@@ -147,7 +150,7 @@ public record PodGuard(Machine machine, AdviceSink say) {
     }
   }
 
-  /// A recovery that is at work moves the manifests itself.
+  /// The lock keeps the guard from moving manifests while a recovery is moving them.
   private Closeable lock() throws IOException {
     return new WorkFiles.OnDisk(new LocalDisk(), machine).lock();
   }

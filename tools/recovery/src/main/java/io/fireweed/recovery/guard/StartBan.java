@@ -17,11 +17,11 @@ record StartBan(String plan, Cause cause, List<Long> clusters, Empty empty) {
   private static final String KIND = "guard";
 
   enum Cause {
-    /// The plan has made another cluster.
+    /// The plan has created a new cluster.
     REPLACED,
-    /// The plan has made another cluster, whose only member is on this machine.
+    /// The plan has created a new cluster, whose only member is on this machine.
     REPLACED_BY_ONE,
-    /// The plan counts on this member's being stopped.
+    /// The plan relies on this member staying stopped.
     STOPPED,
     /// The plan made no cluster, but a disk reported writes that the backups lack. This bans only
     /// an empty directory, and its cluster id is written as 0.

@@ -10,9 +10,9 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// What the last backup run of a machine has found wrong with its member's disk. A run notes it in
-/// the head even if the cluster has no quorum, so other machines can tell a lost disk from a member
-/// that is only stopped.
+/// The problem that a machine's last backup run has found with its member's disk. The run records
+/// it in the head even if the cluster has no quorum, so that other machines can distinguish a lost
+/// disk from a member that is only stopped.
 public enum DiskNote {
   EMPTY,
   FULL;

@@ -21,7 +21,7 @@ public record LastSeenMember(String name, List<String> peerUrls, Reach reach, Me
   public enum Reach {
     /// The machine has the address itself.
     DIRECT,
-    /// Something forwards to it, such as NAT.
+    /// The address is forwarded to the machine, as with NAT.
     TRANSLATED
   }
 

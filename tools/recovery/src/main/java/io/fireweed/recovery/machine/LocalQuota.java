@@ -33,15 +33,16 @@ public record LocalQuota(MemberDir place) {
         .findFirst();
   }
 
-  /// At each start, k3s and RKE2 write etcd's settings into its data directory.
+  /// Reads the file with etcd's settings that k3s and RKE2 write into the data directory at each
+  /// start.
   Optional<Long> findInDataDirectory() {
     return findIn(
         new EtcdFlags(List.of(), List.of(), name -> EtcdFlags.text(Path.of(name)))
             .withConfigFile(place.dataDir().resolve("config")));
   }
 
-  /// Flags without a client address were not readable, or are not etcd's. So they do not show that
-  /// the usual quota applies.
+  /// Returns the quota that some flags give. Flags without a client address were unreadable or are
+  /// not etcd's, so the default quota is not assumed for them.
   public static Optional<Long> findIn(EtcdFlags flags) {
     Optional<String> given = flags.find(EtcdFlags.QUOTA);
     if (given.isEmpty()) {

@@ -13,10 +13,11 @@ import java.util.Optional;
 
 /// The machine that a command runs on.
 ///
-/// @param id the name of its folder in the repository
-/// @param workDir for the lock of a command, and the output of the member's start
-/// @param environment of the commands that start and stop the member
-/// @param standby the directory in which its agent keeps a db of each cluster
+/// @param id the name of the machine's folder in the repository
+/// @param workDir the directory for work files, such as a command's lock and the output of
+///     `member.start`
+/// @param environment the environment for the commands that start and stop the member
+/// @param standby the directory in which the machine's agent keeps a db of each cluster
 public record Machine(
     String id,
     Settings.Cluster cluster,
@@ -51,7 +52,7 @@ public record Machine(
     return !member.pods().isEmpty();
   }
 
-  /// {@return the members that its StatefulSet should have, without ids}
+  /// {@return the members that this pod's StatefulSet should have, without ids}
   public List<Peer> pods() {
     return member.pods().stream()
         .map(pod -> new Peer(pod.name(), 0, List.of(pod.peerUrl()), List.of()))

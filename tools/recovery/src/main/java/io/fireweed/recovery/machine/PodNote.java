@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 public enum PodNote {
   /// The member stays stopped. Any start of the member deletes this note.
   HOLD(".hold", Code.MEMBER_STOPPED),
-  /// A recovery that nobody watched in this pod has left writes out.
+  /// A recovery that this pod has followed without an operator watching has left writes out.
   LOSS(".loss", Code.WRITES_MISSING);
 
   private final String ending;

@@ -46,7 +46,7 @@ public final class Waiter {
     }
   }
 
-  /// @param limit for the whole command
+  /// @param limit the timeout of the whole command
   /// @param say takes a line for the operator
   public Waiter(Duration limit, AdviceSink say) {
     this(limit, say, new SystemTime());
@@ -69,7 +69,7 @@ public final class Waiter {
     return new Waiter(Duration.ZERO, _ -> {}, warnings, new SystemTime());
   }
 
-  /// {@return a waiter whose timeout begins now, and which repeats no warning of this one}
+  /// {@return a waiter whose timeout begins now, and which does not repeat this waiter's warnings}
   public Waiter restarted() {
     Waiter next = new Waiter(limit, say, warn, time);
     next.warnings.addAll(warnings);
@@ -94,7 +94,7 @@ public final class Waiter {
     say.accept(line);
   }
 
-  /// Says a warning, unless it has been said.
+  /// Prints a warning, unless it has been printed before.
   public void warn(Code code, String text) {
     warn(code, Advice.of(text));
   }
@@ -103,7 +103,7 @@ public final class Waiter {
     warn(new Finding(code, text, Advice.NONE));
   }
 
-  /// The same for a warning with a hint.
+  /// Prints a warning with its hint, unless it has been printed before.
   public void warn(Finding warning) {
     if (warnings.add(warning.message())) {
       warn.accept(warning);
@@ -121,7 +121,7 @@ public final class Waiter {
 
   /// Pauses before the caller polls again.
   ///
-  /// @throws UnavailableException if the time is over
+  /// @throws UnavailableException if the timeout has expired
   public void pause(String what) throws IOException {
     pause(Code.WAITING_FOR_MACHINES, what);
   }
@@ -130,7 +130,8 @@ public final class Waiter {
     pause(Code.WAITING_FOR_MACHINES, what);
   }
 
-  /// The same for a known cause, whose code is printed, and is that of the timeout.
+  /// Pauses for a known cause. The code is printed, and is also the code of the exception at the
+  /// timeout.
   public void pause(Code code, String what) throws IOException {
     pause(code, Advice.of(what));
   }
@@ -139,7 +140,8 @@ public final class Waiter {
     pause(code, what, Advice.of("; all machines: ").run("fireweed recover status"));
   }
 
-  /// The same where there is no plan to look at.
+  /// Pauses in a command that follows no plan, so that the hint at the timeout does not refer to a
+  /// plan.
   public void pauseWithoutPlan(Code code, String what) throws IOException {
     pauseWithoutPlan(code, Advice.of(what));
   }

@@ -45,7 +45,7 @@ public interface WorkFiles {
     return keptHeads().stream().max(KeptHead.ORDER);
   }
 
-  /// Refuses if a later head than [#findLastHead] may be in a spool that cannot be read.
+  /// Refuses if a spool cannot be read, and may hold a newer head than [#findLastHead] returns.
   default void requireReadableSpools() {}
 
   /// {@return the lock that keeps other `fireweed node` commands out until it is closed}
@@ -53,21 +53,20 @@ public interface WorkFiles {
   /// @throws RefusedException if another command holds the lock
   Closeable lock() throws IOException;
 
-  /// The work files on a real disk.
-  ///
   /// @param skipped receives a warning for each head that exists but cannot be read
   record OnDisk(Disk disk, Machine machine, Consumer<String> skipped) implements WorkFiles {
 
     /// More than all of these files take together.
     private static final int PROBE_BYTES = 64 << 10;
 
-    /// For callers that read no heads, or in whose command another check names the unreadable ones.
+    /// Gives no warnings. This is for callers that read no heads, or whose command reports
+    /// unreadable heads in another check.
     public OnDisk(Disk disk, Machine machine) {
       this(disk, machine, _ -> {});
     }
 
-    /// For commands that any user may run. Only a user who may write to the work directory is
-    /// expected to read its heads, so no other gets a warning.
+    /// For commands that any user may run. A warning about unreadable heads is given only to a user
+    /// who may write to the work directory, because other users are not expected to read them.
     public static OnDisk forAnyUser(Machine machine, Consumer<String> skipped) {
       return new OnDisk(
           new LocalDisk(), machine, Files.isWritable(machine.workDir()) ? skipped : _ -> {});
@@ -135,7 +134,8 @@ public interface WorkFiles {
       }
     }
 
-    /// Writes and removes a small file. It creates no directory, which might get the wrong owner.
+    /// Tests for free space by writing and removing a small file. It creates no directory, because
+    /// that might get the wrong owner.
     public void requireRoom() throws IOException {
       Path folder = machine.workDir().toAbsolutePath();
       while (!Files.exists(folder)) {
@@ -152,7 +152,7 @@ public interface WorkFiles {
           }
         }
       } catch (AccessDeniedException notRoot) {
-        // A recovery runs as root.
+        // This user's lack of rights is no problem, because a recovery runs as root.
       } catch (IOException failure) {
         throw WorkDiskErrors.explained(folder, failure);
       }

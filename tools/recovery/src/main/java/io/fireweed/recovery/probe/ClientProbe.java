@@ -100,7 +100,7 @@ public final class ClientProbe implements AutoCloseable {
       }
     }
 
-    /// {@return whether its cluster has certainly not gone on from a position in the raft log}
+    /// {@return whether the member's raft log certainly does not continue from an earlier position}
     public boolean isInOtherLogThan(RaftPosition earlier) {
       return findRaftPosition().filter(current -> !earlier.mayLeadTo(current)).isPresent();
     }
@@ -196,7 +196,8 @@ public final class ClientProbe implements AutoCloseable {
     }
   }
 
-  /// {@return those of some URLs that can be called} Members may advertise anything.
+  /// {@return the endpoints of those URLs that can be connected to} A member may advertise an
+  /// invalid URL.
   public static Stream<Endpoint> endpoints(Stream<String> urls) {
     return urls.flatMap(
         url -> {
@@ -211,7 +212,7 @@ public final class ClientProbe implements AutoCloseable {
   private void ask(Stream<Endpoint> wanted, Wait wait) throws IOException {
     for (Responder responder : session.askStatus(wanted.filter(asked::add).toList(), wait)) {
       answers.add(responder);
-      // A member that started empty may have the id of one in another cluster.
+      // A member that has started empty may have the same id as a member of another cluster.
       Optional<Responder> known = find(responder.clusterId(), responder.id());
       if (known.isEmpty() || known.get().members().isEmpty()) {
         known.ifPresent(responders::remove);
@@ -244,7 +245,8 @@ public final class ClientProbe implements AutoCloseable {
     return endpoints(urls.stream()).allMatch(asked::contains);
   }
 
-  /// {@return where something runs that cannot be asked, since the TLS handshake fails}
+  /// {@return the endpoints at which a server runs, but cannot be asked because the TLS handshake
+  /// fails}
   public List<Endpoint> tlsFailures() {
     List<Optional<Address>> heard =
         answers.stream().map(responder -> Address.find(responder.endpoint())).toList();
@@ -291,7 +293,7 @@ public final class ClientProbe implements AutoCloseable {
     return responders.stream().filter(responder -> responder.id() == member).findFirst();
   }
 
-  /// {@return a member that has just shown a quorum, the leader if that answers}
+  /// {@return a member that has just shown a quorum; the leader, if it answers}
   public Optional<Responder> findServing(LongPredicate cluster) {
     return responders.stream()
         .filter(responder -> cluster.test(responder.clusterId()))
@@ -310,7 +312,8 @@ public final class ClientProbe implements AutoCloseable {
 
   /// {@return a member outside a cluster that answers too, and would give clients different data}
   ///
-  /// @param endpoints those that clients use. Other addresses may have been reassigned.
+  /// @param endpoints the endpoints that clients use. Other addresses may have been given to
+  ///     unrelated servers.
   Optional<Advice> findOutsider(long cluster, List<Endpoint> endpoints) {
     List<Long> listed =
         findServing(id -> id == cluster).stream()
@@ -370,7 +373,8 @@ public final class ClientProbe implements AutoCloseable {
         .or(() -> findCopy(cluster));
   }
 
-  /// One member id at two addresses is either one member, or a cluster of one and its copy.
+  /// If one member id answers at two addresses, it is either one member with two addresses, or a
+  /// one-member cluster and a copy of it.
   private Optional<String> findCopy(long cluster) {
     for (Responder responder : answers) {
       Optional<Responder> first =

@@ -26,7 +26,7 @@ import java.util.stream.Collectors;
 
 /// The proof that some members have caught up and have the same HashKV.
 ///
-/// @param names of the members that were compared
+/// @param names the names of the members that were compared
 public record HashAgreement(ClusterId cluster, List<String> names, long revision, long hash) {
   public static final String FOR_QUORUM =
       "for a quorum of the cluster to answer at cluster.endpoints";
@@ -47,7 +47,6 @@ public record HashAgreement(ClusterId cluster, List<String> names, long revision
     Collection<String> names(List<Member> listed) throws IOException;
   }
 
-  /// The result of one check.
   public sealed interface Result {
     record Agreed(HashAgreement agreement) implements Result {}
 

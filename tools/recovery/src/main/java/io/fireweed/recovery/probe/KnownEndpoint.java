@@ -19,7 +19,8 @@ public record KnownEndpoint(String url, Optional<String> member) {
         .toList();
   }
 
-  /// {@return how to reach a cluster} If it learns its members, that includes those of a head.
+  /// {@return the options for connecting to a cluster} If the configuration lets Fireweed learn the
+  /// members, the endpoints in the head are included.
   public static ClientOptions clientOf(Settings.Cluster cluster, Head head) {
     return cluster.clientKnowing(all(head).stream().map(KnownEndpoint::url).toList());
   }

@@ -45,7 +45,7 @@ public interface Network {
   interface Connection {
     <Q, A> A ask(Rpc<Q, A> rpc, Q request, Duration limit);
 
-    /// {@return why its cluster is not the one that the head has saved}
+    /// {@return why the member's cluster is not the cluster that the head describes}
     Optional<String> findContradiction(Head head, SavedUsers users, Keys keys) throws IOException;
 
     /// {@return the comparisons that [#findContradiction] had to skip}
@@ -53,7 +53,7 @@ public interface Network {
       return List.of();
     }
 
-    /// {@return whether its cluster has other rows than the ticks}
+    /// {@return whether the member's cluster has other key changes than the ticks}
     boolean contradicts(LastTick tick, Keys keys) throws IOException;
 
     /// Compares the cluster's key changes with those at a backed-up position. The result is
@@ -66,7 +66,7 @@ public interface Network {
     /// {@return how the cluster's keys compare with backups whose last revision it has compacted}
     SurvivingRowCheck.Finding survivorsOf(CompactedEnd end) throws IOException;
 
-    /// Saves a snapshot of its db in a file that is not there yet, and refuses one that is damaged.
+    /// Saves a snapshot of the member's db to a new file, and refuses a damaged snapshot.
     void save(Disk disk, Path file, Progress progress) throws IOException;
   }
 
@@ -95,7 +95,7 @@ public interface Network {
     return List.of();
   }
 
-  /// {@return the id of the member at a client URL, if it has a leader} This takes no login.
+  /// {@return the id of the member at a client URL, if it has a leader} This needs no login.
   default Optional<Long> findFollower(String url, ClientOptions options) {
     return Optional.empty();
   }
@@ -111,7 +111,7 @@ public interface Network {
   /// {@return whether this machine has that address}
   boolean isLocal(Address address);
 
-  /// {@return whether two names lead to one machine}
+  /// {@return whether two host names resolve to the same machine}
   boolean isSameHost(String one, String other);
 
   /// {@return whether this machine has an address at which a member's peers reach it}

@@ -56,7 +56,7 @@ public final class PeerProbe {
             : unchecked);
   }
 
-  /// {@return this, after it has asked at more peer URLs}
+  /// {@return this probe, after it has asked at further peer URLs}
   public PeerProbe with(Collection<String> urls) throws IOException {
     ask(urls, unchecked);
     return this;
@@ -67,7 +67,8 @@ public final class PeerProbe {
         network.askPeerPorts(urls.stream().filter(settled::add).toList(), options, unanswered));
   }
 
-  /// {@return the members of some clusters that are beyond a revision, by either port}
+  /// {@return the members of some clusters whose revision is above the given one, whichever port
+  /// they answer at}
   public List<MemberRevision> beyond(long revision, LongPredicate clusters) {
     return Stream.concat(
             responders.stream()

@@ -61,11 +61,12 @@ import java.util.stream.Stream;
 
 /// The network of this machine.
 public final class SocketNetwork implements Network {
-  /// How long others are waited for after the first answer, by a caller that will ask again.
+  /// How long to wait for the other members after the first answer, if the caller will ask again
+  /// anyway.
   private static final Duration STRAGGLER_LIMIT = Duration.ofSeconds(1);
 
-  /// The wait for others when logging in. A member without a quorum answers while the others are
-  /// still checking the password.
+  /// How long to wait for the other members if a login is needed. A member without a quorum answers
+  /// at once, while the others are still checking the password.
   private static final Duration LOGIN_LIMIT = Duration.ofSeconds(5);
 
   /// Long enough for a second try after a lost packet.

@@ -31,7 +31,7 @@ public final class V2KeysNote {
     return head.notes(NOTE).contains(PRESENT);
   }
 
-  /// {@return the head with what a member says now, if it is time to ask}
+  /// {@return the head with a member's current answer, if it is time to ask again}
   public static Head recordIn(Head head, MemberListing seen, TlsFiles tls) {
     Optional<MemberListing.Answer> old =
         seen.answers().stream().filter(answer -> isPossibleIn(answer.version())).findFirst();

@@ -20,8 +20,8 @@ import java.util.function.Predicate;
 /// Watches both repositories for signs of a quorum. Each backup run records a linearizable read,
 /// and each new tick holds committed writes.
 ///
-/// Their timestamps come from other machines' clocks. So a read that appears while this machine is
-/// watching counts as fresh, whatever its timestamp.
+/// The timestamps of reads and ticks come from other machines' clocks. So a read that appears while
+/// this machine is watching counts as fresh, whatever its timestamp.
 public final class BackupReads {
 
   private static final Duration LONGEST_WATCH = Duration.ofMinutes(1);
@@ -64,8 +64,8 @@ public final class BackupReads {
     folders.forEach(folder -> ticked.put(folder.headPath(), folder.lastRevision()));
   }
 
-  /// Reads the heads again. {@return how much longer the newest read counts as fresh} A read is
-  /// fresh until two runs are missed.
+  /// Reads the heads again, and returns how much longer the newest read counts as fresh. A read is
+  /// fresh until two backup runs have been missed.
   ///
   /// @param isLive whether a machine's new ticks hold new writes, and not old ones from its spool
   public Optional<Duration> findFresh(Instant now, Predicate<String> isLive) throws IOException {
@@ -117,7 +117,7 @@ public final class BackupReads {
     return longestInterval(head).plus(head.every()).minus(age);
   }
 
-  /// {@return whether its read still counts, by this machine's clock}
+  /// {@return whether a head's last read is still fresh, by this machine's clock}
   public static boolean isFresh(Head head, Instant now) {
     return timeLeft(head, Duration.between(head.reached(), now).abs()).isPositive();
   }
@@ -144,14 +144,15 @@ public final class BackupReads {
     return heads.values().stream().allMatch(head -> isEnough(watched, head));
   }
 
-  /// {@return the heads whose last read still counted at the last look, by their paths}
+  /// {@return the heads whose last read was still fresh when they were last checked, by their
+  /// paths}
   public Map<String, Head> freshHeads() {
     Map<String, Head> some = new HashMap<>(heads);
     some.keySet().removeIf(path -> !fresh.getOrDefault(path, Duration.ZERO).isPositive());
     return some;
   }
 
-  /// @param some at least one of [#freshHeads]
+  /// @param some one or more of [#freshHeads]
   public Activity activityOf(Map<String, Head> some) {
     Duration last = highest(appeared, some.keySet());
     return new Activity(

@@ -27,10 +27,10 @@ public interface BackupView {
   ///
   /// @param membersRevision the revision at which the members were listed. Later ticks do not
   ///     record members.
-  /// @param history of the folder that it is built from
-  /// @param generation the ids of all folders with that history
-  /// @param ends its base, and the last object that it needs
-  /// @param losses what it is known to lack
+  /// @param history the id of the history from which the point is built
+  /// @param generation the ids of all histories of the same cluster generation
+  /// @param ends the point's base, and the last object that it needs
+  /// @param losses the writes that the point is known to lack
   record Saved(
       long revision,
       long membersRevision,
@@ -59,10 +59,11 @@ public interface BackupView {
   /// Builds the point of a plan from the backups alone, without what disks have added.
   Saved read(PlanDefinition definition) throws IOException;
 
-  /// {@return the objects of an offer, from its base on}
+  /// {@return the objects of a candidate, beginning with its base}
   List<ObjectName> objects(Candidate candidate) throws IOException;
 
-  /// {@return whether the tail of an offer is shown to have the rows with which the backups end}
+  /// {@return whether a candidate's tail is proven to have the same rows as the backups at their
+  /// last revision}
   default boolean hasSavedEnd(Plan plan, Candidate candidate) throws IOException {
     return false;
   }
@@ -71,7 +72,7 @@ public interface BackupView {
     return OtherRepository.NONE;
   }
 
-  /// {@return where this machine's standby stood when the command began}
+  /// {@return the position of this machine's standby when the command began}
   default Optional<StandbyPoint> findStandby() {
     return Optional.empty();
   }
@@ -85,7 +86,7 @@ public interface BackupView {
     return catalog().repository();
   }
 
-  /// {@return the revision at which the ticks of a folder end by now; or 0}
+  /// {@return the revision at which a folder's ticks now end; 0 if it has none}
   default long lastTickRevision(Folder folder) throws IOException {
     return ShortListing.ofFolder(repository().store(), folder.path()).all(ObjectKind.TICK).stream()
         .mapToLong(ObjectName::to)

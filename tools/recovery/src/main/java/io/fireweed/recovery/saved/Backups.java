@@ -67,18 +67,20 @@ public final class Backups implements BackupView {
   private Catalog catalog;
   private Optional<BuiltPoint> built = Optional.empty();
 
-  /// The last list, if it was of a long history and has shown no other cluster name.
+  /// The last listing of the whole repository, if it was of a long history and showed no other
+  /// cluster name.
   private Optional<Catalog> onlyCluster = Optional.empty();
 
   private long listedNanos;
 
   /// This machine's standby.
   ///
-  /// @param shortcut is used for a point that cannot be reached from the cached one
+  /// @param shortcut a way to build a point from the standby's db, used if the point cannot be
+  ///     reached from the cached point
   /// @param point the standby's position, if it has been built
   public record Standby(Shortcut shortcut, Optional<StandbyPoint> point) {}
 
-  /// @param catalog of one cluster, listed from the top of the repository
+  /// @param catalog the catalog of one cluster, listed from the top of the repository
   public Backups(Catalog catalog, String cluster, Scratch scratch, Progress progress) {
     this(catalog, cluster, scratch, progress, OtherRepository.NONE, Optional.empty());
   }
@@ -222,7 +224,7 @@ public final class Backups implements BackupView {
       try {
         return build(definition, moment, history);
       } catch (RefusedException refusal) {
-        // Rows of another cluster may have arrived since the plan was opened for this one.
+        // Backups of another cluster may have arrived since the plan was opened.
         if (!refusal.code().equals(Optional.of(Code.SEVERAL_HISTORIES))) {
           throw refusal;
         }
@@ -316,9 +318,10 @@ public final class Backups implements BackupView {
                 objects));
   }
 
-  /// {@return the fixed point of a plan, from exactly its objects}
+  /// {@return a plan's recovery point, built from exactly the objects of its candidate}
   ///
-  /// What a surviving disk has added becomes part of the history now that it was chosen.
+  /// The writes that a surviving disk has added are copied into the history, now that they have
+  /// been chosen.
   public BuiltPoint build(Plan plan, Candidate candidate) throws IOException {
     Optional<BuiltPoint> kept =
         findUnused()
@@ -445,7 +448,7 @@ public final class Backups implements BackupView {
     Files.delete(copy);
   }
 
-  /// {@return the version of etcd by the last point that was built, else by the newest base}
+  /// {@return the etcd version that the last built point records, or else that of the newest base}
   public Optional<EtcdVersion> findMembersVersion() throws IOException {
     if (built.isPresent()) {
       return built.get().findMembersVersion();
@@ -485,14 +488,14 @@ public final class Backups implements BackupView {
             new TreeMap<>(ObjectName.ORDER),
             Optional.empty(),
             Optional.empty());
-    Position offered = catalog.position(survivors, tail.get(), saved.revision());
+    Position proposed = catalog.position(survivors, tail.get(), saved.revision());
     // Within one chain, compare the links, which cover all earlier rows. The last rows alone may
     // match by chance, for example if they are a heartbeat.
     boolean isOneChain =
         saved.ticks().isEmpty() && saved.chain().needed().contains(candidate.last());
     return isOneChain
-        ? offered.link().equals(end.link())
-        : offered.compareRows(end) == Agreement.SAME;
+        ? proposed.link().equals(end.link())
+        : proposed.compareRows(end) == Agreement.SAME;
   }
 
   /// {@return a base as a plain snapshot file, onto which a log can be replayed}

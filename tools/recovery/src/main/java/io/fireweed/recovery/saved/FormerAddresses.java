@@ -26,12 +26,12 @@ import java.util.function.Function;
 import java.util.function.LongPredicate;
 import java.util.stream.Stream;
 
-/// Where the backups have seen members of a cluster. The other side of a split may serve there,
-/// when no member and no configuration lists it any more.
+/// The addresses at which the backups have seen members of a cluster. The other side of a split may
+/// still serve there, even if no member and no configuration lists those addresses any more.
 ///
 /// @param seen the heads of all clusters, from every source
 public record FormerAddresses(Network network, ClientOptions client, List<Head> seen) {
-  /// A question to whoever is at some addresses.
+  /// A query that is sent to whatever servers answer at some addresses.
   public interface Question<T> {
     T to(List<String> urls) throws IOException;
   }
@@ -55,7 +55,7 @@ public record FormerAddresses(Network network, ClientOptions client, List<Head> 
 
   /// {@return an earlier cluster that still has a quorum beside a restored cluster}
   ///
-  /// One that has started empty is behind the restored point, and does not count.
+  /// A cluster that has started empty is behind the restored point, and is ignored.
   public Optional<String> findRunning(ClientProbe probe, RestoreRecord restore, Instant now)
       throws IOException {
     Optional<String> serving =
@@ -87,7 +87,8 @@ public record FormerAddresses(Network network, ClientOptions client, List<Head> 
 
   /// {@return an earlier cluster that may have a quorum, but cannot be asked because TLS fails}
   ///
-  /// @param voters of the restored cluster, which may have taken its addresses over
+  /// @param voters the voters of the restored cluster, which may have taken over the earlier
+  ///     cluster's addresses
   public Optional<String> findBehindTlsFailure(
       ClientProbe probe, RestoreRecord restore, List<Peer> voters) {
     for (Head head : seen) {
@@ -114,7 +115,8 @@ public record FormerAddresses(Network network, ClientOptions client, List<Head> 
     return Optional.empty();
   }
 
-  /// {@return whether a quorum of its members may run, although they have not answered}
+  /// {@return whether a majority of the members in a head may be running, although they have not
+  /// answered}
   private boolean isOutOfReach(Head head, ClientProbe probe) throws IOException {
     List<Address> unheard = new ArrayList<>(Address.all(head.addresses().keySet()));
     probe
@@ -126,7 +128,8 @@ public record FormerAddresses(Network network, ClientOptions client, List<Head> 
         > head.notes(Head.VOTER).size() / 2;
   }
 
-  /// {@return where the machines that have backed up some clusters had their members}
+  /// {@return the peer URLs of the members on the machines that have recently backed up some
+  /// clusters}
   public List<String> peerUrls(LongPredicate clusters) {
     List<Head> heads = seen.stream().filter(head -> clusters.test(head.clusterId())).toList();
     Instant since =
@@ -149,7 +152,7 @@ public record FormerAddresses(Network network, ClientOptions client, List<Head> 
   /// Asks at the addresses that some heads list. An unrelated server that has such an address now,
   /// and refuses the login, is left out.
   ///
-  /// @throws RefusedException if one of those members refuses the login
+  /// @throws RefusedException if a member that the heads know refuses the login
   public <T> T ask(List<Head> heads, Question<T> question) throws IOException {
     List<String> urls =
         heads.stream().flatMap(head -> head.addresses().keySet().stream()).distinct().toList();

@@ -66,9 +66,11 @@ public final class OtherClusterNames {
     return Optional.empty();
   }
 
-  /// {@return the name under which writes were backed up at the endpoints of a machine}
+  /// {@return the `cluster.name` under which a cluster at this machine's endpoints has been backed
+  /// up}
   ///
-  /// Every machine has `localhost`, so there only its own backups count.
+  /// If all endpoints are on loopback, only this machine's own backups count, because every machine
+  /// has those addresses.
   public Optional<String> findFormer(Machine machine, Catalog own, Consumer<String> unchecked)
       throws IOException {
     Catalog all = whole(own, unchecked);
@@ -91,7 +93,7 @@ public final class OtherClusterNames {
         .toList();
   }
 
-  /// {@return the name of a cluster whose backups know one of some addresses}
+  /// {@return the name of a cluster whose backups list any of the given addresses}
   public static Optional<String> findSavedAt(List<Address> addresses, List<Folder> folders) {
     return folders.stream()
         .filter(
@@ -108,7 +110,7 @@ public final class OtherClusterNames {
         .findFirst();
   }
 
-  /// A machine may be allowed to list its own cluster only.
+  /// The listing may fail, because a machine's credentials may allow listing only its own cluster.
   private Catalog whole(Catalog own, Consumer<String> unchecked) throws IOException {
     if (whole.isEmpty()) {
       try {

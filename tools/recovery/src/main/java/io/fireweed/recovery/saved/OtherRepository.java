@@ -49,7 +49,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /// The configured repository that a command does not use. It may show a later cluster, later writes
-/// or a running quorum, so the checks for those read both repositories.
+/// or a running quorum, so the safety checks read both repositories.
 ///
 /// Every read has a time limit. If the repository cannot be read, the checks go on without it, and
 /// a warning says so.
@@ -60,13 +60,13 @@ public final class OtherRepository implements Closeable {
   private static final Duration READ_LIMIT = Duration.ofSeconds(5);
   private static final Duration LIST_LIMIT = Duration.ofMinutes(1);
 
-  /// How long its plans and catalog are cached.
+  /// How long the repository's plans and catalog are cached.
   private static final Duration CACHE_TIME = Duration.ofSeconds(10);
 
-  /// How long it is not asked again after it has failed to answer.
+  /// How long the repository is left alone after it has failed to answer.
   private static final Duration RETRY_AFTER = Duration.ofMinutes(1);
 
-  private final Optional<Callable<Repository>> definition;
+  private final Optional<Callable<Repository>> opener;
   private final String cluster;
   private final String switching;
   private final Consumer<String> warnings;
@@ -77,16 +77,17 @@ public final class OtherRepository implements Closeable {
   private Map<String, Head> heads = Map.of();
   private boolean hasWarned;
 
-  /// When it last failed to answer. A late answer clears this.
+  /// When the repository last failed to answer. A late answer clears this field.
   private volatile OptionalLong silentNanos = OptionalLong.empty();
 
-  /// A summary of its backups, restores and reports.
+  /// A summary of the repository's backups, restores and reports. The maps are keyed by cluster id.
   ///
-  /// @param saved by id, the highest revision of each cluster
-  /// @param restored by id, the first revision of each cluster that was restored from there since
-  /// @param contested the clusters of which it has histories that contradict each other
-  /// @param authRevisions by id, how many changes of users and roles each has had
-  /// @param reported the furthest first
+  /// @param saved the highest revision that was backed up of each cluster
+  /// @param restored the first revision of each cluster that was restored after the last backed-up
+  ///     write
+  /// @param contested the clusters whose histories contradict each other
+  /// @param authRevisions the highest auth revision that was backed up of each cluster
+  /// @param reported the reports to plans that replaced no cluster, the highest revision first
   public record Contents(
       Map<Long, Long> saved,
       Map<Long, Long> restored,
@@ -95,21 +96,23 @@ public final class OtherRepository implements Closeable {
       List<UnusedReport> reported) {
     static final Contents NONE = new Contents(Map.of(), Map.of(), Set.of(), Map.of(), List.of());
 
-    /// {@return what a disk of the cluster of some backups has reported beyond a revision}
+    /// {@return a report with writes beyond a revision, from a disk of the same cluster as the
+    /// folders}
     public Optional<UnusedReport> findReported(List<Folder> folders, long revision) {
       return reported.stream()
           .filter(one -> one.isOf(folders) && one.revision() > revision)
           .findFirst();
     }
 
-    /// {@return whether it has more changes of users and roles than are known of some cluster}
+    /// {@return whether the repository has a higher auth revision than `known` has for any of its
+    /// clusters}
     public boolean hasUsersBeyond(Map<Long, Long> known) {
       return known.entrySet().stream()
           .anyMatch(
               one -> authRevisions.getOrDefault(one.getKey(), 0L) > Math.max(1, one.getValue()));
     }
 
-    /// {@return the highest revision that it has saved of some clusters}
+    /// {@return the highest revision that the repository has of some clusters}
     public long revisionOf(LongPredicate clusters) {
       return saved.entrySet().stream()
           .filter(one -> clusters.test(one.getKey()))
@@ -119,21 +122,19 @@ public final class OtherRepository implements Closeable {
     }
   }
 
-  /// @param switching how a command is made to use it: `with` or `without` the flag
+  /// @param switching the words for a hint that say how to make a command use this repository: with
+  ///     or without the flag
   public OtherRepository(
-      Callable<Repository> definition,
-      String cluster,
-      String switching,
-      Consumer<String> warnings) {
-    this(Optional.of(definition), cluster, switching, warnings);
+      Callable<Repository> opener, String cluster, String switching, Consumer<String> warnings) {
+    this(Optional.of(opener), cluster, switching, warnings);
   }
 
   private OtherRepository(
-      Optional<Callable<Repository>> definition,
+      Optional<Callable<Repository>> opener,
       String cluster,
       String switching,
       Consumer<String> warnings) {
-    this.definition = definition;
+    this.opener = opener;
     this.cluster = cluster;
     this.switching = switching;
     this.warnings = warnings;
@@ -154,7 +155,8 @@ public final class OtherRepository implements Closeable {
         warnings);
   }
 
-  /// Refuses while it has an open plan, because a plan in each repository would make two clusters.
+  /// Refuses while this repository has an open plan, because a plan in each repository would create
+  /// two clusters.
   public void requireNoOpenPlan(Instant now) throws IOException {
     for (Plan plan : plans()) {
       if (plan.state(now) == Plan.State.OPEN) {
@@ -175,7 +177,7 @@ public final class OtherRepository implements Closeable {
     return switching;
   }
 
-  /// {@return its plans, the oldest first}
+  /// {@return this repository's plans, the oldest first}
   public List<Plan> plans() throws IOException {
     return findPlans().map(Plans::all).orElse(List.of());
   }
@@ -196,14 +198,14 @@ public final class OtherRepository implements Closeable {
     return catalog.find(LIST_LIMIT, repository -> Catalog.readRecent(repository, cluster + "/"));
   }
 
-  /// {@return the highest revision that it has saved}
+  /// {@return the highest revision that this repository has saved}
   public long revision() throws IOException {
     return contents().revisionOf(_ -> true);
   }
 
-  /// {@return what a restore needs of it; nothing if it is silent}
+  /// {@return what a restore needs to know of this repository; nothing if it does not answer}
   ///
-  /// @param location its name for the operator
+  /// @param location the repository's location, for messages
   public Optional<OtherBackups> findWrites(String location) throws IOException {
     Optional<Catalog> listed = findCatalog();
     List<Plan> read = plans();
@@ -212,8 +214,9 @@ public final class OtherRepository implements Closeable {
         : ask(LIST_LIMIT, _ -> OtherBackups.of(location, listed.get(), read));
   }
 
-  /// Records a restore from a copy in every configured repository that has its history, so that no
-  /// recovery makes a second cluster beside the restored one.
+  /// Records a restore that was made from a copy of the repository, in every configured repository
+  /// that has the restored history. Otherwise a recovery could create a second cluster beside the
+  /// restored cluster.
   public static void recordInAll(
       Settings settings,
       Keys keys,
@@ -306,7 +309,8 @@ public final class OtherRepository implements Closeable {
     return revisions;
   }
 
-  /// {@return its heads by their paths: as they are now, or as they were last read}
+  /// {@return this repository's heads by their paths} If the repository does not answer, the heads
+  /// that were last read are returned.
   public Map<String, Head> heads() throws IOException {
     Optional<Catalog> listed = catalog.last.isPresent() ? catalog.last : findCatalog();
     if (listed.isPresent()) {
@@ -320,7 +324,7 @@ public final class OtherRepository implements Closeable {
     Optional<T> of(Catalog catalog, List<Plan> plans) throws IOException;
   }
 
-  /// {@return nothing if it has no objection, or is silent}
+  /// {@return the check's objection; nothing if it has none, or this repository does not answer}
   public <T> Optional<T> findObjection(Judge<T> judge) throws IOException {
     Optional<Catalog> listed = findCatalog();
     List<Plan> read = plans();
@@ -345,7 +349,8 @@ public final class OtherRepository implements Closeable {
     return Stream.concat(listing.of(first, firstPlans).stream(), list(listing).stream()).toList();
   }
 
-  /// {@return a replaced cluster that is still backed up, by the plans and heads of both}
+  /// {@return an alarm about a replaced cluster that is still backed up, judging by the plans and
+  /// heads of both repositories}
   public Optional<ReplacedBackups> findRunning(
       Catalog first, List<Plan> firstPlans, Predicate<Head> isRecent) throws IOException {
     List<Plan> both = SavedPlans.inOrder(List.of(firstPlans, plans()));
@@ -359,13 +364,13 @@ public final class OtherRepository implements Closeable {
     T of(Repository repository) throws IOException;
   }
 
-  /// An answer that is asked for again when it has grown old.
+  /// A cached answer, which is read again once it is older than `CACHE_TIME`.
   private final class Cached<T> {
     private volatile Optional<T> last = Optional.empty();
     private long askedNanos;
 
     Optional<T> find(Duration limit, Question<T> question) throws IOException {
-      if (definition.isPresent()
+      if (opener.isPresent()
           && (last.isEmpty() || System.nanoTime() - askedNanos > CACHE_TIME.toNanos())) {
         last = ask(limit, question).or(() -> last);
         askedNanos = System.nanoTime();
@@ -412,10 +417,10 @@ public final class OtherRepository implements Closeable {
 
   private Repository repository() throws Exception {
     if (opened.get().isEmpty()) {
-      opened.set(Optional.of(definition.orElseThrow().call()));
+      opened.set(Optional.of(opener.orElseThrow().call()));
     }
     Repository repository = opened.get().orElseThrow();
-    // A disk that is not mounted is empty too.
+    // An empty location is reported as unreadable, because it may be a disk that is not mounted.
     if (catalog.last.isEmpty()
         && !repository.store().exists(Repository.MARK)
         && ShortListing.isEmpty(repository.store(), cluster + "/")) {

@@ -16,7 +16,8 @@ import java.util.TreeMap;
 
 /// The heads of the machines that still back a cluster up.
 ///
-/// @param skews of their clocks, by which a head may be younger than it says
+/// @param skews the differences between the machines' clocks, which can make a head look older than
+///     it is
 public record RecentHeads(SortedMap<String, Head> byMachine, List<Clocks.Skew> skews) {
   /// What the last run of a machine has found wrong in its configuration.
   public record WrongSetting(String machine, Code code, String text) {}

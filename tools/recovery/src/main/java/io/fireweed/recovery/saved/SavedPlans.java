@@ -25,7 +25,7 @@ public final class SavedPlans {
       try {
         Optional<Long> _ = plan.findClusterId();
       } catch (CorruptException damaged) {
-        // The old members of a plan that has made a cluster are known without its id.
+        // The plan still bans the old cluster, even if the id of its new cluster cannot be read.
         if (!hasReplaced) {
           throw damaged;
         }
@@ -35,8 +35,8 @@ public final class SavedPlans {
     return plans.all();
   }
 
-  /// {@return the plans of several repositories, the oldest first} Within one, numbers give the
-  /// order, whatever the clocks were.
+  /// {@return the plans of several repositories, the oldest first} The plans of one repository are
+  /// ordered by their numbers, so that wrong clocks cannot reorder them.
   public static List<Plan> inOrder(Collection<List<Plan>> byRepository) {
     return byRepository.stream()
         .filter(some -> !some.isEmpty())

@@ -8,13 +8,14 @@ import java.io.IOException;
 import java.util.Comparator;
 import java.util.Optional;
 
-/// Notices keys for writing that a cluster has stopped using, as those of an old recovery kit.
+/// Detects that this machine would encrypt for keys that the cluster no longer uses, such as those
+/// of an old recovery kit.
 public final class SavedRecipients {
   private SavedRecipients() {}
 
-  /// {@return the machine with the newest full snapshot, if that has other recipients than the
-  /// repository's keys} A change of recipients takes a full snapshot, so machines that are gone
-  /// since then do not count.
+  /// {@return the machine with the newest full snapshot, if that snapshot has other recipients than
+  /// this machine's keys} A change of recipients causes a full snapshot, so the newest snapshot
+  /// shows the current keys.
   public static Optional<String> findOther(Repository repository, String cluster)
       throws IOException {
     Optional<String> own = repository.keys().findRecipientsDigest();

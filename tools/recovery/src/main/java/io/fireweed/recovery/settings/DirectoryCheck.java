@@ -23,7 +23,7 @@ public record DirectoryCheck(Directories directories, Supplier<List<RunningMembe
 
   /// {@return how the configured directories differ from those that the member uses}
   ///
-  /// @param own is known to run on this machine
+  /// @param own a member that is known to run on this machine
   public Optional<Finding> findFlaw(Peer own) throws IOException {
     MemberDir place = directories.place();
     boolean hasDb = directories.isDbHeld();
@@ -71,7 +71,8 @@ public record DirectoryCheck(Directories directories, Supplier<List<RunningMembe
         .anyMatch(one -> one.isDeleted() && one.runsOn(directories.place()));
   }
 
-  /// {@return the process on the configured db, else the one that writes that member's log}
+  /// {@return the process that has the configured db open, or else the process that writes the
+  /// member's log}
   Optional<RunningMember> findProcess(Peer own) throws IOException {
     List<RunningMember> all = running.get();
     Optional<RunningMember> configured =

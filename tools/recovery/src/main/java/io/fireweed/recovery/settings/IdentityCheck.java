@@ -23,10 +23,12 @@ import java.util.stream.Stream;
 /// Verifies that the configured member and directories are really this machine's, before a command
 /// reports that member as stopped, stops it or removes it.
 ///
-/// In a plan, `--peer-urls` with another address is refused, unless the machine's directory or
-/// backups show that it is that member's. The machine of a new member needs the address that the
-/// plan has for it, or `--peer-urls`, unless it has built that member or a backup has seen it there
-/// behind NAT.
+/// In a plan, `--peer-urls` with another address than the member's is refused, unless this
+/// machine's directory or backups show that it is the member's machine.
+///
+/// The machine of a new member must have the address that the plan gives that member, or pass
+/// `--peer-urls`. That is not required if the machine has built the member, or a backup has seen
+/// the member there behind NAT.
 public record IdentityCheck(CommandContext context) {
   /// A member that is starting listens a moment before it has locked its files.
   private static final int ATTEMPTS = 4;
@@ -158,7 +160,7 @@ public record IdentityCheck(CommandContext context) {
     }
   }
 
-  /// Where members share an address, only the backups tell them apart.
+  /// If several members share an address, only the backups show which of them runs on this machine.
   private void requireNotSeenElsewhere(
       Peer own, List<Peer> members, Optional<LastSeenMember> mine) {
     Optional<String> found =
@@ -212,7 +214,8 @@ public record IdentityCheck(CommandContext context) {
         .refusal();
   }
 
-  /// Refuses directories that are not those on which this machine's member runs, or last ran.
+  /// Refuses unless the configured directories are those on which this machine's member runs, or
+  /// last ran.
   public void requireDirectories(Peer own) throws IOException {
     switch (context.options().directory()) {
       case ASK -> requireNoFlaw(own);

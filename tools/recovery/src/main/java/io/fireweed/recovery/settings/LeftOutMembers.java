@@ -20,10 +20,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/// The members without which a recovery has started the cluster, and which have not joined since.
-/// They are expected back, so it is right that `cluster.endpoints` lists them.
+/// The members that a recovery has left out, and that have not joined since. They are expected
+/// back, so it is no mistake that `cluster.endpoints` lists them.
 ///
-/// @param namesByUrl by their entries in `cluster.endpoints`
+/// @param namesByUrl the members' names, by their entries in `cluster.endpoints`
 public record LeftOutMembers(SortedMap<String, String> namesByUrl) {
   public static final Advice HINT =
       Advice.of("when it is back, run on its machine: ")
@@ -31,8 +31,8 @@ public record LeftOutMembers(SortedMap<String, String> namesByUrl) {
           .and(
               ". Use that machine's own configuration. If the machine is gone for good, remove it from cluster.endpoints");
 
-  /// The note of a head with an endpoint and its member's name. It saves later runs from reading
-  /// the plans, which may be out of reach.
+  /// The note in a head that holds an endpoint and its member's name. With it, later runs need not
+  /// read the plans, which may be unreachable.
   private static final String NOTE = "left-out-endpoint";
 
   /// Reads the plans when they are needed.
@@ -41,14 +41,15 @@ public record LeftOutMembers(SortedMap<String, String> namesByUrl) {
     List<Peer> unjoined() throws IOException;
   }
 
-  /// {@return the members of recovered clusters that never came in, and the learners of the
-  /// clusters before them}
+  /// {@return the members of recovered clusters that have never joined, and the learners of the
+  /// replaced clusters}
   public static List<Peer> unjoined(List<Plan> plans) throws IOException {
     List<Peer> unjoined = new ArrayList<>();
     for (Plan plan : plans) {
       if (plan.hasReplaced()) {
         List<String> names = Peer.names(plan.definition().members());
-        // Members that the operator has given have no client URLs.
+        // Members that the operator has named in `--members` have no client URLs, so the old voters
+        // are included.
         Stream.concat(plan.definition().members().stream(), plan.definition().oldVoters().stream())
             .filter(member -> names.contains(member.name()) && !plan.has(Step.IN, member.name()))
             .forEach(unjoined::add);
@@ -60,9 +61,9 @@ public record LeftOutMembers(SortedMap<String, String> namesByUrl) {
     return unjoined;
   }
 
-  /// {@return those that explain endpoints at which the cluster has no member}
+  /// {@return the left-out members that belong to endpoints at which the cluster lists no member}
   ///
-  /// @param earlier the head of this machine's last run, if it is at hand
+  /// @param earlier the head of this machine's last run, if it is available
   public static LeftOutMembers among(
       List<KnownEndpoint> endpoints,
       MemberListing seen,

@@ -21,14 +21,16 @@ import java.util.List;
 import java.util.Set;
 
 /// Reads from a member's log which members were removed on request. Such a removal has the id of
-/// its request, and a removal by `--force-new-cluster` has none. The member may be running.
+/// its request, while a removal by `--force-new-cluster` has none. The log can be read while the
+/// member runs.
 final class LoggedRemovals {
   /// A removal has only ids. A longer entry adds or updates a member.
   private static final int MAX_REMOVAL_BYTES = 64;
 
   private LoggedRemovals() {}
 
-  /// {@return the ids of those members; none if the log is unreadable or of another cluster}
+  /// {@return the ids of the members that were removed on request; none if the log is unreadable or
+  /// of another cluster}
   static Set<Long> requestedIn(MemberDir place, long cluster) {
     Disk disk = new LocalDisk();
     List<WalRecord.EntryRecord> changes = new ArrayList<>();
@@ -58,7 +60,8 @@ final class LoggedRemovals {
     } catch (Fault | IOException unreadable) {
       return Set.of();
     }
-    // A request that was never committed may have been followed by force.
+    // A requested removal may never have been committed, and `--force-new-cluster` may then have
+    // removed the member.
     requested.removeAll(forced);
     return requested;
   }

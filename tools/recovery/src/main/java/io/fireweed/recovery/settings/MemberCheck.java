@@ -39,9 +39,9 @@ public final class MemberCheck {
   private final DirectoryCheck check;
   private final List<Finding> flaws = new ArrayList<>();
 
-  /// @param lastSeen of the member that runs here, if one was found
-  /// @param user as whom that member runs
-  /// @param isLeftBehind whether its directory has no member of that cluster
+  /// @param lastSeen the member that runs on this machine, if one was found
+  /// @param user the user as whom that member runs
+  /// @param isLeftBehind whether the data directory holds no member of the running cluster
   /// @param unverified this machine's member, if this user may not read its directory
   public record Result(
       List<Finding> flaws,
@@ -62,7 +62,7 @@ public final class MemberCheck {
   public Result of(MemberListing seen, List<KnownEndpoint> endpoints) throws IOException {
     List<Peer> members = seen.members().stream().map(ClientProbe::peerOf).toList();
     if (!isOpen(machine.place().dataDir())) {
-      return ofClosed(seen, endpoints, members);
+      return checkWithoutDirectory(seen, endpoints, members);
     }
     Optional<WalMetadata> identity = directories.findIdentity();
     Optional<Peer> held =
@@ -76,7 +76,7 @@ public final class MemberCheck {
     Optional<RunningMember> process =
         own.isPresent() ? check.findProcess(own.get()) : Optional.empty();
     Optional<MemberDir> place = Optional.empty();
-    // It has started, so a look at its locks cannot be in its way.
+    // The member has answered, so testing its locks can no longer disturb its start.
     Optional<Finding> flaw =
         answer.isPresent() ? check.findFlaw(own.orElseThrow()) : Optional.empty();
     if (flaw.isPresent()) {
@@ -131,16 +131,17 @@ public final class MemberCheck {
     return seen.answers().stream().filter(one -> one.member() == member.id()).findFirst();
   }
 
-  /// {@return whether this user can tell what is in a directory, or that there is none}
+  /// {@return whether this user can read a directory, or can at least see that it does not exist}
   public static boolean isOpen(Path directory) {
     return Files.notExists(directory)
         || (Files.isReadable(directory) && Files.isExecutable(directory))
         || Files.isRegularFile(directory);
   }
 
-  /// A backup need not run as root. It then checks what it can.
-  private Result ofClosed(MemberListing seen, List<KnownEndpoint> endpoints, List<Peer> members)
-      throws IOException {
+  /// Runs the checks that do not read the data directory, because a backup may run as a user who
+  /// cannot read it.
+  private Result checkWithoutDirectory(
+      MemberListing seen, List<KnownEndpoint> endpoints, List<Peer> members) throws IOException {
     Optional<Peer> here =
         members.stream().filter(member -> member.name().equals(machine.name())).findFirst();
     if (members.stream().anyMatch(network::isLocal)) {
@@ -171,7 +172,8 @@ public final class MemberCheck {
     List<Peer> here = members.stream().filter(network::isLocal).toList();
     Optional<Peer> named =
         members.stream().filter(member -> member.name().equals(machine.name())).findFirst();
-    // Behind NAT only its process shows a member whose directory is mistyped.
+    // If a member is behind NAT and its directory is mistyped, only its process shows that it runs
+    // here.
     boolean runsHere =
         named.isPresent()
             && here.isEmpty()
@@ -241,13 +243,14 @@ public final class MemberCheck {
             .run("fireweed node join"));
   }
 
-  /// @param version of the member that runs on that machine
+  /// @param version the etcd version of the member that runs on the machine
   static Optional<Finding> findOtherRelease(Machine machine, String version) {
     Optional<EtcdRelease> runs = EtcdRelease.find(version);
     return machine
         .member()
         .release()
-        // The tag of an image is no setting, and changes a moment before the member does.
+        // With kubeadm, the release comes from the image's tag instead of a setting, and the tag
+        // changes a moment before the member does.
         .filter(
             release ->
                 runs.isPresent() && !release.equals(runs.get()) && machine.findKubeadm().isEmpty())
@@ -275,10 +278,12 @@ public final class MemberCheck {
                         "correct it, or leave it out")));
   }
 
-  /// A recovery finds the new members there, and waits for every address that it cannot place.
+  /// The endpoints must match the members, because a recovery finds the new members through them,
+  /// and waits for every address that belongs to no known member.
   private void checkEndpoints(MemberListing seen, List<KnownEndpoint> endpoints) {
     if (machine.isPod()) {
-      // The endpoints name pods before they join, and the pods raise their own alarms.
+      // In a StatefulSet, the endpoints list pods before they join, and each pod raises its own
+      // alarms.
       return;
     }
     List<String> reached = endpoints.stream().flatMap(one -> one.member().stream()).toList();

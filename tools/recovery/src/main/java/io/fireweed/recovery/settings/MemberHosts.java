@@ -23,10 +23,10 @@ import java.util.Set;
 
 /// The machines on which a member with this `member.name` has run, according to backups and plans.
 ///
-/// @param placements sorted by revision. Unlike time, that order survives wrong clocks, and
-///     restores keep it by their bump.
+/// @param placements sorted by revision. Unlike time, the revision does not depend on clocks, and a
+///     restore keeps it rising with its bump.
 record MemberHosts(CommandContext context, List<Placement> placements) {
-  /// @param index of the raft log; 0 if it is not known
+  /// @param index the raft index; 0 if it is unknown
   record Placement(String machine, List<String> peerUrls, long cluster, long revision, long index) {
     boolean isAt(Peer member) {
       return peerUrls.equals(member.peerUrls());
@@ -114,10 +114,10 @@ record MemberHosts(CommandContext context, List<Placement> placements) {
     return placements.stream().anyMatch(placement -> !isHere(placement) && placement.isAt(voter));
   }
 
-  /// {@return the machine that has taken a voter's name over from this one}
+  /// {@return the machine to which a voter has moved from this machine}
   ///
-  /// Nothing is returned if this machine has never had the name, because it may be that other
-  /// machine after a reinstallation.
+  /// Nothing is returned if the voter has never run on this machine, because this may be that other
+  /// machine, reinstalled with a new id.
   Optional<String> findLaterHost(Peer voter, Collection<Long> oldClusters) throws IOException {
     if (placements.isEmpty() || !placements.getLast().isAt(voter)) {
       return Optional.empty();

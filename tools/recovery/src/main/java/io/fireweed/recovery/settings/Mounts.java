@@ -16,8 +16,9 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/// The disks that a member's directories were on. One that is not mounted looks like a wiped one,
-/// and only what the backups noted tells the two apart.
+/// Records the mount points of a member's directories, and checks that they are still mounted. An
+/// unmounted disk looks like a wiped disk, and only this record in the backups shows the
+/// difference.
 public final class Mounts {
   private static final String NOTE = "mount";
 
@@ -31,8 +32,8 @@ public final class Mounts {
             : withoutVolumes(of(place), MountTable.read()));
   }
 
-  /// In a container every volume begins another device. It is a disk of the machine only if it is a
-  /// whole file system, or lies within another volume.
+  /// In a container, every volume looks like a mount point. A volume counts as a mount of the
+  /// machine only if it is a whole file system, or lies within another volume.
   static List<String> withoutVolumes(List<String> mounts, MountTable table) {
     return mounts.stream()
         .filter(
@@ -42,7 +43,8 @@ public final class Mounts {
         .toList();
   }
 
-  /// Refuses a directory that lacks what the backups have, where a disk was mounted for it.
+  /// Refuses if a disk that the last backup saw is no longer mounted, and the directory lacks
+  /// backed-up revisions.
   public static void requireMounted(CommandContext context) throws IOException {
     MemberDir place = context.machine().place();
     Optional<Head> last =
@@ -60,7 +62,8 @@ public final class Mounts {
             .flatMap(head -> head.notes(NOTE).stream())
             .filter(mount -> !of(place).contains(mount))
             .findFirst();
-    // A backup in a container sees other mounts than its machine, so the data has the last word.
+    // A backup in a container sees other mounts than its machine has, so a missing mount is ignored
+    // if the data is there.
     if (gone.isPresent()
         && context
             .directories()
@@ -76,9 +79,10 @@ public final class Mounts {
     }
   }
 
-  /// {@return the mount points above its directories, but for the root}
+  /// {@return the mount points at or above the member's directories, except the root}
   ///
-  /// They go by devices, since the sandbox of a systemd unit has mounts of its own.
+  /// Mount points are found by device numbers, because the sandbox of a systemd unit adds mounts of
+  /// its own to the mount table.
   private static List<String> of(MemberDir place) {
     List<String> mounts = new ArrayList<>();
     for (Path directory : List.of(place.dataDir(), place.walDir())) {
@@ -92,7 +96,7 @@ public final class Mounts {
           }
         }
       } catch (IOException hidden) {
-        // A run that may not look there notes nothing.
+        // A backup run that may not read the directory records no mount for it.
       }
     }
     return mounts.stream().distinct().toList();

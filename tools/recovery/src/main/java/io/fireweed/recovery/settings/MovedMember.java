@@ -21,8 +21,8 @@ import java.util.TreeMap;
 /// Detects that a member has moved to another machine, and has left its name and an old directory
 /// here. This machine then cannot know whether the member is stopped, or what its disk holds.
 ///
-/// The machine may speak for the member again if it has the member's directory back, or with
-/// `--history`.
+/// This machine may report for the member again if it has the member's current directory, or if the
+/// operator passes `--history`.
 public record MovedMember(CommandContext context) {
   /// Refuses to report for a moved member in a recovery, unless `--lost` names it.
   public void requireHere(PlanDefinition definition) throws IOException {
@@ -76,7 +76,7 @@ public record MovedMember(CommandContext context) {
           .ifPresent(head -> heads.put(folder.machine(), head));
     }
     Head here = heads.remove(context.machine().id());
-    // With `--history`, the operator has said that the other is a clone.
+    // With `--history`, the operator has declared that the member on the other machine is a clone.
     if (here == null || heads.isEmpty() || context.options().history().isPresent()) {
       return Optional.empty();
     }
@@ -86,7 +86,7 @@ public record MovedMember(CommandContext context) {
     heads
         .values()
         .removeIf(there -> there.clusterId() != here.clusterId() || there.appliedIndex() <= end);
-    // Only a cluster of one can move without a new peer URL.
+    // Only the member of a one-member cluster can move without getting a new peer URL.
     return heads.entrySet().stream()
         .filter(
             there ->

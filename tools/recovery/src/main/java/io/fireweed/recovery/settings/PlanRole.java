@@ -18,21 +18,23 @@ import java.util.Optional;
 /// The part that this machine plays in a plan.
 ///
 /// The disk of a member that the plan drops may be read on any machine. If a backup or a plan has
-/// seen that member on another, this requires `--peer-urls` or `--lost`.
+/// seen that member on another machine, this requires `--peer-urls` or `--lost`.
 ///
-/// If a plan moves a name, each of the two machines finds out from its addresses, or from
-/// `--peer-urls`, whether it is the old or the new one. The plan waits for the old one too, unless
-/// `--lost` names the member. The new machine speaks for the old member only if a backup or a plan
-/// has seen that run on it, or if it has the member's disk and they have seen it on no other
-/// machine.
+/// If a plan moves a member, each of the two machines finds out from its addresses, or from
+/// `--peer-urls`, whether it is the old or the new machine. The plan also waits for the old
+/// machine, unless `--lost` names the member.
 ///
-/// @param name the name under which it writes its steps
-/// @param voter the voter of the old cluster that it may report as stopped
+/// The new machine may report the old member as stopped in two cases: a backup or a plan has seen
+/// that member run on this machine, or this machine has the member's disk and no backup or plan has
+/// seen the member elsewhere.
+///
+/// @param name the name under which this machine writes its steps
+/// @param voter the voter of the old cluster that this machine may report as stopped
 public record PlanRole(String name, Optional<Peer> voter) {
   private static final String FILE = ".seat";
 
-  /// {@return this machine's role} Refuses if the machine is evidently not the one that its
-  /// configuration says.
+  /// {@return this machine's role} Refuses if the configuration evidently describes another
+  /// machine.
   public static PlanRole determine(CommandContext context, Plan plan) throws IOException {
     requireNoFormerPod(context, plan);
     String name = context.machine().name();
@@ -65,9 +67,9 @@ public record PlanRole(String name, Optional<Peer> voter) {
 
   /// {@return whether a pod may report the old member of its name as stopped}
   ///
-  /// A pod inherits the name and the address of one that was deleted by force, and that may still
-  /// run on a node which is cut off. So only its volume or the operator can show that the old
-  /// member is stopped.
+  /// A pod inherits the name and the address of its predecessor. If that pod was deleted by force,
+  /// it may still run on a node that is cut off. So only the volume or the operator can show that
+  /// the old member is stopped.
   public static boolean maySpeakForOldMember(Plan plan, Peer pod, Optional<WalMetadata> onVolume) {
     Optional<Peer> voter =
         plan.definition()
@@ -104,7 +106,7 @@ public record PlanRole(String name, Optional<Peer> voter) {
     IdentityCheck check = new IdentityCheck(context);
     MemberHosts hosts = MemberHosts.of(context);
     boolean hasDisk = held.equals(Optional.of(old));
-    // A disk from another machine may be a copy, whose original runs on.
+    // A disk from another machine may be a copy, whose original is still running.
     boolean wasHere = hosts.wasHere(old) || (hasDisk && !hosts.wasElsewhere(old));
     if (check.isHere(fresh) || (!wasHere && !hasDisk && !check.isHere(old))) {
       if (wasHere
@@ -126,7 +128,8 @@ public record PlanRole(String name, Optional<Peer> voter) {
         "say which is this machine's: run the command again with --peer-urls URL");
   }
 
-  /// A machine with a new address cannot be told from another machine with a copy of its disk.
+  /// A machine that has got a new address looks the same as another machine with a copy of its
+  /// disk.
   private static void warnOfPossibleCopy(CommandContext context, Peer old) {
     context
         .waiter()

@@ -21,17 +21,18 @@ import java.util.function.BinaryOperator;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/// The client addresses of members that were removed in the ordinary way. No recovery waits for
-/// them.
+/// The client addresses of members that were removed normally, as by `etcdctl member remove`. No
+/// recovery waits for them.
 ///
-/// `--force-new-cluster` removes members too, and those may run on as a quorum. It leaves one of
-/// the earlier voters, so a removal is ordinary if it leaves at least two. If it leaves one, only
-/// the log of this machine's member can show that it was ordinary.
+/// `--force-new-cluster` removes members too, but those members may still run and have a quorum.
+/// That flag leaves only one of the earlier voters, so a removal is normal if at least two remain.
+/// If only one remains, the log of this machine's member must show that the removal was requested.
 ///
-/// Such an address in `cluster.endpoints` raises no alarm.
+/// The address of a normally removed member in `cluster.endpoints` raises no alarm.
 public record RemovedAddresses(Set<Address> addresses) {
 
-  /// {@return the addresses that some head saw removed, and that no later member list has}
+  /// {@return the addresses whose removal some head has recorded, and that no later member list
+  /// has}
   public static RemovedAddresses of(List<Head> heads) {
     Map<Address, Instant> removed = new HashMap<>();
     for (Head head : heads) {
@@ -95,8 +96,8 @@ public record RemovedAddresses(Set<Address> addresses) {
             .toList());
   }
 
-  /// A member that had split from the cluster does not stop when it is removed, so its removal is
-  /// not ordinary.
+  /// A member that had split from the cluster keeps running when it is removed, so its removal does
+  /// not count as normal.
   private static boolean isOrdinaryRemoval(
       Head before, List<Peer> members, Supplier<Set<Long>> requested) {
     Set<Long> earlier = SettingsCheck.checkedMembers(before);

@@ -14,9 +14,9 @@ import java.util.stream.Stream;
 
 /// Decides when a wrong setting becomes an alarm.
 ///
-/// Members and configurations cannot change in the same moment. So what goes wrong right after a
-/// change of members or of their URLs is only a warning, until the operator has had time to edit
-/// every machine.
+/// The members and all configurations cannot change at the same moment. So a mismatch right after a
+/// change of members or their URLs is only a warning, until the operator has had time to edit every
+/// machine.
 public final class SettingAlarms {
   private static final Duration TIME_TO_EDIT = Duration.ofMinutes(10);
 
@@ -31,7 +31,7 @@ public final class SettingAlarms {
 
   private SettingAlarms() {}
 
-  /// @param head with the members and alarms of the run before
+  /// @param head the head with the members and alarms of the previous run
   /// @param flaws what this run has found
   public static Head raise(Head head, MemberListing seen, List<Finding> flaws) {
     List<String> wrong = flaws.stream().map(Finding::message).toList();

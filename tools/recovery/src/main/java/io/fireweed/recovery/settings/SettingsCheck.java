@@ -57,7 +57,7 @@ public final class SettingsCheck implements MachineCheck {
   private final LeftOutMembers.Source plans;
   private final Network network = new SocketNetwork();
 
-  /// @param machine nothing if this one has no member
+  /// @param machine nothing if this machine has no member
   public SettingsCheck(
       Settings.Cluster cluster,
       Optional<Machine> machine,
@@ -123,7 +123,8 @@ public final class SettingsCheck implements MachineCheck {
         unshared.add(SharedStoreCheck.flaw(repository));
       }
       if (result.isLeftBehind()) {
-        // This machine may have missed a recovery, which its guard must learn of.
+        // This machine may have missed a recovery, and its guard must then refuse the old
+        // directory.
         new Guard(machine.get())
             .remember(
                 SavedPlans.readFully(new Plans(repository, cluster.name())), before.reached());
@@ -137,7 +138,7 @@ public final class SettingsCheck implements MachineCheck {
         .withAlarms(Alarm.Kind.UNSHARED, unshared.stream().map(Finding::message).toList());
   }
 
-  /// The db is read without its lock, which would be in the way of a member that starts.
+  /// The db is read without locking it, because a lock could make a starting member fail.
   @Override
   public Optional<StoppedMember> findStopped(MemberListing seen) throws IOException {
     if (machine.isEmpty() || !MemberCheck.isOpen(machine.get().place().dataDir())) {
@@ -163,7 +164,8 @@ public final class SettingsCheck implements MachineCheck {
           ? Optional.empty()
           : Optional.of(stopped);
     } catch (Fault unreadable) {
-      // It is damaged, which `doctor` tells; or its member has just started, and written to it.
+      // Either the db is damaged, which `doctor` reports, or its member has just started and
+      // written to it.
       return Optional.empty();
     }
   }
@@ -251,7 +253,7 @@ public final class SettingsCheck implements MachineCheck {
   }
 
   /// A member that is configured at another address may run in a container. Its `localhost` is then
-  /// not ours, where another etcd may answer.
+  /// not this machine's `localhost`, where another etcd may answer.
   private Stream<String> urlsToLearn(Peer member, MemberListing seen) {
     boolean isElsewhere =
         seen.answers().stream()

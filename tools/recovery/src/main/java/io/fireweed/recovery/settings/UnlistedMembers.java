@@ -10,7 +10,7 @@ import java.util.List;
 final class UnlistedMembers {
   private UnlistedMembers() {}
 
-  /// @param unlisted each has a client URL
+  /// @param unlisted members that each have a client URL
   static Finding flaw(List<Peer> unlisted) {
     String message =
         "cluster.endpoints has no address for " + String.join(", ", Peer.names(unlisted));

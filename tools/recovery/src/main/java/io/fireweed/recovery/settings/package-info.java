@@ -7,15 +7,18 @@
 /// |---|---|
 /// | when the agent, `backup` or `doctor` reads a configuration | [OwnClusterCheck] |
 /// | in each backup run, and in `doctor` | [SettingsCheck], [MemberCheck], [SettingAlarms] |
-/// | the same, after a recovery without some machines | [LeftOutMembers] |
-/// | the same, after members were removed | [RemovedAddresses], with [LoggedRemovals] |
+/// | at the same times, after a recovery without some machines | [LeftOutMembers] |
+/// | at the same times, after members were removed | [RemovedAddresses], with [LoggedRemovals] |
 /// | before a command acts for a member | [IdentityCheck], with [DirectoryCheck] and [Mounts] |
 /// | when a machine enters a plan | [PlanRole], with [MovedMember] and [MemberHosts] |
 ///
-/// A wrong setting is an alarm, and does not change the exit code of `backup`, since all was saved.
-/// So is the endpoint of a member that is long gone, which would hold up a recovery. The checks
-/// read the open files of etcd's process, because unit files do not show its flags reliably. They
-/// never try `start` or `stop`, and never stop an empty cluster, which may have accepted writes.
+/// A wrong setting raises an alarm, but does not change the exit code of `backup`, because
+/// everything was saved. The endpoint of a member that is long gone counts as a wrong setting,
+/// because it would hold up a recovery.
+///
+/// The checks read the open files of etcd's process, because unit files do not show its flags
+/// reliably. They never run `member.start` or `member.stop`, and never stop an empty cluster, which
+/// may have accepted writes.
 @NullMarked
 package io.fireweed.recovery.settings;
 
