@@ -29,6 +29,7 @@ import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /// The listing of a repository, or of a part of it: a [Folder] for each history of each machine.
@@ -121,11 +122,11 @@ public record Catalog(
     return withChains(_ -> true);
   }
 
-  /// {@return whether everything from a moment on is listed}
+  /// {@return whether everything from a moment on is listed, and all that tells its revision}
   public boolean reaches(Moment moment) {
     return folders.stream()
-        .flatMap(folder -> folder.unlisted().stream())
-        .allMatch(chain -> chain.endsBefore(moment));
+        .filter(folder -> !folder.unlisted().isEmpty())
+        .allMatch(folder -> folder.unlisted().stream().noneMatch(neededFor(moment, folder)));
   }
 
   /// {@return this catalog with the chains that a moment may need} A moment in the unlisted past
@@ -134,12 +135,22 @@ public record Catalog(
     if (reaches(moment)) {
       return this;
     }
-    boolean isRecentTime =
-        moment instanceof Moment.AtTime(Instant time)
-            && folders.stream()
-                .flatMap(folder -> folder.unlisted().stream())
-                .allMatch(chain -> chain.next().timeOrEpoch().isBefore(time));
-    return isRecentTime ? withChains(chain -> !chain.endsBefore(moment)) : inFull();
+    if (moment instanceof Moment.AtTime(Instant time)
+        && folders.stream()
+            .flatMap(folder -> folder.unlisted().stream())
+            .allMatch(chain -> chain.next().timeOrEpoch().isBefore(time))) {
+      // The chains of the hours before that time usually show that the clocks agreed.
+      Catalog longer = withChains(chain -> !chain.endsBefore(moment));
+      Catalog enough = longer.withChainsOfEach(folder -> longer.neededFor(moment, folder));
+      return enough.reaches(moment) ? enough : enough.inFull();
+    }
+    return inFull();
+  }
+
+  private Predicate<UnlistedChain> neededFor(Moment moment, Folder folder) {
+    return moment instanceof Moment.AtTime(Instant time)
+        ? UnlistedTimes.neededAt(time, folder, folders)
+        : chain -> !chain.endsBefore(moment);
   }
 
   /// {@return this catalog with the chains of the given time span before its newest backup}
@@ -170,9 +181,13 @@ public record Catalog(
   }
 
   private Catalog withChains(Predicate<UnlistedChain> isWanted) throws IOException {
+    return withChainsOfEach(_ -> isWanted);
+  }
+
+  Catalog withChainsOfEach(Function<Folder, Predicate<UnlistedChain>> wanted) throws IOException {
     List<Folder> longer = new ArrayList<>();
     for (Folder folder : folders) {
-      longer.add(folder.withChains(repository.store(), isWanted));
+      longer.add(folder.withChains(repository.store(), wanted.apply(folder)));
     }
     return withFolders(longer);
   }

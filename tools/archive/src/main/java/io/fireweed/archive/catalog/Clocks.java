@@ -238,6 +238,21 @@ public final class Clocks {
     return lags;
   }
 
+  /// {@return whether each of two clocks agreed with the other above a revision, and by a time}
+  static boolean haveAgreed(Folder one, Folder other, long revision, Instant time) {
+    ClockReadings first = ClockReadings.of(one);
+    ClockReadings second = ClockReadings.of(other);
+    return hasAgreed(first, second, revision, time) && hasAgreed(second, first, revision, time);
+  }
+
+  private static boolean hasAgreed(
+      ClockReadings one, ClockReadings other, long revision, Instant time) {
+    return lags(one, other).tailMap(revision, false).entrySet().stream()
+        .filter(lag -> lag.getValue().isZero())
+        .flatMap(lag -> Stream.ofNullable(one.watched().get(lag.getKey())))
+        .anyMatch(agreed -> !agreed.isAfter(time));
+  }
+
   /// {@return by how much the later history is dated before the earlier history, although it found
   /// that history when it began}
   private static Optional<Duration> findEarlyBeginning(Folder later, Folder earlier) {

@@ -16,8 +16,8 @@ import java.util.function.Predicate;
 
 /// Adds to a [ShortListing] the old chains on which the generations and their newest points depend.
 ///
-/// Those are the chains in which a history ends, ticks were left or a restore began. A folder
-/// in doubt is listed in full.
+/// Those are the chains in which a history ends, ticks were left or a restore began, and those
+/// whose [UnlistedTimes] compare two clocks. A folder in doubt is listed in full.
 ///
 /// A folder is in doubt if its head names an old object, if no recent base is readable, or if none
 /// of its recent witnesses agreed: the newest or the proven point may then need an old chain. It is
@@ -25,25 +25,37 @@ import java.util.function.Predicate;
 /// times tell a wrong clock from another cluster.
 final class NeededChains {
   /// A chain that is added may show a hole, which moves a [CommonRevision] into an older chain.
-  private static final int MAX_ROUNDS = 4;
+  private static final int MAX_ROUNDS = 5;
 
   private NeededChains() {}
 
   static Catalog addTo(Catalog listed) throws IOException {
     Catalog catalog = listed;
     for (int round = 0; round < MAX_ROUNDS && !catalog.isFull(); round++) {
-      List<Folder> folders = new ArrayList<>();
-      boolean hasGrown = false;
-      for (Folder folder : catalog.folders()) {
-        folders.add(folder.unlisted().isEmpty() ? folder : withNeeded(folder, catalog));
-        hasGrown |= folders.getLast().unlisted().size() < folder.unlisted().size();
+      Catalog longer = withNeeded(catalog);
+      if (unlistedCount(longer) == unlistedCount(catalog)) {
+        // This comes last, because the other chains often show that the clocks have agreed.
+        List<Folder> all = longer.folders();
+        longer = longer.withChainsOfEach(folder -> UnlistedTimes.neededNow(folder, all));
       }
-      if (!hasGrown) {
+      if (unlistedCount(longer) == unlistedCount(catalog)) {
         return catalog;
       }
-      catalog = catalog.withFolders(folders);
+      catalog = longer;
     }
     return catalog.inFull();
+  }
+
+  private static int unlistedCount(Catalog catalog) {
+    return catalog.folders().stream().mapToInt(folder -> folder.unlisted().size()).sum();
+  }
+
+  private static Catalog withNeeded(Catalog catalog) throws IOException {
+    List<Folder> folders = new ArrayList<>();
+    for (Folder folder : catalog.folders()) {
+      folders.add(folder.unlisted().isEmpty() ? folder : withNeeded(folder, catalog));
+    }
+    return catalog.withFolders(folders);
   }
 
   private static Folder withNeeded(Folder folder, Catalog catalog) throws IOException {
@@ -66,10 +78,6 @@ final class NeededChains {
                           run.from(), run.last().to(), TickDisputes.commonRevision(run, folder))));
       if (!other.isSameAs(folder)) {
         revisions.addAll(List.of(other.savedRevision(), other.knownRevision()));
-        revisions.addAll(lastSavesBelow(folder, endsOf(other)));
-        if (folder.lastRevision() < other.lastRevision()) {
-          revisions.addAll(lastSavesBelow(folder, lastSavesBelow(other, endsOf(folder))));
-        }
         CommonRevision commonRevision = CommonRevision.of(catalog, folder, other);
         commonRevision.gaps().forEach(gap -> revisions.add(gap.below()));
         isInDoubt |= Clocks.mayHaveOutrun(folder, other, commonRevision);
@@ -78,23 +86,6 @@ final class NeededChains {
     return folder.withChains(
         catalog.repository().store(),
         isInDoubt ? _ -> true : chain -> revisions.stream().anyMatch(chain::touches));
-  }
-
-  /// {@return the revisions that a folder saved last before it reached each of some revisions}
-  ///
-  /// [Clocks] compares two clocks at a folder's end, and at the other's last save before that. If a
-  /// base has such a revision, the exact time is that of the segment which ends the chain before
-  /// it. A revision in an unlisted chain is left to the next round.
-  private static List<Long> lastSavesBelow(Folder folder, List<Long> ends) {
-    List<Long> saved = folder.data().stream().map(ObjectName::to).toList();
-    return ends.stream()
-        .filter(end -> folder.unlisted().stream().noneMatch(chain -> chain.touches(end)))
-        .flatMap(end -> saved.stream().filter(to -> to < end).max(Long::compare).stream())
-        .toList();
-  }
-
-  private static List<Long> endsOf(Folder folder) {
-    return List.of(folder.savedRevision(), folder.knownRevision(), folder.lastRevision());
   }
 
   /// {@return whether a folder's head, its furthest chain and a witness that agreed are all in the

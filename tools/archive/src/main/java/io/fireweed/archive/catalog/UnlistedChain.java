@@ -9,7 +9,7 @@ import java.util.List;
 /// The segments and hashes between two bases, which a [ShortListing] has skipped.
 public record UnlistedChain(ObjectName base, ObjectName next) {
   /// A chain may still hold a time this long after its end, if a clock was in the wrong time zone.
-  private static final Duration CLOCK_MARGIN = Duration.ofHours(14);
+  static final Duration CLOCK_MARGIN = Duration.ofHours(14);
 
   /// {@return whether an object of this chain may hold or continue a revision}
   public boolean touches(long revision) {

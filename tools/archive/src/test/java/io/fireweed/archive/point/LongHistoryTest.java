@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fireweed.archive.catalog.Catalog;
+import io.fireweed.archive.catalog.Clocks;
 import io.fireweed.archive.catalog.ClusterGenerations;
 import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.catalog.Moment;
@@ -176,6 +177,69 @@ class LongHistoryTest extends ModelScene {
     assertThat(point(site.restore(recent, during, Optional.empty())).losses())
         .isNotEmpty()
         .isEqualTo(point(at(during)).losses());
+  }
+
+  @Test
+  void aTimeAfterTheClocksHaveAgreedNeedsNoOldChain() throws IOException {
+    ModelMachine b = site.machine("b", prod).save();
+    saveChains(3, a, b);
+    for (ModelMachine machine : List.of(a, b)) {
+      site.pass(Duration.ofHours(15));
+      advance(machine, 2).save(ModelMachine.Run.WITH_BASE);
+      witness(machine, Witness.Verdict.EQUAL);
+    }
+    site.pass(Duration.ofHours(15));
+    site.write(prod, 2);
+    a.save();
+    b.save();
+    Moment afterAgreement = new Moment.AtTime(site.now.plusSeconds(1));
+
+    assertThat(recent().reaching(afterAgreement).isFull()).isFalse();
+  }
+
+  @Test
+  void aTimeLongAfterTheLastBackupIsRefusedIfTheClockWasSetBackJustBeforeIt() throws IOException {
+    saveChains(3, a);
+    a.clockError = Duration.ofHours(3);
+    advance(a, 1);
+    a.clockError = Duration.ZERO;
+    startChain(a);
+    advance(a, 2);
+    witness(a, Witness.Verdict.ALONE);
+    site.pass(Duration.ofHours(25));
+    Moment later = new Moment.AtTime(site.now);
+
+    assertThat(refusal(site.restore(recent(), later, Optional.empty())))
+        .contains("clocks disagree")
+        .isEqualTo(refusal(at(later)));
+  }
+
+  @Test
+  void aClockThatWasSetBackSoonAfterAnotherMachineLeftShowsInBothLists() throws IOException {
+    site.machine("gone", prod).save();
+    site.pass(Duration.ofMinutes(2));
+    startChain(a);
+    a.clockError = Duration.ofHours(-3);
+    advance(a, 1);
+    a.clockError = Duration.ZERO;
+    saveChains(8, a);
+
+    assertThat(Clocks.skewsOf(new ClusterGenerations(recent()).current())).hasSize(1);
+  }
+
+  @Test
+  void aMachineThatHasLeftDoesNotMakeTheOthersListEverything() throws IOException {
+    ModelMachine b = site.machine("b", prod).save();
+    ModelMachine gone = site.machine("gone", prod).save();
+    saveChains(5, a, b, gone);
+    saveChains(13, a, b);
+
+    Catalog recent = recent().reaching(new Moment.AtTime(site.now.plusSeconds(1)));
+
+    assertThat(recent.folders())
+        .filteredOn(folder -> !folder.machine().equals("gone"))
+        .hasSize(2)
+        .allMatch(folder -> folder.unlisted().size() >= 8);
   }
 
   @Test

@@ -162,6 +162,12 @@ class RepositoryModelPropertyTest {
 
   @Test
   @Slow
+  void aTimeIsRefusedIfClocksDifferedWhenAnOldChainLastComparedThem() throws IOException {
+    play(new Random(134120762704004L), folder, Bases.FREQUENT);
+  }
+
+  @Test
+  @Slow
   void aNamedHistoryWithoutItsRecordTellsOfALaterOne() throws IOException {
     play(new Random(74057534284172L), folder);
   }
