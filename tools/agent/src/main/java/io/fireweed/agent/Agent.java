@@ -38,7 +38,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 
-/// The service: backs up every configured cluster all the time, and says when it does not.
+/// The service that `fireweed run` starts. It backs up every configured cluster continuously, and
+/// raises an alarm when that fails.
 public final class Agent {
   private static final Duration MAIL = Duration.ofMillis(250);
   private static final Duration LONGEST_CERTIFICATE_PAUSE = Duration.ofMinutes(1);
@@ -60,17 +61,17 @@ public final class Agent {
   private FileContents sharedContents;
   private CallLog.Listening verbosity = CallLog.Listening.NONE;
 
-  /// Nothing until the work directory is open.
+  /// Empty until the work directory has been opened.
   private volatile Optional<Fleet> fleet = Optional.empty();
 
   private volatile List<AgentAlarm> settingsAlarms = List.of();
 
-  /// The machine and process around it.
+  /// What the agent needs from the machine and the process in which it runs.
   ///
-  /// @param machine its id
-  /// @param ownEtcd the program that comes with this one
-  /// @param log takes lines from any thread, with the cluster that each is about; empty for none
-  /// @param advice makes the commands in a cluster's hint whole
+  /// @param machine the id of this machine
+  /// @param ownEtcd the `etcd` program that is installed with Fireweed
+  /// @param log receives the lines of the log, from any thread
+  /// @param advice fills in the placeholders of the commands in a hint
   public record Host(
       String machine,
       Map<String, String> environment,
@@ -83,7 +84,8 @@ public final class Agent {
     }
   }
 
-  /// Takes the lines of the log, each with the name of its cluster.
+  /// Receives each line of the log with the name of its cluster. The name is empty for a line about
+  /// the whole agent.
   @FunctionalInterface
   public interface Log {
     void accept(String cluster, Advice line);
@@ -93,26 +95,26 @@ public final class Agent {
     }
   }
 
-  /// Fills in `REPO` and `-c FILE`.
+  /// Replaces `REPO` and `-c FILE` in the commands of a hint, so that an operator can run them.
   @FunctionalInterface
   public interface Completion {
     String of(String cluster, String location, Advice hint);
   }
 
-  /// Hears how the agent is, as a service manager does.
+  /// Receives reports on the agent's state, as systemd does.
   public interface Supervisor {
     void ready();
 
-    /// Called every second, while all of its threads live.
+    /// Called every second, as long as none of the agent's loops has died.
     ///
-    /// @param status in one line
+    /// @param status the agent's status in one line
     void alive(String status);
 
     void stopping();
   }
 
-  /// @param file the configuration, which said `settings`
-  /// @throws RefusedException if an agent cannot do as they say
+  /// @param file the configuration file from which `settings` were read
+  /// @throws RefusedException if an agent cannot work with these settings
   public Agent(Path file, Settings settings, Host host) {
     this.host = host;
     this.reloading = new Reloading(file, host.environment());
@@ -140,9 +142,10 @@ public final class Agent {
                         () -> clusters().forEach(ServedCluster::wake)));
   }
 
-  /// Works until it is told to [#stop], and then stores what it has.
+  /// Runs until [#stop] is called, and then stores the revisions that are not saved yet.
   ///
-  /// @throws RefusedException if another agent is at work, or a store cannot be used as it is named
+  /// @throws RefusedException if another agent is running, or if the location of a store is
+  ///     unusable
   public void run(Supervisor supervisor) throws IOException {
     openLoops();
     runLoops(supervisor);
@@ -185,7 +188,8 @@ public final class Agent {
     }
   }
 
-  /// Like [#run], but makes no backup before [#backUpNow], and raises the alarms of its pod too.
+  /// Runs like [#run], but makes no backup until [#backUpNow] is called. It also raises the pod's
+  /// `alarms`.
   public void runInPod(Supervisor supervisor, Supplier<List<AgentAlarm>> alarms)
       throws IOException {
     podAlarms = Optional.of(alarms);
@@ -209,7 +213,7 @@ public final class Agent {
     }
   }
 
-  /// Has it begin a backup run at once. For any thread.
+  /// Makes the agent begin a backup run at once. Any thread may call this.
   public void backUpNow() {
     mustBackUp.set(true);
   }
@@ -279,7 +283,8 @@ public final class Agent {
     }
   }
 
-  /// It has a thread of its own, because a file may be on a disk that hangs.
+  /// Checks the certificate files. This runs on a thread of its own, because a file may be on a
+  /// disk that hangs.
   private Duration lookAtCertificates() {
     clusters().forEach(ServedCluster::lookAtCertificates);
     return Collections.min(List.of(setup.settings().schedule().every(), LONGEST_CERTIFICATE_PAUSE));
@@ -288,7 +293,7 @@ public final class Agent {
   private void followFolder() {
     boolean wasUnreadable = fleet().isFolderUnread();
     fleet().follow(setup);
-    // A configuration cannot be read without its folder.
+    // The configuration may have been rejected only because `clusters-dir` was unreadable.
     if (wasUnreadable && !fleet().isFolderUnread() && !settingsAlarms.isEmpty()) {
       reload();
     }
@@ -310,7 +315,7 @@ public final class Agent {
     if (!raised.isEmpty()) {
       return "alarms: " + ListText.ofFirst(raised);
     }
-    // An empty folder may be a volume that is not mounted.
+    // An empty `clusters-dir` may be a volume that is not mounted, so no heartbeat is sent.
     if (clusters().isEmpty()) {
       return "no clusters";
     }
@@ -337,13 +342,14 @@ public final class Agent {
         .with(podAlarms.map(Supplier::get).orElse(List.of()));
   }
 
-  /// Which clusters connect again after the configuration was read.
+  /// Which clusters reconnect after the configuration has been read again.
   private enum Renewal {
     OF_ALL,
     OF_WHAT_DIFFERS
   }
 
-  /// Settings with a mistake change nothing: the old ones go on.
+  /// Reads the configuration again. If it has a mistake, the agent keeps its old settings and
+  /// raises an alarm.
   private void load(Renewal renewal) {
     try {
       FileContents contents = reloading.noteReading();
@@ -398,19 +404,22 @@ public final class Agent {
             : CallLog.Listening.NONE;
   }
 
-  /// The guard reads the configuration at each start of etcd, and has no old settings to keep.
+  /// {@return whether the configuration is too broken for the guard, which checks each start of
+  /// etcd} Unlike the agent, the guard reads the file each time and has no old settings to fall
+  /// back on.
   private boolean isGuardOff() {
     return setup.settings().member().isPresent()
         && !setup.settings().isOfPod()
         && !reloading.isUsableByGuard();
   }
 
-  /// Has it read the configuration and the files that this names again. For any thread.
+  /// Makes the agent read its configuration again, and the files that the configuration names. Any
+  /// thread may call this.
   public void reload() {
     mustReload.set(true);
   }
 
-  /// Ends [#run]. For any thread.
+  /// Makes [#run] return. Any thread may call this.
   public void stop() {
     stopping.countDown();
   }

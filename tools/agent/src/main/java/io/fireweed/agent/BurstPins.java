@@ -27,8 +27,8 @@ import java.util.function.Consumer;
 
 /// Pins the revision before each burst of deletions, and removes the pins that have expired.
 final class BurstPins {
-  /// A pin this close to a burst counts as its pin. Each agent sees the same burst, but may see it
-  /// begin at another deletion.
+  /// A pin this close in time to a burst counts as the pin of that burst. All agents see the same
+  /// burst, but they may disagree about which deletion was its first.
   private static final Duration SAME_BURST = Duration.ofMinutes(2);
 
   private final Place place;
@@ -138,7 +138,7 @@ final class BurstPins {
                       Optional.of(rules.lifetime()),
                       Optional.of(new Moment.AtTime(burst.time().minus(Duration.ofMinutes(1))))));
     } catch (RefusedException refusal) {
-      // Another agent may have been faster.
+      // Another agent may have just created the same pin.
       return pins.of(place.cluster()).stream()
           .filter(other -> other.name().equals(name))
           .findFirst()

@@ -13,8 +13,8 @@ import java.util.Optional;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
-/// Decides which alarms follow from the steps and ticks of one [CaptureLoop]. The thread that steps
-/// notes their results, and any thread may ask for the [#facts].
+/// Decides which alarms follow from the steps and ticks of one [CaptureLoop]. The thread that runs
+/// the steps reports their results here, and any thread may ask for the [#facts].
 final class CaptureAlarms {
   /// How long a failure may last without an alarm. This is longer than an election, and longer than
   /// another agent needs to take over the ticks.
@@ -39,7 +39,8 @@ final class CaptureAlarms {
     this.beganNanos = nanoTime.getAsLong();
   }
 
-  /// Notes a step that compared no hashes, and so cannot end an alarm about differing members.
+  /// Records the problems of a step that compared no hashes. Such a step cannot show that the
+  /// members agree again, so an earlier problem about differing members is kept.
   void noteStep(List<Finding> found) {
     problems =
         found.stream().anyMatch(CaptureAlarms::isAboutMember)
@@ -75,7 +76,7 @@ final class CaptureAlarms {
                 store != ContinuousCapture.Store.THERE && stepping.findLasting(GRACE).isPresent())
         .ifPresent(store -> alarms.add(storeAlarm(store)));
     spoolsSetAside.forEach(spool -> alarms.add(AgentAlarm.of(AgentAlarm.Kind.SPOOL_ASIDE, spool)));
-    // The alarm about a diverged member says the same in more detail.
+    // A diverged member has a more detailed alarm of its own, which replaces the general alarm.
     boolean hasDiverged = standing.filter(one -> !one.divergedMembers().isEmpty()).isPresent();
     for (Finding problem : problems) {
       if (!spoolsSetAside.contains(problem) && !(hasDiverged && isAboutMember(problem))) {

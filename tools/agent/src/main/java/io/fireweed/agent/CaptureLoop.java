@@ -35,27 +35,30 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Stream;
 
-/// Keeps one [ContinuousCapture] going: a step every `backup.every`, at once when the watch has
-/// ended or somebody asks, and ticks between them.
+/// Drives the [ContinuousCapture] of one cluster and repository. A step is one backup run. It runs
+/// every `backup.every`, and at once when the watch has ended or a command asks for a backup.
+/// Between the steps, a second thread stores ticks. A third thread copies new revisions to the
+/// local spool while the store does not answer.
 final class CaptureLoop {
   /// How long the members of a recovered cluster may take to start, one after the other.
   private static final Duration STARTING = Duration.ofMinutes(2);
 
-  /// After a failure that may pass. A step waits for the cluster by itself.
+  /// The first pause before a step that has to open the watch again. It can be short, because the
+  /// step itself waits for the cluster.
   private static final Duration FIRST_RETRY = Duration.ofMillis(100);
 
   private static final Duration LONGEST_RETRY = Duration.ofSeconds(4);
 
   private static final Duration LAST_TICK_LIMIT = Duration.ofSeconds(8);
 
-  /// After this long without an answer, new revisions are copied to the spool. That raises no
-  /// alarm.
+  /// When the store has not answered for this long, new revisions are copied to the spool. That
+  /// raises no alarm.
   private static final Duration SILENCE = Duration.ofSeconds(2);
 
   private static final Duration SILENCE_CHECK = Duration.ofMillis(400);
 
-  /// An agent that is stopping waits this long for a silent store. It needs the rest of its time
-  /// to write a segment to the spool.
+  /// An agent that is stopping waits this long for a store that does not answer. It needs the rest
+  /// of its time to write a segment to the spool.
   private static final Duration LAST_WAIT = Duration.ofSeconds(10);
 
   private final Place place;
@@ -72,7 +75,8 @@ final class CaptureLoop {
   private final CaptureAlarms alarms;
   private volatile Optional<Open> open = Optional.empty();
 
-  /// As it stood before the capture was opened anew.
+  /// The state of the previous capture. It is reported until the new capture has a state of its
+  /// own.
   private volatile Optional<ContinuousCapture.Standing> earlier = Optional.empty();
 
   private Retry retry = Retry.doubling(FIRST_RETRY, LONGEST_RETRY);
@@ -115,7 +119,7 @@ final class CaptureLoop {
     try {
       ContinuousCapture capture = opened();
       ContinuousCapture.Standing before = capture.standing();
-      // A watch that ends again and again must not turn this into a loop of whole backups.
+      // Back off if the watch keeps ending, or each end would start another backup run at once.
       if (before.isWatching() || start - calmNanos > CaptureAlarms.GRACE.toNanos()) {
         retry = Retry.doubling(FIRST_RETRY, LONGEST_RETRY);
       } else if (before.head().isPresent() && asked.isEmpty()) {
@@ -134,7 +138,7 @@ final class CaptureLoop {
     } catch (IOException | RuntimeException failure) {
       stepping.failed(failure);
       asked.forEach(letter -> letter.answer().accept(Answers.of(failure)));
-      // The first member of a recovered cluster contradicts the backups, until others answer too.
+      // After a recovery, the first member contradicts the backups until the others answer too.
       mayPass =
           failure instanceof UnavailableException
               || (failure instanceof CorruptException && stepping.findLasting(STARTING).isEmpty());
@@ -161,7 +165,7 @@ final class CaptureLoop {
         : pause;
   }
 
-  /// {@return the capture for the newest settings}
+  /// {@return the capture, which is opened again if the settings have changed}
   private ContinuousCapture opened() throws IOException {
     ClusterSetup setup = place.clusterSetup();
     if (open.filter(one -> one.setup().equals(setup)).isEmpty()) {
@@ -190,14 +194,15 @@ final class CaptureLoop {
     return open.orElseThrow().capture();
   }
 
-  /// What the old watch has told, the new one would have to ask for again.
+  /// Stores what the old capture's watch has delivered, so that the new capture need not fetch
+  /// those revisions again.
   private void finishQuietly() {
     try {
       if (open.isPresent()) {
         storeOrSpool(open.get());
       }
     } catch (Fault | IOException outdated) {
-      // The old credentials may be what was renewed.
+      // The old credentials may no longer be valid. The new capture then fetches the revisions.
     }
   }
 
@@ -258,7 +263,7 @@ final class CaptureLoop {
       if (now.equals(open)) {
         ticking.failed(failure);
       }
-      // A step finds out whether the store is away, and turns to the spool.
+      // Start a step, which finds out whether the store is unreachable and then uses the spool.
       if (start - wokenNanos > LONGEST_RETRY.toNanos()
           && !(failure instanceof RefusedException
               && ticking.findLasting(CaptureAlarms.GRACE).isPresent())) {
@@ -341,7 +346,7 @@ final class CaptureLoop {
     copies.stop();
   }
 
-  /// Waits for the end, and tells how far the store is.
+  /// Waits for the loop to end, and logs up to which revision the backups are stored.
   void awaitEnd(Duration limit) {
     boolean hasEnded = steps.endsWithin(limit);
     place
@@ -377,7 +382,7 @@ final class CaptureLoop {
         .or(() -> own);
   }
 
-  /// {@return the coverage that was read from the repository, with what this loop knows}
+  /// {@return the coverage that was read from the repository, updated with what this loop knows}
   Coverage over(Coverage listed) {
     Settings settings = place.settings();
     CaptureFacts facts =

@@ -22,13 +22,14 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Warns of one cluster's certificates on this machine that are near their end, or damaged.
+/// Warns when a certificate that one cluster uses on this machine is damaged or about to expire.
 ///
 /// One thread calls [#look], and any thread may ask for the result.
 final class CertificateWatch {
   private final FailureTracker failing;
 
-  /// Those of the member when it last ran, so that its restart does not end a warning.
+  /// The certificates that the member used when it was last seen running. They are remembered so
+  /// that a warning does not end while the member restarts.
   private List<CertificateUse> ofMember = List.of();
 
   private List<CertificateFlaw> lastFlaws = List.of();
@@ -39,7 +40,7 @@ final class CertificateWatch {
     this.failing = new FailureTracker(log, "checking the certificates");
   }
 
-  /// @param settings those for this cluster
+  /// @param settings the settings as they apply to `cluster`
   void look(Settings settings, Settings.Cluster cluster, Instant now) {
     try {
       note(CertificateReport.of(uses(settings, cluster), now));
@@ -63,7 +64,7 @@ final class CertificateWatch {
               .findFirst()
               .map(UsedCertificates::ofRunning)
               .orElseGet(
-                  // The files of a container go with it.
+                  // A container's files disappear when it stops, which is no damage.
                   () -> ofMember.stream().filter(use -> Files.exists(use.certificate())).toList());
     }
     List<CertificateUse> uses = new ArrayList<>(ofMember);
@@ -90,8 +91,9 @@ final class CertificateWatch {
                         first.hint()));
   }
 
-  /// While a certificate is renewed, its files do not fit for a moment. An agent need not run as
-  /// root, and then checks what it may read.
+  /// {@return whether a flaw deserves a warning} Damage must be seen twice, because a certificate
+  /// and its key do not match for a moment while they are renewed. An unreadable file is ignored,
+  /// because the agent need not run as root.
   private boolean counts(CertificateFlaw flaw) {
     return switch (flaw.kind()) {
       case EXPIRING, EXPIRED -> true;
@@ -100,7 +102,7 @@ final class CertificateWatch {
     };
   }
 
-  /// {@return when each file stops being valid}
+  /// {@return when the certificate in each file expires}
   Map<Path, Instant> ends() {
     return ends;
   }

@@ -84,14 +84,15 @@ final class ClusterLoops {
     return capture.isEmpty() && place.setup().captures();
   }
 
-  /// An operator who asks a pod without a member wants to know what the repository has.
+  /// {@return the answer to `fireweed status`} While a pod waits for its member, the agent has no
+  /// status of its own, so the operator is shown what the repository holds.
   private Coverage forOperator(Coverage own) {
     return isWaitingForMember() ? repositoryLoop.coverage().with(own.alarms()) : own;
   }
 
   Coverage coverage() {
     if (isWaitingForMember()) {
-      // A pod whose member has not served yet says why in an alarm of its own.
+      // The pod raises its own alarm, which says why its member has not started to serve.
       return RepositoryFacts.nothing(place.cluster(), repositoryLoop.coverage().repository());
     }
     Coverage listed = repositoryLoop.coverage().with(drills.alarms());
@@ -130,7 +131,7 @@ final class ClusterLoops {
     }
   }
 
-  /// Makes the work directory again if it was deleted. Returns true if it did so.
+  /// Creates the work directory again if it was deleted. Returns true if it did so.
   boolean regainsWorkDirectory() {
     if (!mailbox.isGone()) {
       return false;

@@ -8,8 +8,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// One reading of a cluster's settings, with the watch that was opened by them. Each loop changes
-/// to a newer reading between two steps, so that certificates and credentials are renewed.
+/// One reading of a cluster's settings, with the etcd watch that uses them. Each loop switches to a
+/// newer reading between two rounds, which is how it picks up new certificates and credentials.
 final class ClusterSetup {
   private final Setup shared;
   private final Settings.Cluster cluster;
@@ -25,7 +25,7 @@ final class ClusterSetup {
     this.host = host;
   }
 
-  /// {@return whether a new reading would change nothing}
+  /// {@return whether the given settings, and the contents of their certificate files, equal these}
   boolean isSameAs(Setup otherShared, Settings.Cluster other) {
     return shared.equals(otherShared)
         && cluster.equals(other)
@@ -52,7 +52,8 @@ final class ClusterSetup {
     return watch;
   }
 
-  /// Its alarms about settings reach the log through the repository.
+  /// The backup gets no log for its alarms about settings. It records them in the repository, from
+  /// where the agent reads and announces them.
   MachineBackup backup() {
     return new MachineBackup(
         shared.settings(), cluster, host.machine(), host.environment(), _ -> {});

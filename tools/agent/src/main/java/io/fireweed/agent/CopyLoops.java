@@ -30,10 +30,11 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
-/// Keeps the agent's repository a protected copy of `copy.from`.
+/// Maintains the agent's repository as a protected copy of the repository at `copy.from`.
 ///
-/// One loop follows the source. Another compares everything, copies large bases and deletes what is
-/// due, and a third extends locks. So the long tasks never hold up a segment.
+/// One loop copies new files from the source. A second loop compares all files, copies large bases
+/// and deletes expired files. A third extends the object locks. The loops are separate so that a
+/// long task never delays the copy of a segment.
 final class CopyLoops {
   private static final Duration COMPARISON = Duration.ofHours(1);
   private static final Duration LONGEST_RETRY = Duration.ofMinutes(5);
@@ -53,7 +54,7 @@ final class CopyLoops {
   private volatile boolean hasLooked;
   private volatile CopyFacts facts = new CopyFacts.None();
 
-  /// The last time that the copy was out of reach, if it has come back since.
+  /// The last period in which the copy was unreachable, recorded when the copy came back.
   private volatile Optional<Absence> absence = Optional.empty();
 
   private record Absence(CopyFacts facts, long endedNanos) {}
@@ -63,8 +64,9 @@ final class CopyLoops {
     Duration run(ObjectStore copy) throws IOException;
   }
 
-  /// @param isWell whether the agent has read the copy, and has no alarm about its backups
-  /// @param listAgain is called when a copy that was out of reach has come back
+  /// @param isWell returns whether the agent has read the copy and has no alarm about its backups.
+  ///     Expired files are deleted only then.
+  /// @param listAgain is called when the copy has become reachable again
   CopyLoops(
       Supplier<Setup> setups,
       InstantSource clock,
@@ -87,7 +89,7 @@ final class CopyLoops {
     loops.forEach(loop -> loop.worker.start());
   }
 
-  /// An interrupted round does no harm, so none is finished.
+  /// Interrupts the loops without letting them finish, because an interrupted round does no harm.
   void stop() {
     loops.forEach(loop -> loop.worker.interrupt());
   }
@@ -102,9 +104,12 @@ final class CopyLoops {
     return loops.stream().allMatch(loop -> loop.worker.isAlive());
   }
 
-  /// @param listedNanos when the listing began
+  /// {@return the coverage that was listed, with the state and the alarms of the copy}
+  ///
+  /// @param listedNanos when that listing began
   Coverage into(Coverage listed, long listedNanos) {
-    // The listing alone would call a copy with an alarm covered, and one that is gone new.
+    // Report nothing until the copier's records have been read. From the listing alone, a copy with
+    // an alarm would seem up to date, and a copy that has vanished would seem new.
     if (!hasLooked && following.failing.findLasting(Duration.ZERO).isEmpty()) {
       return RepositoryFacts.nothing(listed.cluster(), listed.repository());
     }
@@ -126,8 +131,8 @@ final class CopyLoops {
                 .toList());
   }
 
-  /// {@return the facts that fit a listing} A listing of an empty mount point says nothing about
-  /// the copy that was mounted there afterwards.
+  /// {@return the facts as they were when a listing began} A listing of an empty mount point says
+  /// nothing about the copy that was mounted there afterwards.
   private CopyFacts factsFor(long listedNanos) {
     CopyFacts current = facts;
     return absence
@@ -136,7 +141,8 @@ final class CopyLoops {
         .orElse(current);
   }
 
-  /// {@return whether the facts themselves say why every loop fails}
+  /// {@return whether the copy is missing or unreadable} That explains why every loop fails, so the
+  /// failures need no second alarm.
   private static boolean isOutOfReach(CopyFacts facts) {
     return switch (facts) {
       case CopyFacts.Gone _, CopyFacts.Unreadable _ -> true;
@@ -164,7 +170,8 @@ final class CopyLoops {
 
   private Duration follow(ObjectStore copy) throws IOException {
     look(copy);
-    // After a start there may be much to catch up on, which two loops would copy twice.
+    // Wait for the first comparison. It may have much to catch up on, which this loop would copy
+    // too.
     if (hasTriedComparison
         && facts instanceof CopyFacts.Found found
         && found.state().level().isPresent()) {
@@ -197,7 +204,8 @@ final class CopyLoops {
     return COMPARISON;
   }
 
-  /// It needs no source, since the locks matter most when the source is gone.
+  /// Extends the object locks without opening the source, because the locks matter most when the
+  /// source is gone.
   private Duration extendLocks(ObjectStore copy) throws IOException {
     if (!(facts instanceof CopyFacts.Found)) {
       return settings().every();
@@ -251,7 +259,8 @@ final class CopyLoops {
         if (!worker.isStopping()) {
           failing.failed(failure);
         }
-        // Full listings cost too much to repeat them twice a minute for long.
+        // The pause grows with each failure, because full listings are too expensive to repeat
+        // often.
         failureCount++;
         return Collections.min(
             List.of(settings().every().multipliedBy(failureCount), usualPause, LONGEST_RETRY));

@@ -2,8 +2,8 @@ package io.fireweed.agent;
 
 import io.fireweed.backup.state.agent.SnapshotSlots;
 
-/// A repository of the agent, which all its clusters share.
+/// A repository that the agent writes to, and that all its clusters share.
 ///
-/// @param location as the configuration has it
-/// @param shown the location as its store gives it, for messages and the work directory
+/// @param location the location as it is written in the configuration
+/// @param shown the location as the store reports it, which messages and the work directory use
 record Destination(String location, String shown, SnapshotSlots slots) {}

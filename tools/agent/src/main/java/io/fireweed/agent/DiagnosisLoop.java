@@ -12,11 +12,11 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/// Keeps the [DiagnosisWarning] of the cluster that has a member on this machine.
+/// Keeps the [DiagnosisWarning] up to date for a cluster that has a member on this machine.
 ///
-/// It looks at once when an alarm begins, and less and less often while it finds nothing. Without
-/// an alarm it only asks the members now and then, and warns of what it finds twice in a row, so
-/// that an ordinary restart stays quiet.
+/// When an alarm begins, the loop diagnoses the cluster at once, and then at growing intervals.
+/// Without an alarm it asks the members only every few minutes. It then warns only if two diagnoses
+/// in a row are the same, so that an ordinary restart causes no warning.
 final class DiagnosisLoop {
   private static final Duration ROUND = Duration.ofSeconds(1);
   private static final Duration FIRST_PAUSE = Duration.ofSeconds(5);
@@ -35,14 +35,15 @@ final class DiagnosisLoop {
   private volatile Optional<EtcdWarning> lasting = Optional.empty();
 
   /// @param place the cluster in its first repository
-  /// @param status supplies the cluster's status there, to any thread
+  /// @param status supplies the cluster's status in that repository, and must be thread-safe
   DiagnosisLoop(Place place, Supplier<Coverage> status) {
     this.place = place;
     this.status = status;
     this.failing = new FailureTracker(place.log(), "the diagnosis");
   }
 
-  /// Does nothing unless the settings name a member. For the agent's main thread.
+  /// Starts the loop if the agent backs up and the settings name a member. Only the agent's main
+  /// thread calls this.
   void start() {
     if (place.setup().captures()
         && place.settings().forCluster(place.cluster()).member().isPresent()) {
@@ -74,7 +75,7 @@ final class DiagnosisLoop {
         dueNanos = System.nanoTime();
       }
       if (System.nanoTime() - dueNanos >= 0) {
-        // A look that fails is not repeated at once.
+        // Set in advance, so that a diagnosis that throws is not repeated every second.
         dueNanos = System.nanoTime() + WHILE_WARNING.toNanos();
         Duration pause = hasAlarm ? explainAlarm() : lookWithoutAlarm();
         dueNanos = System.nanoTime() + pause.toNanos();
@@ -102,8 +103,9 @@ final class DiagnosisLoop {
     return lasting.isPresent() ? WHILE_WARNING : LONGEST_PAUSE;
   }
 
-  /// A rolling restart may have one member down at one look, and another at the next. A warning
-  /// that is already given follows the diagnosis without a gap.
+  /// {@return whether a diagnosis without an alarm deserves a warning} It must equal the diagnosis
+  /// before it, because a rolling restart may have a different member down each time. A warning
+  /// that is already raised changes to the new diagnosis at once.
   static boolean hasLasted(EtcdWarning found, Optional<EtcdWarning> before, boolean isWarning) {
     return isWarning || before.map(EtcdWarning::text).equals(Optional.of(found.text()));
   }

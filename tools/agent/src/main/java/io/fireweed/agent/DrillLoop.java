@@ -20,9 +20,11 @@ import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadLocalRandom;
 
-/// Restores the newest point and starts a member on it, when no agent has for `drill.every`.
+/// Runs a drill when no agent has run one for `drill.every`. A drill restores the newest point and
+/// starts a member on it.
 final class DrillLoop {
-  /// How often the records are read at most, and how soon a failed drill is repeated.
+  /// The longest pause between two readings of the drill records, and before a failed drill is
+  /// repeated.
   private static final Duration LOOK = Duration.ofHours(1);
   private static final Duration FIRST_HEAD_PATIENCE = Duration.ofMinutes(10);
 
@@ -36,10 +38,11 @@ final class DrillLoop {
   private final WatchedDrills watched;
   private boolean hasWaited;
 
-  /// When this agent last drilled, should it be unable to record that.
+  /// When this agent last began a drill. This prevents one drill after another if the record cannot
+  /// be stored.
   private Instant tried = Instant.EPOCH;
 
-  /// @param turn of all drills of this process, of which one runs at a time
+  /// @param turn is shared by all drills of this process, so that only one runs at a time
   DrillLoop(Place place, RepositoryLoop repositoryLoop, Semaphore turn) {
     this.place = place;
     this.repositoryLoop = repositoryLoop;
@@ -48,7 +51,7 @@ final class DrillLoop {
     this.watched = new WatchedDrills(place, turn, failing, worker::isStopping);
   }
 
-  /// Does nothing until the settings ask for drills. For the agent's main thread.
+  /// Starts the loop if the settings ask for drills. Only the agent's main thread calls this.
   void start() {
     if (place.settings().agent().drill().isPresent()) {
       worker.startOnce();
@@ -98,7 +101,8 @@ final class DrillLoop {
     }
     Duration every = wanted.get().every();
     Duration soon = Collections.min(List.of(FIRST_LOOK, every));
-    // Agents that start together look at different times, so that one drills and the others see it.
+    // A random delay keeps agents that start together from all drilling: one is first, and the
+    // others find its record.
     Duration scatter =
         Duration.ofMillis(
             ThreadLocalRandom.current()
@@ -152,8 +156,8 @@ final class DrillLoop {
     return soon;
   }
 
-  /// {@return whether the first backup of a history may still be under way} It stores its head
-  /// last, and a drill would report the lack of that.
+  /// {@return whether the first backup of a history may still be under way} A backup stores its
+  /// head last, and a drill would report the missing head as a failure.
   private static boolean isUnfinished(Folder folder, Instant now) {
     return folder.head().isEmpty()
         && folder.findNewest().stream()

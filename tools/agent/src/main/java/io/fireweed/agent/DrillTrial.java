@@ -42,7 +42,7 @@ record DrillTrial(Place place, AgentSettings.Drill settings) {
     return place.workspace().resolve("drill");
   }
 
-  /// Removes what an earlier drill has left.
+  /// Empties the drill's folder, in which an earlier drill may have left files.
   void clearFolder() throws IOException {
     Disk disk = new LocalDisk();
     if (disk.exists(folderOf(place))) {
@@ -51,7 +51,7 @@ record DrillTrial(Place place, AgentSettings.Drill settings) {
     disk.createDirectories(folderOf(place));
   }
 
-  /// @param db the file of the source
+  /// @param db the db file of `source`, whose size says how much disk space the drill needs
   DrillReport run(DrillPlan.Source source, Path db, long revision) throws IOException {
     Room.require(folderOf(place), Files.size(db), "the member of a drill", ROOM_HINT);
     DrillReport report = new Drill(new LocalDisk(), NOBODY).run(plan(source, revision));
@@ -63,7 +63,7 @@ record DrillTrial(Place place, AgentSettings.Drill settings) {
     return report;
   }
 
-  /// {@return how long the member took to be restored and started}
+  /// {@return how long it took to restore and start the member}
   static Duration timeToServe(DrillReport report) {
     return report.steps().stream()
         .filter(
@@ -121,7 +121,8 @@ record DrillTrial(Place place, AgentSettings.Drill settings) {
                 Long.toString(revision))));
   }
 
-  /// A step that was left out has shown nothing, so the drill has not passed.
+  /// {@return why the drill failed, if it did} The details go to the log. A skipped step counts as
+  /// a failure, because it has proved nothing.
   Optional<String> findFailure(DrillReport report) {
     for (DrillStep step : report.steps()) {
       List<String> told =

@@ -62,7 +62,7 @@ final class FailureTracker {
           Advice.of(fault.code().map(code -> code.tag(text)).orElse(text))
               .and(fault.hint().map(hint -> Advice.of("\nhint: ").and(hint)).orElse(Advice.NONE));
       case IOException _, UncheckedIOException _ -> Advice.of(text);
-      // A report of a defect needs the place in the code.
+      // Any other exception is a bug, and a bug report needs the place in the code.
       default ->
           Advice.of(
               Stream.of(failure.getStackTrace())
@@ -77,7 +77,7 @@ final class FailureTracker {
     return succeeded("");
   }
 
-  /// @param reservation is appended to the log line that says that the task works again
+  /// @param reservation is appended to the log line "... works again"
   synchronized boolean succeeded(String reservation) {
     boolean hadFailed = last.isPresent();
     last = Optional.empty();

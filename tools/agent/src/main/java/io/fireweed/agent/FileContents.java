@@ -11,10 +11,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/// What some files hold, for comparison with an earlier time. Their times cannot tell that, because
-/// Kubernetes writes every file of a ConfigMap or Secret anew when one of them changes.
+/// Digests of some files, which show later whether their contents have changed. Modification times
+/// cannot show that, because Kubernetes rewrites every file of a ConfigMap or Secret when one of
+/// them changes.
 record FileContents(Map<Path, String> digests) {
-  /// A larger file, such as the program of a drill, is known by its [FileStamp].
+  /// A larger file, such as the etcd program for drills, is compared by its [FileStamp] instead.
   private static final long MAX_BYTES = 1 << 20;
 
   static FileContents of(Collection<Path> files) {
@@ -31,7 +32,7 @@ record FileContents(Map<Path, String> digests) {
           ? FileStamp.of(List.of(file)).toString()
           : Sha256Trailer.of(MemorySegment.ofArray(Files.readAllBytes(file))).toHex();
     } catch (IOException unread) {
-      // Whoever needs the file reports that.
+      // The code that uses the file reports that it is unreadable.
       return "";
     }
   }

@@ -5,10 +5,10 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
-/// Notices when some files have changed. For one thread.
+/// Notices when some files have changed. It is not thread-safe.
 ///
-/// An editor does not write a file at one instant, and a certificate and its key are not replaced
-/// at one instant either. So a change counts when it has stood from one look to the next.
+/// An editor does not write a file in one instant, and a certificate and its key are not replaced
+/// together. So a change counts only when two calls of [#look] in a row have seen the same files.
 final class FileWatch {
   private record Look(List<Path> files, List<FileStamp> stamps) {}
 
@@ -16,24 +16,25 @@ final class FileWatch {
   private Optional<Look> last = Optional.empty();
   private boolean isSteady;
 
-  /// Looks at the files. A file that has come or gone is a change too.
+  /// Records the present state of the files. A file that has appeared or disappeared is a change
+  /// too.
   void look(List<Path> files) {
     Optional<Look> before = last;
     last = Optional.of(new Look(List.copyOf(files), FileStamp.of(files)));
     isSteady = last.equals(before);
   }
 
-  /// {@return whether the last two looks have found the same}
+  /// {@return whether the last two calls of [#look] have seen the same state}
   boolean isSteady() {
     return isSteady;
   }
 
-  /// {@return whether the files are steady, and differ from those that were read}
+  /// {@return whether the files are steady, and have changed since [#noteReading]}
   boolean hasChanged() {
     return isSteady && !last.equals(read);
   }
 
-  /// Notes that the files of the last look are about to be read.
+  /// Records that the caller is about to read the files, as [#look] last saw them.
   void noteReading() {
     read = last;
   }

@@ -4,16 +4,18 @@ import java.time.Duration;
 import java.util.OptionalLong;
 import java.util.function.LongSupplier;
 
-/// Whether an agent is still starting. Its first step may need minutes for a base, and the agent is
-/// not behind while that step makes progress.
+/// Tracks the first backup run after the agent has started. That run may need minutes for a base,
+/// and the alarm `behind` is not raised while the run makes progress.
 final class FirstStep {
-  /// A step that gives no sign for so long, beyond `backup.every`, hangs.
+  /// A run counts as hanging if it reports no progress for `backup.every` plus this time.
   private static final Duration LONGEST_SILENCE = Duration.ofSeconds(40);
 
-  /// During an upload the step gives signs whether or not the store takes any bytes.
+  /// The limit for the whole run. It is needed because a run reports progress during an upload even
+  /// if the store accepts no bytes.
   private static final Duration LONGEST_STEP = Duration.ofMinutes(15);
 
-  /// What the step has stored is as old as its beginning, until a tick follows.
+  /// How long to wait for the first tick after the run. Until that tick, the newest backup is as
+  /// old as the start of the run.
   private static final Duration FIRST_TICK = Duration.ofSeconds(15);
 
   private final LongSupplier nanoTime;
@@ -31,14 +33,14 @@ final class FirstStep {
     movedNanos = nanoTime.getAsLong();
   }
 
-  /// With success or without.
+  /// Records that a run has ended, whether or not it succeeded.
   void ended() {
     if (endedNanos.isEmpty()) {
       endedNanos = OptionalLong.of(nanoTime.getAsLong());
     }
   }
 
-  /// @param every the time between two signs during an upload
+  /// @param every the time between two progress reports during an upload
   boolean isMakingProgress(Duration every) {
     long now = nanoTime.getAsLong();
     return now - endedNanos.orElse(now) < FIRST_TICK.toNanos()

@@ -20,27 +20,29 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/// The clusters of an agent, which come and go with the files of its [ClusterFolder].
+/// The clusters of an agent. They are added and removed as the files in its [ClusterFolder] are.
 ///
-/// Only the agent's main thread changes it, and that thread never waits for a cluster.
+/// Only the agent's main thread changes the fleet, and that thread never waits for a cluster.
 final class Fleet {
   static final String READ_AGAIN = "the configuration, certificates and credentials are read again";
 
-  /// For the last tick and segment. A base that is under way is given up.
+  /// How long a stopping cluster may take to store its last tick and segment. A base that is still
+  /// under way after this time is abandoned.
   private static final Duration STOP_LIMIT = Duration.ofSeconds(20);
 
   private final ServedCluster.ClusterMetadata around;
   private final FolderWatch folderWatch;
   private final Map<String, ServedCluster> served = new ConcurrentSkipListMap<>();
 
-  /// The threads that wait for removed clusters, whose names are free only afterwards.
+  /// For each removed cluster, the thread that waits for its loops to end. A new cluster of the
+  /// same name starts only after that.
   private final Map<String, Thread> leaving = new HashMap<>();
 
   private volatile List<AgentAlarm> folderAlarms = List.of();
 
-  /// Opens the loops of all clusters, without starting them.
+  /// Creates the loops of all clusters, without starting them.
   ///
-  /// @throws io.fireweed.format.fault.RefusedException if another agent serves one of them
+  /// @throws io.fireweed.format.fault.RefusedException if another agent serves one of the clusters
   Fleet(Setup setup, ServedCluster.ClusterMetadata around) throws IOException {
     ConfiguredClusters configured = setup.settings().configured();
     this.around = around;
@@ -57,8 +59,9 @@ final class Fleet {
     }
   }
 
-  /// A cluster of the folder that cannot be opened is left to [#follow], which raises its alarm.
-  /// The agent still ends if that is so with every cluster, as it is for a second agent.
+  /// Opens every cluster. If a cluster from the folder fails, [#follow] tries again later and
+  /// raises the alarm. The failure is thrown if the configuration itself lists the cluster, or if
+  /// all clusters fail, as they do when another agent is running.
   private void openAll(ConfiguredClusters configured) throws IOException {
     long usableCount =
         configured.listed().size()
@@ -87,30 +90,32 @@ final class Fleet {
     return all().stream().flatMap(cluster -> cluster.coverages().stream()).toList();
   }
 
-  /// {@return for each cluster, when its certificate files stop being valid}
+  /// {@return for each cluster, when the certificate in each of its files expires}
   Map<String, Map<Path, Instant>> certificateEnds() {
     return all().stream()
         .collect(Collectors.toMap(ServedCluster::name, ServedCluster::certificateEnds));
   }
 
-  /// {@return an alarm for all clusters, while their folder cannot be read}
+  /// {@return the alarm that applies to all clusters while their folder cannot be read}
   List<AgentAlarm> alarms() {
     return folderAlarms;
   }
 
-  /// {@return whether the last look could not read their folder, which is no alarm at first}
+  /// {@return whether the last attempt to read the folder failed} The alarm follows only after
+  /// several failures.
   boolean isFolderUnread() {
     return folderWatch.hasFailed();
   }
 
-  /// Takes the clusters that the configuration lists itself. Only those that differ are touched.
+  /// Applies the settings of the clusters that the configuration file itself lists. A cluster whose
+  /// settings are unchanged is not disturbed.
   ///
-  /// @param setup the shared settings, which stay as they were
+  /// @param setup the shared settings, which have not changed
   void configureListed(Setup setup, ConfiguredClusters configured) {
     configured.listed().forEach(cluster -> configure(setup, cluster));
   }
 
-  /// Has every cluster change to new shared settings.
+  /// Switches every cluster to new shared settings.
   void renew(Setup setup) {
     List<Settings.Cluster> listed = setup.settings().configured().listed();
     for (ServedCluster cluster : all()) {
@@ -122,7 +127,8 @@ final class Fleet {
     folderWatch.forget();
   }
 
-  /// Adds, changes and removes clusters as their files say. To be called once a second.
+  /// Adds, changes and removes clusters according to their files. The agent calls this once a
+  /// second.
   void follow(Setup setup) {
     Optional<ClusterFolder> folder = setup.settings().configured().folder();
     if (folder.isEmpty()) {
@@ -170,7 +176,7 @@ final class Fleet {
 
   private void remove(Setup setup, String name) {
     if (isListed(setup.settings().configured(), name)) {
-      // The file had only clashed with this cluster.
+      // The removed file only duplicated the name of a cluster in the configuration, which stays.
       named(name).endFileAlarm();
       return;
     }
@@ -178,7 +184,8 @@ final class Fleet {
     if (cluster != null) {
       cluster.stop();
       cluster.announceRemoval();
-      // One that has waited for its predecessor has no loops, and the predecessor still counts.
+      // If an earlier cluster of this name is still stopping, this cluster never got loops. The
+      // thread that waits for the earlier cluster is then kept.
       leaving.computeIfAbsent(
           name, _ -> Thread.ofPlatform().daemon().name("leaving").start(() -> awaitEnd(cluster)));
     }
@@ -194,7 +201,7 @@ final class Fleet {
     }
   }
 
-  /// {@return what supplies the time that is left of [#STOP_LIMIT] from now on}
+  /// {@return a supplier of the time that remains of [#STOP_LIMIT], counted from now}
   static Supplier<Duration> countdown() {
     long deadline = System.nanoTime() + STOP_LIMIT.toNanos();
     return () -> Duration.ofNanos(deadline - System.nanoTime());
@@ -204,7 +211,7 @@ final class Fleet {
     all().forEach(ServedCluster::stop);
   }
 
-  /// Waits until all clusters, also the removed ones, have stored what they have.
+  /// Waits until all clusters, including the removed ones, have stored their last revisions.
   void awaitEnd(Supplier<Duration> left) throws IOException {
     for (ServedCluster cluster : all()) {
       cluster.awaitEnd(left);

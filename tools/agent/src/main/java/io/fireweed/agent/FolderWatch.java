@@ -12,23 +12,25 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /// Notices the changes in a [ClusterFolder]. Each cluster has its own [FileWatch], so a file that
-/// is being written delays no other. For one thread.
+/// is being written does not delay the other clusters. It is not thread-safe.
 final class FolderWatch {
-  /// A folder is missing for a moment while a program replaces it.
+  /// A few failures are tolerated, because the folder is missing for a moment while a program
+  /// replaces it.
   private static final int FAILED_LOOKS_TOLERATED = 4;
 
   private final Map<String, Entry> entries = new TreeMap<>();
   private int failedLookCount;
 
-  /// @param read the files that were read again; they may say the same as before
-  /// @param removed the names that have no file any more
+  /// @param read the files that were read again, whose settings may be unchanged
+  /// @param removed the names of the clusters that no longer have a file
   record Changes(List<ClusterFile> read, List<String> removed) {}
 
   private static final class Entry {
     final FileWatch watch = new FileWatch();
     List<Path> named = List.of();
 
-    /// A broken file is read at every look: a missing certificate or a right may be all it lacks.
+    /// Whether to read the file even if it is unchanged. A broken file is read every time, because
+    /// the cause may be elsewhere, such as a missing certificate or permission.
     boolean isDue = true;
   }
 
@@ -37,14 +39,15 @@ final class FolderWatch {
     known.forEach(file -> entries.put(file.name(), new Entry()));
   }
 
-  /// Has every file read again, since the variables in it may have other values.
+  /// Makes [#look] read every file again, because the variables in the files may have new values.
   void forget() {
     entries.values().forEach(entry -> entry.isDue = true);
   }
 
-  /// Looks at the folder. The time between two calls is how long a change must stand.
+  /// {@return the changes since the last call} A change is reported only when two calls in a row
+  /// have seen it.
   ///
-  /// @throws IOException if the folder has been unreadable at several looks in a row
+  /// @throws IOException if the folder has been unreadable in several calls in a row
   Changes look(ClusterFolder folder) throws IOException {
     SortedMap<String, List<Path>> listed;
     try {
@@ -73,7 +76,7 @@ final class FolderWatch {
     return new Changes(read, removed);
   }
 
-  /// {@return whether the last look could not read the folder}
+  /// {@return whether the last call of [#look] could not read the folder}
   boolean hasFailed() {
     return failedLookCount > 0;
   }

@@ -1,18 +1,19 @@
 package io.fireweed.agent;
 
-/// Keeps a process that lasts as small as what it needs.
+/// Keeps the heap of the long-running agent small by asking for garbage collections.
 ///
-/// The serial collector lets its old generation grow up to the heap's limit before it looks for
-/// garbage there, and that limit is high for the rare step that needs it.
+/// The serial collector lets the old generation grow to the heap's limit before it collects there,
+/// and that limit is high because a few backup runs need the memory.
 final class Footprint {
-  /// A collection stops every cluster's ticks, with a hundred clusters for a quarter of a second.
+  /// The pause between two collections is this many times as long as a collection. A collection
+  /// stops the ticks of all clusters, for a quarter of a second if there are a hundred.
   private static final int REST_FACTOR = 100;
 
   private long heapBytes = Runtime.getRuntime().totalMemory();
   private long restedNanos = System.nanoTime();
 
-  /// Collects if the heap has grown by an eighth since the last time. That takes at most a
-  /// hundredth of the time, unless the heap has grown by half.
+  /// Collects garbage if the heap has grown by an eighth since the last collection. During the
+  /// pause after a collection, the heap must have grown by half.
   void trim() {
     long began = System.nanoTime();
     long growthBytes = Runtime.getRuntime().totalMemory() - heapBytes;

@@ -13,7 +13,8 @@ import java.util.Optional;
 final class MaintenanceLoop {
   private static final Duration LONGEST_PAUSE = Duration.ofSeconds(30);
 
-  /// While etcd refuses writes, the members follow each other sooner.
+  /// While etcd refuses writes, the rounds are shorter, so that the next member gets its turn
+  /// sooner.
   private static final Duration PAUSE_WHEN_FULL = Duration.ofSeconds(10);
 
   private final Place place;
@@ -34,7 +35,7 @@ final class MaintenanceLoop {
     this.status = new MaintenanceStatus(place.log(), System::nanoTime);
   }
 
-  /// Does nothing until the settings ask for maintenance. For the agent's main thread.
+  /// Starts the loop if the settings ask for maintenance. Only the agent's main thread calls this.
   void start() {
     if (!place.settings().agent().maintenance().equals(MaintenanceSettings.OFF)) {
       worker.startOnce();
@@ -49,7 +50,7 @@ final class MaintenanceLoop {
     worker.stop();
   }
 
-  /// A defragmentation that ends in this time still gives its turn back.
+  /// Waits for the round to end, so that a running defragmentation can still release its turn.
   void awaitEnd(Duration limit) {
     boolean _ = worker.endsWithin(limit);
   }
@@ -58,7 +59,7 @@ final class MaintenanceLoop {
     return worker.isAlive();
   }
 
-  /// {@return the status of one of the cluster's repositories, with what maintenance adds}
+  /// {@return the cluster's status in one repository, as [MaintenanceStatus] changes it}
   Coverage into(Coverage coverage) {
     if (open.filter(one -> one.maintenance().isMemberPaused()).isPresent()) {
       status.notePausedMember();

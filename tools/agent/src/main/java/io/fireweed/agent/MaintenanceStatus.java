@@ -16,20 +16,22 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
-/// What maintenance changes in a cluster's status. It adds a warning for a task that stays blocked,
-/// says beside NOSPACE that it is at work, and holds back the alarms that a member's pause would
-/// cause. Safe for several threads.
+/// Changes a cluster's status according to its maintenance. It adds a warning for a task that stays
+/// blocked, and adds to the NOSPACE warning that maintenance is working on it. It also delays the
+/// alarms that a member causes while it is being defragmented. It is thread-safe.
 final class MaintenanceStatus {
-  /// Longer than five members need for their turns, and than a stopped machine holds up compaction.
+  /// How long a task may be blocked without a warning. This is longer than it takes to defragment
+  /// five members in turn, and longer than a stopped machine can delay a compaction.
   static final Duration PATIENCE = Duration.ofMinutes(15);
 
-  /// Longer than a compaction for Kubernetes and the rests between five members take.
+  /// The same limit during NOSPACE. It is longer than a compaction for Kubernetes plus the rests
+  /// between the defragmentations of five members.
   static final Duration PATIENCE_WHEN_FULL = Duration.ofMinutes(5);
 
-  /// How long the backups may need to catch up after a pause.
+  /// How long the backups may need to catch up after a member was paused.
   static final Duration CATCHING_UP = Duration.ofSeconds(30);
 
-  /// No alarm is held back for longer.
+  /// The longest time for which an alarm is delayed.
   static final Duration LONGEST_DELAY = Duration.ofMinutes(3);
 
   private static final Set<AgentAlarm.Kind> CAUSED_BY_PAUSE =
@@ -39,7 +41,7 @@ final class MaintenanceStatus {
   private final LongSupplier nanoTime;
   private final Map<Maintenance.Task, Blocked> blocked = new EnumMap<>(Maintenance.Task.class);
 
-  /// For each repository that has such alarms, the time from which they are shown.
+  /// For each repository with an alarm in [#CAUSED_BY_PAUSE], the time from which it is shown.
   private final Map<String, Long> shownFromNanos = new HashMap<>();
 
   private long excusedUntilNanos;
@@ -53,7 +55,8 @@ final class MaintenanceStatus {
     this.excusedUntilNanos = nanoTime.getAsLong();
   }
 
-  /// Logs each reason that differs from the last in more than its numbers.
+  /// Records which tasks are blocked. A reason is logged when it is new, but not when only the
+  /// numbers in it have changed.
   synchronized void note(Maintenance.Outcome outcome) {
     long now = nanoTime.getAsLong();
     Duration patience = outcome.isFull() ? PATIENCE_WHEN_FULL : PATIENCE;
@@ -106,7 +109,8 @@ final class MaintenanceStatus {
         warning.hint());
   }
 
-  /// An alarm that was shown once stays, so that a pause never seems to resolve it.
+  /// {@return the alarms, without those that a paused member excuses} An alarm that is already
+  /// shown is never hidden, because it would then be announced as resolved.
   private List<AgentAlarm> shownAlarms(Coverage coverage) {
     List<AgentAlarm> others =
         coverage.alarms().stream()

@@ -15,8 +15,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 
-/// The page of an agent: `fireweed ui`, in a process of its own and with a lower priority. So
-/// whatever a visitor asks for, the backups keep their memory and their share of the processor.
+/// Runs the agent's web page, `fireweed ui`, as a separate process with a lower priority. Whatever
+/// a visitor asks for, the backups then keep their memory and their share of the processor.
 final class PageProcess {
   private static final Duration AGAIN = Duration.ofSeconds(30);
   private static final Duration END_LIMIT = Duration.ofSeconds(8);
@@ -39,7 +39,7 @@ final class PageProcess {
     worker.start();
   }
 
-  /// Starts it anew, or ends it, as the settings now say.
+  /// Ends the page's process. It is started again if the present settings ask for a page.
   synchronized void renew() {
     worker.wake();
     running.ifPresent(process -> process.toHandle().destroy());
@@ -83,7 +83,7 @@ final class PageProcess {
     running = Optional.empty();
     if (page.isPresent()) {
       ProcessBuilder builder = new ProcessBuilder(command(page.get())).redirectErrorStream(true);
-      // It is not the service that systemd waits for.
+      // Only the agent may report to systemd, so the page does not inherit these variables.
       builder
           .environment()
           .keySet()

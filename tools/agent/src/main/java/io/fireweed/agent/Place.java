@@ -12,8 +12,9 @@ import java.util.function.Supplier;
 
 /// One cluster in one repository, with the settings and the log that its [ClusterLoops] share.
 ///
+/// @param workspace the part of the work directory that belongs to this cluster and repository
 /// @param setups supplies the newest reading of the cluster's settings
-/// @param log takes a line about this cluster and repository
+/// @param log receives the lines about this cluster and repository
 record Place(
     String cluster,
     Destination destination,
@@ -37,7 +38,8 @@ record Place(
     return setup().settings();
   }
 
-  /// {@return the time from the beginning of a round to that of the next} See [Stagger].
+  /// {@return the time from the start of one round to the start of the next} With several clusters,
+  /// [Stagger] may shorten it.
   Duration untilNextRound(Duration period, long beganNanos) {
     return settings().configured().areSeveral()
         ? Stagger.pause(cluster, period, beganNanos)

@@ -16,7 +16,7 @@ import java.util.Optional;
 import java.util.SequencedSet;
 import java.util.stream.Stream;
 
-/// Notices when the configuration, or a file that it names, has changed. For one thread.
+/// Notices when the configuration, or a file that it names, has changed. It is not thread-safe.
 final class Reloading {
   private final Path file;
   private final Map<String, String> environment;
@@ -33,16 +33,17 @@ final class Reloading {
     return watch.hasChanged();
   }
 
-  /// Takes the files as they are now for read. {@return what those hold that concern all clusters}
+  /// Records the present state of the files, so that only later changes count. Returns the contents
+  /// of the files that concern all clusters.
   FileContents noteReading() {
     SequencedSet<Path> shared = sharedFiles();
-    // A file that is missing for a moment is still looked at.
+    // Keep watching the files that were named before, since one may be missing only for a moment.
     SequencedSet<Path> all = new LinkedHashSet<>(named);
     all.addAll(shared);
     try {
       all.addAll(SettingsFile.namedFiles(file, environment));
     } catch (Fault | IOException unread) {
-      // Reading it tells what is wrong.
+      // The mistake is reported when the agent reads the settings.
     }
     named = List.copyOf(all);
     watch.look(named);
@@ -50,7 +51,7 @@ final class Reloading {
     return FileContents.of(shared);
   }
 
-  /// {@return what the file says now}
+  /// {@return the settings that the file has now}
   Settings read() throws IOException {
     return KubeadmSettings.requireManifest(KubeadmSettings.read(file, environment));
   }
@@ -77,7 +78,7 @@ final class Reloading {
       all.addAll(SettingsFile.sharedFiles(file, environment));
       all.addAll(KubeadmSettings.sources(KubeadmSettings.read(file, environment)));
     } catch (Fault | IOException unread) {
-      // Reading it tells what is wrong.
+      // The mistake is reported when the agent reads the settings.
     }
     return all;
   }

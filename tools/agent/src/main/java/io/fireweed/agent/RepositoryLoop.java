@@ -23,10 +23,12 @@ import java.util.stream.Collectors;
 /// Reads the repository regularly, for what this machine's backups cannot show: the state of other
 /// machines, lost objects and drills. After each reading it updates the [BurstPins].
 final class RepositoryLoop {
-  /// The pause before a second reading. The first may have fallen between two writes of a machine.
+  /// The pause before a second reading confirms an alarm. The first reading may have happened
+  /// between two writes of another machine.
   private static final Duration CONFIRMATION_PAUSE = Duration.ofSeconds(5);
 
-  /// The limit for the pause while all is well. Only a listing shows that an old segment is gone.
+  /// The longest pause while there is no alarm. It is limited because only a listing shows that an
+  /// old segment has been lost.
   private static final Duration LONGEST_PAUSE = Duration.ofMinutes(4);
 
   /// The alarms that a listing can show by accident, and that a second reading must confirm.
@@ -117,7 +119,8 @@ final class RepositoryLoop {
         hasRead = true;
         listedNanos = beganNanos;
       }
-      // Only its own retention deletes from a protected copy, and a watched folder is only read.
+      // Expired pins are deleted here. That must not happen in a protected copy, which has its own
+      // retention, or in a watched folder, which the agent only reads.
       if (place.settings().agent().copy().isEmpty() && watch.isEmpty()) {
         pins.update(open, this::wake);
       }
@@ -155,7 +158,8 @@ final class RepositoryLoop {
             .toList());
   }
 
-  /// {@return a moment before the reading began that [#coverage] gives from now on}
+  /// {@return the [System#nanoTime] at which the reading behind [#coverage] began} A later call of
+  /// [#coverage] returns that reading or a newer one.
   long listedNanos() {
     return listedNanos;
   }

@@ -25,9 +25,11 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 
-/// One drill of the agent: the newest point, one member, the operator's command.
+/// One drill of the agent: it restores the newest point, starts one member, and runs the operator's
+/// command.
 ///
-/// What it finds may name keys. So the log gets all of it, and the record only the step.
+/// The details of a failure may name keys. So they go only to the log, and the stored record has a
+/// summary.
 record ScheduledDrill(Place place, AgentSettings.Drill settings, OpenRepository repository) {
   DrillRecord run() {
     Instant time = place.now();
@@ -94,10 +96,11 @@ record ScheduledDrill(Place place, AgentSettings.Drill settings, OpenRepository 
     return new PointBuilder(catalog, request, scratch, Progress.NONE).build();
   }
 
-  /// {@return why a recovered cluster would accept no writes} The member of a drill has no quota.
+  /// {@return why a recovered cluster would exceed its quota and accept no writes} The drill's
+  /// member cannot show that, because it runs without a quota.
   ///
-  /// A recovery leaves out the old revisions that the drilled point has. So a point that seems too
-  /// large is built again without them.
+  /// The drilled point has old revisions, which a recovery leaves out. So a point that seems too
+  /// large is built again without them and measured again.
   private Optional<String> findExcess(Catalog catalog, BuiltPoint drilled, Scratch scratch)
       throws IOException {
     QuotaCheck quota = QuotaCheck.of(catalog);

@@ -27,10 +27,11 @@ import java.util.stream.Stream;
 /// One cluster of an agent: its settings, its loops for each repository, and its alarms. It has no
 /// loops until it has usable settings.
 ///
-/// Only the agent's main thread changes it. Any thread may ask for its [#coverages], and one
-/// more thread calls [#lookAtCertificates].
+/// Only the agent's main thread changes it. Any thread may ask for its [#coverages], and a separate
+/// thread calls [#lookAtCertificates].
 final class ServedCluster {
-  /// After its loops could not be opened, which can keep the main thread waiting for a lock.
+  /// The pause before another attempt to create the loops. It is long because each attempt can keep
+  /// the main thread waiting for a lock.
   private static final Duration OPENING_PAUSE = Duration.ofSeconds(30);
 
   private final String name;
@@ -47,7 +48,7 @@ final class ServedCluster {
 
   /// What all clusters of an agent share.
   ///
-  /// @param drillTurn of all drills of this process, of which one runs at a time
+  /// @param drillTurn lets only one drill of this process run at a time
   record ClusterMetadata(
       Agent.Host host,
       List<Destination> destinations,
@@ -55,15 +56,15 @@ final class ServedCluster {
       Overlay overlay,
       Audience audience) {}
 
-  /// Adds what the agent knows beyond one cluster.
+  /// Adds to a cluster's status what concerns the whole agent, such as an alarm about its settings.
   interface Overlay {
     /// @param listedNanos when the listing of the repository began
     Coverage over(Coverage own, long listedNanos);
   }
 
-  /// Hears the events of all clusters.
+  /// Receives the events of all clusters.
   interface Audience {
-    /// @param event with a hint that is whole
+    /// @param event an event whose hint has its placeholders filled in
     /// @param status supplies the cluster's status in the first repository
     void hear(Event event, Supplier<Coverage> status);
   }
@@ -79,9 +80,9 @@ final class ServedCluster {
     return name;
   }
 
-  /// Takes new settings.
+  /// Applies settings, unless they equal the present settings.
   ///
-  /// @return whether running loops must change to them
+  /// @return whether running loops have to switch to the new settings
   boolean configure(Setup shared, Settings.Cluster cluster) {
     if (setup.filter(present -> present.isSameAs(shared, cluster)).isPresent()) {
       return false;
@@ -90,7 +91,7 @@ final class ServedCluster {
     return !loops.isEmpty();
   }
 
-  /// Keeps the cluster's own settings, and connects again with other shared ones.
+  /// Reconnects with new shared settings, and keeps the cluster's own settings.
   void renew(Setup shared) {
     setup.ifPresent(present -> renew(shared, present.cluster()));
   }
@@ -105,7 +106,8 @@ final class ServedCluster {
     diagnosis.ifPresent(DiagnosisLoop::start);
   }
 
-  /// Raises an alarm, and goes on with the old settings if there are any.
+  /// Raises an alarm about a mistake in the cluster's file. The old settings, if there are any,
+  /// stay in use.
   void refuse(Finding mistake) {
     fileAlarms =
         List.of(
@@ -122,7 +124,7 @@ final class ServedCluster {
     fileAlarms = List.of();
   }
 
-  /// Makes the loops, if it has settings, without starting them.
+  /// Creates the loops without starting them. Does nothing if the cluster has no settings.
   ///
   /// @throws io.fireweed.format.fault.RefusedException if another agent serves this cluster
   void open() throws IOException {
@@ -149,8 +151,8 @@ final class ServedCluster {
     loops = List.copyOf(opened);
   }
 
-  /// Opens and starts the loops of a cluster that was added to a running agent, unless they run. A
-  /// failure is an alarm of this cluster.
+  /// Creates and starts the loops of a cluster that was added to a running agent, unless it has
+  /// loops already. A failure raises an alarm for this cluster only.
   void joinIfDue() {
     if (!loops.isEmpty() || setup.isEmpty() || System.nanoTime() - openingNanos < 0) {
       return;
@@ -206,7 +208,7 @@ final class ServedCluster {
     loops.forEach(ClusterLoops::stepNow);
   }
 
-  /// Has every loop begin a round now.
+  /// Makes the loops of each repository begin a round now.
   void wake() {
     loops.forEach(ClusterLoops::renew);
   }
@@ -214,11 +216,12 @@ final class ServedCluster {
   private void watchEnded(String why) {
     around.host().log().accept(name, "note: " + why);
     stepNow();
-    // It finds out whether the watched member is being defragmented.
+    // Maintenance finds out whether the watch ended because its member is being defragmented.
     maintenance.ifPresent(MaintenanceLoop::wake);
   }
 
-  /// An agent that makes no backups uses no certificates, and need not be beside a member.
+  /// Checks the certificates, unless the agent makes no backups. Such an agent uses no
+  /// certificates, and may run on a machine without a member.
   void lookAtCertificates() {
     setup
         .filter(present -> present.shared().captures())
@@ -238,7 +241,7 @@ final class ServedCluster {
     loops.forEach(one -> one.answerMail(() -> coverage(one)));
   }
 
-  /// Makes a work directory again that was deleted, and has the loops begin anew in it.
+  /// Creates the work directory again if it was deleted, and makes the loops start afresh in it.
   void regainWorkDirectory() {
     if (loops.stream().filter(ClusterLoops::regainsWorkDirectory).count() > 0) {
       renew(setup.orElseThrow().shared());
@@ -251,12 +254,13 @@ final class ServedCluster {
         && diagnosis.stream().allMatch(DiagnosisLoop::isAlive);
   }
 
-  /// {@return whether the repositories have all its writes, whatever alarms the agent has}
+  /// {@return whether every repository has the cluster's newest writes} Alarms that concern the
+  /// whole agent are ignored.
   boolean isCovered() {
     return !loops.isEmpty() && loops.stream().allMatch(one -> one.coverage().isCovered());
   }
 
-  /// {@return its status in each repository}
+  /// {@return the cluster's status in each repository}
   List<Coverage> coverages() {
     List<ClusterLoops> all = loops;
     return all.isEmpty()
@@ -285,7 +289,9 @@ final class ServedCluster {
                 .with(fileAlarms));
   }
 
-  /// A repository that gets no backups has outdated warnings, so those of the other one count.
+  /// {@return the status in one repository, with the warnings of a repository that is up to date}
+  /// Warnings about etcd are stored with the backups, so they are outdated in a repository that is
+  /// behind.
   private Coverage withCurrentWarnings(ClusterLoops one) {
     Coverage own = one.coverage();
     return Stream.concat(
@@ -300,7 +306,7 @@ final class ServedCluster {
 
   /// What a [#review] has found.
   ///
-  /// @param alarms the word of each raised kind
+  /// @param alarms the names of the kinds of alarm that are raised
   /// @param isInformed whether enough is known for the absence of alarms to mean that all is well
   record Review(List<String> alarms, boolean isInformed) {}
 
@@ -324,7 +330,8 @@ final class ServedCluster {
         isInformed);
   }
 
-  /// Announces the end of all its alarms and warnings, which nobody would hear of otherwise.
+  /// Announces that the alarms and warnings of a removed cluster have ended. Otherwise they would
+  /// stay open for whoever receives the webhook.
   void announceRemoval() {
     List<Coverage> none = unknown();
     Instant now = around.host().clock().instant();
@@ -370,7 +377,7 @@ final class ServedCluster {
     loops.forEach(ClusterLoops::stop);
   }
 
-  /// @param left supplies the time that remains until it must have stopped
+  /// @param left supplies the time that remains until the cluster must have stopped
   void awaitEnd(Supplier<Duration> left) throws IOException {
     for (ClusterLoops one : loops) {
       one.awaitEnd(left);
@@ -378,7 +385,8 @@ final class ServedCluster {
     maintenance.ifPresent(loop -> loop.awaitEnd(left.get()));
   }
 
-  /// Breaks off a backup that has outlasted [#awaitEnd], so that its snapshot frees its slot.
+  /// Interrupts a backup that is still running after [#awaitEnd], so that its snapshot no longer
+  /// occupies one of the slots that all clusters share.
   void giveUp() {
     loops.forEach(ClusterLoops::giveUp);
   }

@@ -26,7 +26,7 @@ import java.util.stream.Collectors;
 final class Setup {
   private final Settings settings;
 
-  /// @throws RefusedException if an agent cannot do as it says
+  /// @throws RefusedException if an agent cannot work with these settings
   Setup(Settings settings) {
     this.settings = settings;
     Optional<AgentSettings.Drill> drill =
@@ -66,7 +66,7 @@ final class Setup {
     return settings;
   }
 
-  /// {@return an alarm for each setting that is accepted, but cannot have its effect}
+  /// {@return an alarm for each setting that is valid, but cannot have its intended effect}
   List<AgentAlarm> alarms() {
     return OwnClusterCheck.flaws(settings).stream()
         .map(flaw -> AgentAlarm.of(AgentAlarm.Kind.SETTINGS, flaw))
@@ -81,7 +81,10 @@ final class Setup {
     return !settings.keys().hasLinkKey() || settings.keys().hasIdentity();
   }
 
-  /// {@return a repository for one look, which fails rather than waits}
+  /// {@return the repository at a location, which the caller closes}
+  ///
+  /// @param persistence which calls wait for minutes for a failing store, instead of giving up in
+  ///     seconds
   OpenRepository open(String location, String cluster, Persistence persistence) throws IOException {
     String place =
         settings.agent().watch().isPresent() ? Locations.withoutPattern(location) : location;
@@ -90,7 +93,7 @@ final class Setup {
         Optional.of(cluster));
   }
 
-  /// {@return the settings that only a new start can change, by their names}
+  /// {@return the settings that can change only with a restart, by the names that messages use}
   Map<String, Object> fixed() {
     return new TreeMap<>(
         Map.of(

@@ -26,20 +26,21 @@ import java.util.OptionalLong;
 
 /// Keeps the [Standby] of one cluster at the newest point of its repository.
 final class StandbyLoop {
-  /// After a round that did not reach the newest point, whatever `standby.every` says.
+  /// The pause after a round that did not reach the newest point, regardless of `standby.every`.
   private static final Duration RETRY = Duration.ofSeconds(1);
 
-  /// A list may catch an agent between a segment and its ticks. So a build waits for so many
-  /// failures in a row.
+  /// The standby is rebuilt only after this many failures in a row. A single failure may come from
+  /// a listing that was made while an agent replaced its ticks with a segment.
   private static final int TRIES = 5;
 
-  /// Between two builds, at most.
+  /// The pause between two builds, unless `backup.every` is shorter.
   private static final Duration REST = Duration.ofSeconds(30);
 
-  /// How long it may fail without an alarm, beyond `backup.every` and `standby.every`.
+  /// The loop may fail without an alarm for this time plus `backup.every` and `standby.every`.
   private static final Duration PATIENCE = Duration.ofMinutes(1);
 
-  /// It may work without a result for so many times as long, since a large base takes minutes.
+  /// A loop that does not fail may stay behind this many times as long, because a large base takes
+  /// minutes.
   private static final int STALL_FACTOR = 10;
 
   private final Place place;
@@ -79,7 +80,7 @@ final class StandbyLoop {
     return worker.isAlive();
   }
 
-  /// {@return a coverage with how the standby stands}
+  /// {@return the coverage with the standby's revision, and with its alarm if it has one}
   Coverage into(Coverage coverage) {
     Duration patience =
         place
@@ -104,7 +105,8 @@ final class StandbyLoop {
                 .toList());
   }
 
-  /// A read that hangs never fails, and neither does a db that is built again and again.
+  /// {@return a failure, if the standby has been behind for too long} This catches what throws no
+  /// exception: a read that hangs, or a db that is rebuilt again and again.
   static Optional<Exception> findStall(Duration behind, Duration patience) {
     Duration limit = patience.multipliedBy(STALL_FACTOR);
     return behind.compareTo(limit) < 0
@@ -124,7 +126,8 @@ final class StandbyLoop {
         standby = Optional.of(new Standby(new StandbyFolder(dir, place.cluster())));
       }
       Catalog catalog = Catalog.readRecent(repository(), place.cluster() + "/").requireAny();
-      // A list of many objects is not asked for more than half of the time.
+      // The pause is at least as long as the listing, so that at most half the time goes into
+      // listing.
       Duration listing = since(began);
       Optional<Standby.State> usable =
           follow(standby.get(), catalog).filter(Standby.State::isUsable);
@@ -139,7 +142,8 @@ final class StandbyLoop {
     }
   }
 
-  /// {@return nothing, while it waits for another try}
+  /// Advances the standby to the newest point, or rebuilds it. Returns nothing if that has to wait
+  /// for a later round.
   private Optional<Standby.State> follow(Standby kept, Catalog catalog) throws IOException {
     Duration rest = Collections.min(List.of(place.settings().schedule().every(), REST));
     boolean mayBuild = builtNanos.stream().allMatch(at -> since(at).compareTo(rest) > 0);
@@ -181,7 +185,8 @@ final class StandbyLoop {
     return Duration.ofNanos(System.nanoTime() - nanos);
   }
 
-  /// It stays open, since bases are read in the background.
+  /// {@return the repository} It stays open between rounds, because bases are read in the
+  /// background.
   private Repository repository() throws IOException {
     Setup setup = place.setup();
     if (open.filter(last -> last.getKey() == setup).isEmpty()) {

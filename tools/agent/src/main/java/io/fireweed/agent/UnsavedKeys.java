@@ -23,12 +23,12 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
-/// Warns while an API server of this machine has encryption keys that the agent does not save. One
-/// thread looks, and any thread may ask for the result.
+/// Warns while a Kubernetes API server on this machine has encryption keys that the agent does not
+/// save. One thread calls [#lookIfDue], and any thread may ask for the result.
 final class UnsavedKeys {
   static final Duration BETWEEN_LOOKS = Duration.ofMinutes(2);
 
-  /// RKE2 keeps a copy of this file inside the db.
+  /// This file needs no warning, because RKE2 keeps a copy of it inside the db.
   private static final String OF_RKE2 = "server/cred/encryption-config.json";
 
   private final Function<List<String>, List<LocalApiServer>> servers;
@@ -38,7 +38,7 @@ final class UnsavedKeys {
   private record Look(
       Settings settings, List<String> urls, long nanos, Optional<EtcdWarning> warning) {}
 
-  /// @param servers finds the API servers that use one of some client URLs
+  /// @param servers finds the API servers that use any of the given client URLs
   UnsavedKeys(Function<List<String>, List<LocalApiServer>> servers, LongSupplier nanoTime) {
     this.servers = servers;
     this.nanoTime = nanoTime;
@@ -65,7 +65,8 @@ final class UnsavedKeys {
         coverage.alarms());
   }
 
-  /// With kubeadm, the manifest's file is always among the saved ones.
+  /// With `kubeadm` there is no warning, because the file that the API server's manifest names is
+  /// always saved.
   private Optional<EtcdWarning> findWarning(
       Settings settings, Settings.Cluster cluster, List<String> urls) {
     if (cluster.keysElsewhere()
@@ -89,8 +90,9 @@ final class UnsavedKeys {
     }
   }
 
-  /// A listed file that cannot be read raises an alarm of its own. An unlisted one may be saved
-  /// under another name, as through a link.
+  /// A file that `files` lists counts as saved, because it raises another alarm if it cannot be
+  /// read. Any other file is compared by content, since it may be saved under another name through
+  /// a link.
   private static boolean isSaved(Path file, Settings settings) {
     if (!settings.keys().hasRecipient()) {
       return false;

@@ -40,12 +40,14 @@ import java.util.function.BooleanSupplier;
 /// Drills the newest snapshot in a watched folder, and keeps the result in the work directory.
 ///
 /// A drill is due every `drill.every`. It is due at once if the listing shows that the newest file
-/// is empty, cut or much smaller, or has names that are not known yet. One that has failed, or has
-/// shown another cluster, is repeated for each new file, and otherwise every hour.
+/// is empty, truncated or much smaller, or is named unlike the cluster's earlier snapshots. After a
+/// drill has failed or has found another cluster, each new file is drilled, and the same file is
+/// drilled again every hour.
 final class WatchedDrills {
   private static final Duration AGAIN = Duration.ofHours(1);
 
-  /// How long a damaged file must stay unchanged at most. A writer may stall for a while.
+  /// The longest time for which a damaged file is watched for changes before it counts as finished.
+  /// The program that writes it may stall for a while.
   private static final Duration LONGEST_QUIET = Duration.ofMinutes(1);
 
   private final Place place;
@@ -53,12 +55,13 @@ final class WatchedDrills {
   private final FailureTracker recording;
   private final BooleanSupplier isStopping;
 
-  /// It also holds a result that could not be stored, which must not cause drill after drill.
+  /// The result of the last drill. It is kept here even if it could not be stored, so that a full
+  /// disk does not cause one drill after another.
   private Optional<WatchState> last = Optional.empty();
 
   private boolean isStored;
 
-  /// @param turn of all drills of this process
+  /// @param turn is shared by all drills of this process, so that only one runs at a time
   WatchedDrills(Place place, Semaphore turn, FailureTracker recording, BooleanSupplier isStopping) {
     this.place = place;
     this.turn = turn;
@@ -66,7 +69,7 @@ final class WatchedDrills {
     this.isStopping = isStopping;
   }
 
-  /// Drills if that is due. {@return whether there is a new result}
+  /// Runs a drill if one is due, and returns whether there is a new result.
   boolean look(WatchSettings watch, AgentSettings.Drill settings) {
     if (last.isEmpty() || isStored) {
       last = WatchState.find(place.workspace());
@@ -107,7 +110,8 @@ final class WatchedDrills {
     return known.map(cluster -> cluster.withoutOthers(folder)).orElse(folder).newestSeries();
   }
 
-  /// When the cluster's snapshots have stopped, they may go on under a name that was misjudged.
+  /// {@return the cluster, without its list of foreign file names if its snapshots have stopped}
+  /// The snapshots may have continued under a name that was wrongly taken for another cluster's.
   private static FollowedCluster doubting(
       FollowedCluster cluster, SnapshotFolder folder, WatchSettings watch, Instant now) {
     return cluster.newestIn(folder).findTooOld(watch.maxAge(), now).isPresent()
@@ -131,9 +135,10 @@ final class WatchedDrills {
         || Duration.between(state.drill().time(), now).abs().compareTo(pause) >= 0;
   }
 
-  /// {@return nothing if the drill has shown nothing about the file}
+  /// {@return the result; nothing if the agent is stopping, or the file changed during a failed
+  /// drill}
   ///
-  /// @param damage filled by the reader
+  /// @param damage the list to which `reader` adds the damage that it finds
   private Optional<WatchState> drill(
       FolderReader reader, List<String> damage, Optional<FollowedCluster> known, DrillTrial trial) {
     Instant time = place.now();
@@ -193,7 +198,9 @@ final class WatchedDrills {
             conflict));
   }
 
-  /// A refusal to choose concerns no single file, and its hint has the patterns that choose.
+  /// {@return the text of a failure, which usually begins with the file's name} A refusal to choose
+  /// between several clusters concerns no single file. It gets its hint instead, which lists the
+  /// patterns that select one cluster.
   private static String describe(FolderReader reader, ListedFile file, Exception failure) {
     return failure instanceof RefusedException refused
             && refused.code().equals(Optional.of(Code.SEVERAL_SERIES))
@@ -201,7 +208,7 @@ final class WatchedDrills {
         : reader.describe(file, AgentAlarm.describe(failure));
   }
 
-  /// A file that may be listed but not read must fail its drill.
+  /// An unreadable file counts as unchanged, so that its drill fails instead of being repeated.
   private static boolean hasChanged(FolderReader reader, ListedFile file) {
     try {
       return reader.hasChanged(file);
@@ -210,7 +217,8 @@ final class WatchedDrills {
     }
   }
 
-  /// A watcher needs no login of the cluster. Without one, the member's files are still compared.
+  /// {@return the report without the step that reads the keys back, if that step was skipped} The
+  /// step needs a login, which a watcher need not have. The member's files are still compared.
   private DrillReport withoutReadingBack(DrillReport report) {
     List<DrillStep> steps =
         report.steps().stream()
@@ -251,7 +259,7 @@ final class WatchedDrills {
     }
   }
 
-  /// @param damage collects what is wrong with the files that were meant
+  /// @param damage receives a line for each damaged file that the reader wanted to use
   private FolderReader reader(
       SnapshotFolder folder, OpenRepository open, WatchSettings watch, List<String> damage) {
     FolderReader.Listener listener =

@@ -16,21 +16,21 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/// Keeps the agent of a pod waiting, with an alarm, until it can use its work directory. If it
-/// ended instead, nobody would notice, because the pod stays ready while its member serves.
+/// Keeps the agent of a pod waiting, with an alarm, until it can use its work directory. If the
+/// agent exited instead, nobody would notice, because the pod stays ready while its member serves.
 ///
-/// @param subject names the cluster and the repository
+/// @param subject names the cluster and the repository in the alarm
 /// @param stopping ends the wait
 record WorkDirectoryWait(
     Coverage subject, InstantSource clock, CountDownLatch stopping, Consumer<Event> events) {
   static final Duration PAUSE = Duration.ofSeconds(10);
 
-  /// Whatever needs the work directory. It can be repeated after a failure.
+  /// An action that needs the work directory, and that can be repeated after a failure.
   interface Opening {
     void run() throws IOException;
   }
 
-  /// {@return whether the opening succeeded before the agent was stopped}
+  /// Repeats the action until it succeeds. Returns false if the agent was stopped first.
   boolean repeat(Opening opening, Duration pause) throws IOException {
     AlarmWatch watch = new AlarmWatch();
     try {

@@ -4,16 +4,16 @@ import java.time.Duration;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
-/// A thread that does one round after another, and pauses between them unless it is woken.
+/// A thread that runs one round after another, and pauses between them unless it is woken.
 final class Worker {
   private final Semaphore calls = new Semaphore(0);
   private final Thread thread;
   private volatile boolean isStopping;
 
-  /// One round. It tells of its own failures.
+  /// The work of one round. It must handle its own failures, because an exception ends the thread.
   @FunctionalInterface
   interface Round {
-    /// {@return the pause before the next}
+    /// {@return the pause before the next round}
     Duration run();
   }
 
@@ -46,26 +46,27 @@ final class Worker {
     thread.start();
   }
 
-  /// Starts a worker that has work only with some settings, unless it was started. A hundred idle
-  /// threads would cost memory, and time in every collection.
+  /// Starts the thread, unless it has been started before. Loops that only some settings need start
+  /// late in this way, because a hundred idle threads would cost memory and slow down every garbage
+  /// collection.
   void startOnce() {
     if (thread.getState() == Thread.State.NEW) {
       start();
     }
   }
 
-  /// Ends the pause, or spares it the next.
+  /// Ends the present pause. During a round, it cancels the pause that follows.
   void wake() {
     calls.release();
   }
 
-  /// Lets the round that is under way be the last.
+  /// Makes the thread end after the present round.
   void stop() {
     isStopping = true;
     wake();
   }
 
-  /// Ends that round too.
+  /// Stops the thread like [#stop], and also interrupts the present round.
   void interrupt() {
     stop();
     thread.interrupt();
@@ -75,12 +76,12 @@ final class Worker {
     return isStopping;
   }
 
-  /// {@return false if its thread has ended}
+  /// {@return false if the thread has ended} A worker that was never started counts as alive.
   boolean isAlive() {
     return thread.getState() != Thread.State.TERMINATED;
   }
 
-  /// {@return whether it has ended within that time}
+  /// Waits up to `limit` for the thread to end, and returns whether it has ended.
   boolean endsWithin(Duration limit) {
     try {
       return !thread.isAlive() || thread.join(limit);

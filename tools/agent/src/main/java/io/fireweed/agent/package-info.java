@@ -1,27 +1,30 @@
-/// `fireweed run`; `docs/backup/setup.md` is the manual.
+/// The service that `fireweed run` starts. Its manual is `docs/backup/setup.md`.
 ///
 /// The [Fleet] of an [Agent] has a [ServedCluster] for each cluster, with [ClusterLoops] for each
-/// repository, so that none holds up another. [Stagger] spreads their rounds over time.
-/// Each loop has its own threads, and a [FailureTracker] that knows how long it has been failing.
+/// repository, so that no cluster or repository delays another. [Stagger] spreads their rounds over
+/// time. Each loop has its own threads, and a [FailureTracker] that logs its failures and knows how
+/// long they have lasted.
 ///
 /// | loop | job |
 /// |---|---|
 /// | [CaptureLoop] | backs up, raises [CaptureAlarms], and looks for [UnsavedKeys] |
 /// | [RepositoryLoop] | reads the repository, and updates the [BurstPins] |
-/// | [CopyLoops] | keep a protected copy; all clusters share them |
-/// | [DrillLoop] | runs a drill when one is due; [WatchedDrills] do so in a folder of snapshots |
+/// | [CopyLoops] | maintain a protected copy; all clusters share them |
+/// | [DrillLoop] | runs a drill when one is due; [WatchedDrills] drills another tool's snapshots |
 /// | [StandbyLoop] | keeps the standby up to date |
 /// | [MaintenanceLoop], one for each cluster | compacts, defragments and disarms NOSPACE |
-/// | one thread for all clusters | has each [CertificateWatch] look at its files |
+/// | [DiagnosisLoop], one for each cluster | finds out what is wrong with the cluster |
+/// | one thread for all clusters | checks the files of each [CertificateWatch] |
 ///
 /// Once a second, `agent.status` turns what the loops know into a status with alarms, such as
 /// `behind`. The agent hands that status to `agent.monitor`.
 ///
 /// [Setup] is one reading of the configuration, and [ClusterSetup] adds one cluster's settings.
-/// [Reloading] and [FolderWatch] notice that files have changed, and [FileContents] tell which
-/// clusters that concerns.
+/// [Reloading] and [FolderWatch] notice that files have changed, and [FileContents] shows which
+/// clusters a change concerns.
 ///
-/// [PageProcess] keeps `fireweed ui` running. In a pod, a [WorkDirectoryWait] comes first.
+/// [PageProcess] keeps `fireweed ui` running. In a pod, the agent begins with a
+/// [WorkDirectoryWait].
 ///
 /// Callers: the command line. Invariant: nothing is printed; lines go to the caller's log.
 @NullMarked

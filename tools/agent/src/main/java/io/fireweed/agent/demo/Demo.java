@@ -22,7 +22,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/// A cluster with a history, and an agent that goes on backing it up. All of it goes with this.
+/// A cluster with an invented history, and an agent that keeps backing it up. Closing the demo
+/// stops both and deletes their files.
 public final class Demo implements Closeable {
   private static final Duration END_LIMIT = Duration.ofSeconds(10);
 
@@ -52,7 +53,8 @@ public final class Demo implements Closeable {
         etcd: '%s'
       """
             .formatted(String.join(", ", cluster.endpoints()), etcd.toString().replace("'", "''")));
-    // No variable of the user's may send it to a store or a cluster of theirs.
+    // The user's environment is ignored, so that it cannot point the demo at a real store or
+    // cluster.
     Settings settings = KubeadmSettings.read(file, Map.of());
     String machine = settings.machineId().orElseThrow();
     MachineBackup backup =
@@ -78,8 +80,8 @@ public final class Demo implements Closeable {
     this.thread = Thread.ofPlatform().daemon().name("demo-agent").start(() -> backUp(log));
   }
 
-  /// @param etcd the program that comes with this one
-  /// @param parent where its directory is made
+  /// @param etcd the `etcd` program that is installed with Fireweed
+  /// @param parent the directory in which the demo creates its own directory
   public static Demo start(
       Path etcd, Path parent, Consumer<String> log, Progress progress, InstantSource clock)
       throws IOException {
@@ -111,7 +113,7 @@ public final class Demo implements Closeable {
     }
   }
 
-  /// {@return its `fireweed.yaml`}
+  /// {@return the demo's `fireweed.yaml`}
   public Path configuration() {
     return file;
   }

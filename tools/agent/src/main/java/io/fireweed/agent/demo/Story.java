@@ -14,8 +14,8 @@ import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
 
-/// The last hour of a small Kubernetes cluster, played in seconds. Backups are taken on the
-/// way with a clock that says so.
+/// Plays the last hour of a small Kubernetes cluster within seconds. Backups are taken along the
+/// way with a simulated clock, so that they seem to span that hour.
 final class Story {
   private static final Duration SCENE = Duration.ofMinutes(2);
   private static final int SCENES = 30;

@@ -22,11 +22,12 @@ final class Workloads {
   private final EtcdClient client;
   private final InstantSource clock;
 
-  /// By their keys.
+  /// The objects that exist, by their etcd keys.
   private final NavigableMap<String, Stored> objects = new TreeMap<>();
 
-  /// @param metadata the members of that beside name, namespace, uid and time
-  /// @param body the members beside apiVersion, kind and metadata
+  /// @param metadata the JSON fields of `metadata` other than name, namespace, uid and creation
+  ///     time
+  /// @param body the top-level JSON fields other than apiVersion, kind and metadata
   private record Stored(
       String apiVersion,
       String kind,

@@ -1,6 +1,7 @@
-/// What `fireweed ui --demo` shows: real members, real backups, and an invented hour.
+/// What `fireweed ui --demo` shows: real members and real backups of an invented hour.
 ///
-/// [Demo] starts and ends it. [Story] says what happens when, with the objects of [Workloads].
+/// [Demo] starts and stops them. [Story] decides what happens when, and [Workloads] writes the
+/// Kubernetes objects.
 @NullMarked
 package io.fireweed.agent.demo;
 

@@ -10,11 +10,11 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 
-/// What one look at a cluster has shown.
+/// The state of a cluster, as its members reported it at one time.
 ///
-/// @param members those that have answered
+/// @param members the members that have answered
 /// @param unhealthy the names of the voters that have not answered a linearizable read
-/// @param silentLearners the learners whose size is unknown
+/// @param silentLearners the learners that have not reported the size of their db
 record ClusterState(
     long clusterId,
     List<MemberState> members,
@@ -29,7 +29,7 @@ record ClusterState(
     LEARNER
   }
 
-  /// @param sizes with etcd's usual quota, unless `isQuotaKnown`
+  /// @param sizes the sizes of the db; the quota in it is etcd's default unless `isQuotaKnown`
   record MemberState(
       long id, String name, Role role, String version, DbSizes sizes, boolean isQuotaKnown) {
     boolean hasRoom() {
@@ -41,7 +41,8 @@ record ClusterState(
     }
   }
 
-  /// {@return the voters in the order of their turns: by name, and the leader last}
+  /// {@return the voters in the order in which they are defragmented: by name, with the leader
+  /// last}
   List<MemberState> voters() {
     return members.stream()
         .filter(member -> member.role() != Role.LEARNER)
@@ -74,8 +75,8 @@ record ClusterState(
     }
   }
 
-  /// Refuses unless every member is known to have room, since any other would raise NOSPACE again.
-  /// What only the operator can mend comes first.
+  /// Refuses unless every member is known to have room, because a full member would raise NOSPACE
+  /// again. Obstacles that only the operator can remove are reported first.
   ///
   /// @param hint what to do about a voter that is full
   void requireRoom(Advice hint) {

@@ -11,32 +11,34 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/// Chooses the revision to compact: old enough, and below what every machine has saved.
+/// Chooses the revision to compact. It must be old enough, and every machine must have saved it.
 ///
-/// The names of this machine's bases and segments say by when a revision existed, so the age goes
-/// by one clock and outlasts a restart. A backup run reads its last saved revision again, so that
-/// revision is never compacted.
+/// A revision's age is taken from the names of this machine's bases and segments. So it depends on
+/// only one clock, and is still known after a restart. A machine's last saved revision is never
+/// compacted, because its next backup run reads that revision again.
 ///
-/// @param age from which revisions are compacted
+/// @param age how old a revision must be before it is compacted
 /// @param every the time between backup runs
 record Compactor(Duration age, Duration every) {
   private static final Duration LONGEST_STEP = Duration.ofHours(1);
 
-  /// The end of the last segment of a machine that still backs up.
+  /// The last revision that a machine has saved in a repository, for a machine that still backs up.
   record Saved(String machine, String repository, long revision) {}
 
-  /// @param revision nothing if there is nothing to compact now
-  /// @param laggard the machine for whose sake overdue revisions stay
+  /// @param revision the revision to compact; empty if there is nothing to compact now
+  /// @param laggard the machine whose backups are so far behind that revisions which are overdue
+  ///     for compaction must be kept
   record Choice(Optional<Long> revision, Optional<Saved> laggard) {}
 
-  /// {@return how far beyond `age` revisions may get} Thus the agents do not all compact in turn.
+  /// {@return how much older than `age` a revision may get before a compaction is due} Without this
+  /// margin, each agent would compact a few more revisions right after another agent had compacted.
   Duration step() {
     return Collections.max(
         List.of(every, Collections.min(List.of(age.dividedBy(10), LONGEST_STEP))));
   }
 
-  /// @param revisions for some times, a revision that existed by then
-  /// @param saved at least this machine's
+  /// @param revisions maps the time of each backup to a revision that existed at that time
+  /// @param saved how far each machine has saved; it must include this machine
   Choice choose(
       NavigableMap<Instant, Long> revisions, List<Saved> saved, long compacted, Instant now) {
     long overdue = revisionAt(revisions, now.minus(age).minus(step()));

@@ -21,15 +21,17 @@ import java.util.function.LongSupplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// The empty files in `<cluster>/turns/` that let one member defragment at a time.
+/// Lets only one member be defragmented at a time, by means of empty files in `<cluster>/turns/`.
 ///
 /// An agent writes a claim under a new name, and then lists the folder. It has the turn if the
-/// listing shows its claim and no other. Of two agents, the one that wrote later sees both claims.
-/// So this needs no conditional write, and an outdated listing gives nobody the turn.
+/// listing shows its own claim and no other. If two agents try at once, the agent that wrote later
+/// sees both claims. So no conditional write is needed, and an outdated listing gives nobody the
+/// turn.
 ///
-/// A claim allows its call to be sent for [#START_LIMIT]. Whoever has seen a claim for
-/// [#ABANDONED] may delete it: by then its member has begun or never will, and a look at the
-/// members shows which. Both times run on monotonic clocks.
+/// An agent must send its Defragment call within [#START_LIMIT] of making its claim. Any agent that
+/// has seen a claim for [#ABANDONED] may delete it. By then the member has either begun to
+/// defragment or never will, and asking the members shows which. Both times are measured with
+/// monotonic clocks.
 final class DefragTurns {
   static final Duration START_LIMIT = Duration.ofMinutes(1);
   static final Duration ABANDONED = Duration.ofMinutes(3);
@@ -39,7 +41,8 @@ final class DefragTurns {
       Pattern.compile(".*/defragged-([0-9a-f]{1,16})-(\\d{1,18})-(\\d{1,18})-(done|failed)");
   private static final String RELIEVED = "nospace-";
 
-  /// An attempt with an older time needs no rest, even if its machine's clock is somewhat wrong.
+  /// An attempt that is older than the rest plus this margin needs no further rest, even if the
+  /// clock of its machine is somewhat wrong.
   private static final Duration LONG_AGO = Duration.ofMinutes(10);
 
   private final ObjectStore store;
@@ -49,10 +52,10 @@ final class DefragTurns {
   /// The claims of the last listing, each with the time when it was first seen.
   private final Map<String, Long> seenNanos = new LinkedHashMap<>();
 
-  /// The attempts of the last listing, likewise.
+  /// The attempts of the last listing, each with the time when it was first seen.
   private final Map<String, Long> attemptsSeenNanos = new HashMap<>();
 
-  /// The marks of [#markRelieved].
+  /// The names of the files that [#markRelieved] has written, on this or another machine.
   private final Set<String> marks = new HashSet<>();
 
   private List<Attempt> attempts = List.of();
@@ -60,7 +63,8 @@ final class DefragTurns {
 
   record Claim(String name, long askedNanos) {}
 
-  /// A call to defragment that has ended, well or not. It only sets the pace.
+  /// A Defragment call that has ended, with or without success. Attempts only decide when the next
+  /// call is due; the claims are what keeps two calls apart.
   record Attempt(String name, long member, Instant time, long compactRevision, Ending ending) {}
 
   enum Ending {
@@ -74,7 +78,7 @@ final class DefragTurns {
     this.nanoTime = nanoTime;
   }
 
-  /// Lists the folder, for the questions that follow.
+  /// Lists the folder. The other methods answer from this listing.
   void refresh() throws IOException {
     List<String> names = store.list(folder).stream().map(ObjectStore.Entry::name).toList();
     hasListed = true;
@@ -101,9 +105,10 @@ final class DefragTurns {
     names.stream().filter(name -> name.startsWith(folder + RELIEVED)).forEach(marks::add);
   }
 
-  /// {@return whether the pause of another member may have ended less than `rest` ago}
+  /// {@return whether another member's defragmentation may have ended less than `rest` ago}
   ///
-  /// The time counts from when this agent first saw that attempt, since the clocks may differ.
+  /// The time counts from when this agent first saw the attempt, because the machines' clocks may
+  /// differ.
   boolean isResting(long member, Duration rest, Instant now) {
     long nowNanos = nanoTime.getAsLong();
     return attempts.stream()
@@ -113,8 +118,8 @@ final class DefragTurns {
                 nowNanos - attemptsSeenNanos.getOrDefault(one.name(), nowNanos) < rest.toNanos());
   }
 
-  /// Notes that a member was defragmented during the present NOSPACE alarm. The agents see an alarm
-  /// begin at different times, and so cannot tell that from the time of the attempt.
+  /// Records that a member was defragmented during the present NOSPACE alarm. The time of the
+  /// attempt cannot show that, because each agent sees the alarm begin at a different time.
   void markRelieved(long member) throws IOException {
     store.put(markOf(member), Bytes.EMPTY);
     marks.add(markOf(member));
@@ -124,7 +129,7 @@ final class DefragTurns {
     return marks.contains(markOf(member));
   }
 
-  /// Deletes the marks of an alarm that has ended.
+  /// Deletes the files of [#markRelieved] after the alarm has ended.
   void clearMarks() throws IOException {
     for (String name : Set.copyOf(marks)) {
       store.delete(name);
@@ -142,7 +147,8 @@ final class DefragTurns {
         .anyMatch(seen -> nanoTime.getAsLong() - seen < ABANDONED.toNanos());
   }
 
-  /// {@return whether a claim may be left over, as after this agent was killed}
+  /// {@return whether the folder may hold a claim} Before the first listing it may, for example if
+  /// this agent was killed during its turn.
   boolean mayHaveClaims() {
     return !hasListed || !seenNanos.isEmpty();
   }
@@ -169,7 +175,8 @@ final class DefragTurns {
         nanoTime.getAsLong());
   }
 
-  /// Writes the claim, and refuses unless that gives it the turn. The caller releases it.
+  /// Writes the claim, and refuses unless the claim wins the turn. The caller must release the
+  /// claim in either case.
   void take(Claim claim) throws IOException {
     store.put(claim.name(), Bytes.EMPTY);
     refresh();
@@ -194,7 +201,7 @@ final class DefragTurns {
     seenNanos.remove(claim.name());
   }
 
-  /// Records an attempt in place of the member's earlier ones.
+  /// Records an attempt, and deletes the records of the member's earlier attempts.
   void recordAttempt(long member, Instant time, long compactRevision, Ending ending)
       throws IOException {
     String name =

@@ -14,12 +14,13 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
-/// Defragments this machine's member when it is due, is next, and nothing speaks against it.
+/// Defragments this machine's member when that is due and safe, and when it is this member's turn.
 final class Defragmenter {
   /// A crash during a defragmentation can make these releases apply entries twice.
   private static final Pattern UNSAFE_RELEASE = Pattern.compile("3\\.5\\.[0-5](\\D.*)?");
 
-  /// A smaller share of free pages is not worth a pause, whatever the rule says.
+  /// The smallest share of free pages that is worth pausing a member for, whatever the settings
+  /// say.
   private static final double LEAST_GAIN = 0.05;
 
   private final MaintenanceSettings.Defragment settings;
@@ -30,11 +31,11 @@ final class Defragmenter {
   private final Consumer<String> log;
   private Optional<Failed> failed = Optional.empty();
 
-  /// What only this machine can tell.
+  /// The checks that need this machine's disk and backups.
   interface OwnMachine {
     boolean runs(ClusterState cluster, MemberState member) throws IOException;
 
-    /// Refuses unless its disk and the backups allow the member to be defragmented.
+    /// Refuses unless this machine's disk and the backups allow the member to be defragmented.
     void requireReady(ClusterState cluster, MemberState member) throws IOException;
   }
 
@@ -55,7 +56,7 @@ final class Defragmenter {
     this.log = log;
   }
 
-  /// {@return whether it has defragmented; false if nothing is due}
+  /// {@return true if a member was defragmented, and false if nothing is due}
   ///
   /// @throws Fault with the reason, if a member is due and was not defragmented
   boolean run(ClusterState cluster) throws IOException {
@@ -103,9 +104,10 @@ final class Defragmenter {
     return settings.window().stream().allMatch(window -> window.contains(clock.instant()));
   }
 
-  /// etcd counts the pages that a compaction has freed only after further writes, which a full
-  /// cluster does not get. So there each compaction earns another attempt. Without a quota, nothing
-  /// shows whether an attempt has made room, so an alarm earns only one.
+  /// Normally a member gets one attempt in each `maintenance.defragment.every`. A full member gets
+  /// another after each compaction, even if it reports no free pages: etcd counts freed pages only
+  /// after further writes, which a full cluster refuses. If the quota is unknown, nothing shows
+  /// whether an attempt has made room, so the member gets only one extra attempt for each alarm.
   private boolean isDue(ClusterState cluster, MemberState member) {
     Optional<DefragTurns.Attempt> recent =
         turns
@@ -156,7 +158,8 @@ final class Defragmenter {
     }
   }
 
-  /// A client that has left the last member may be at this one now, with little of its lease left.
+  /// Refuses during the rest after another member's defragmentation. A client may have just moved
+  /// from that member to this member, with little time left on its lease.
   private void requireRested(MemberState member) {
     if (turns.isResting(member.id(), settings.rest(), clock.instant())) {
       throw new RefusedException(
@@ -164,7 +167,8 @@ final class Defragmenter {
     }
   }
 
-  /// The members are looked at after the claim, since only then can no other begin unseen.
+  /// Takes the turn, and moves the leadership away from the member. The members are checked again
+  /// after the claim is written, because until then another defragmentation could begin unnoticed.
   private DefragTurns.Claim takeTurn(ClusterState cluster, MemberState member) throws IOException {
     turns.sweep();
     DefragTurns.Claim claim = turns.draft(member.id());
@@ -194,7 +198,8 @@ final class Defragmenter {
     }
   }
 
-  /// After a failed call the claim stays, because the member may yet begin or still be at work.
+  /// After a failed call the claim is not released, because the member may still be defragmenting
+  /// or may yet begin.
   private void defragment(ClusterState cluster, MemberState member, DefragTurns.Claim claim)
       throws IOException {
 

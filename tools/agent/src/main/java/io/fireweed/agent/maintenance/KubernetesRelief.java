@@ -6,13 +6,14 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /// Decides when the agents compact in place of Kubernetes. Its API server writes a key before each
-/// compaction, and NOSPACE refuses that write.
+/// compaction, so it cannot compact while NOSPACE refuses writes.
 ///
-/// The first compaction of an alarm waits for two backup runs, so that every machine has saved the
-/// last writes, and one compaction is enough. Deletions go on during the alarm, and each compaction
-/// earns the members another pause. So the next compaction waits for ten runs.
+/// The first compaction during an alarm waits for two backup runs. By then every machine has saved
+/// the last writes, so one compaction is enough. Deletions continue during the alarm, but each
+/// further compaction makes the members pause for another defragmentation. So later compactions
+/// wait for ten runs.
 final class KubernetesRelief {
-  /// The key that the API server writes.
+  /// The key that the API server writes before it compacts.
   static final String KEY = "compact_rev_key";
 
   private static final int RUNS_BEFORE_FIRST = 2;
@@ -26,7 +27,7 @@ final class KubernetesRelief {
   private long dueNanos;
 
   enum Stage {
-    /// The cluster is not of Kubernetes, or its voters do not lack room.
+    /// There is no NOSPACE alarm, every voter has room, or Kubernetes does not use the cluster.
     NOT_NEEDED,
     BEFORE_FIRST,
     DUE,
@@ -39,9 +40,9 @@ final class KubernetesRelief {
     this.nanoTime = nanoTime;
   }
 
-  /// Notes a look at the cluster, and returns what follows from the looks so far.
+  /// Records the cluster's newest state, and returns the stage that the cluster has reached.
   ///
-  /// @param hasKey asks the cluster for [#KEY]
+  /// @param hasKey asks the cluster whether it has [#KEY]
   Stage after(ClusterState cluster, BooleanSupplier hasKey) {
     long now = nanoTime.getAsLong();
     if (!wasFull || cluster.compactRevision() != compactRevision) {

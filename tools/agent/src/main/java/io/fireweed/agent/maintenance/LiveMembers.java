@@ -34,12 +34,12 @@ import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/// The members of a running cluster, with connections that last from round to round.
+/// Calls the members of a running cluster, over connections that are kept from round to round.
 final class LiveMembers implements MemberCalls, AutoCloseable {
   private static final Duration READ_LIMIT = Duration.ofSeconds(5);
   private static final Duration WORK_LIMIT = Duration.ofMinutes(10);
 
-  /// Before 3.6, a quota costs the whole page of metrics.
+  /// How long the quotas are cached. Before etcd 3.6, reading a quota means fetching all metrics.
   private static final Duration QUOTA_MEMORY = Duration.ofMinutes(10);
 
   private final ClientOptions options;
@@ -50,7 +50,7 @@ final class LiveMembers implements MemberCalls, AutoCloseable {
   private long quotasNanos = System.nanoTime();
   private volatile boolean isDefragmenting;
 
-  /// Knows quotas that the members do not report.
+  /// Finds the quota of a member that does not report its own.
   interface OtherQuotas {
     Optional<Long> findBytes(long clusterId, long member);
   }
@@ -64,12 +64,13 @@ final class LiveMembers implements MemberCalls, AutoCloseable {
     return look(_ -> true);
   }
 
-  /// Upstream's members answer no read while they defragment. Ours do, so their metrics are asked.
+  /// A member of etcd answers no read while it defragments, and so counts as unhealthy. A member of
+  /// Fireweed's server keeps answering, so the metrics are checked too.
   @Override
   public ClusterState lookClosely() throws IOException {
     return look(
         member -> {
-          // It fails if another member has come to answer at this address.
+          // This call fails if a different member now answers at this address.
           StatusResponse _ = member.status();
           return new MemberMetrics(member.endpoint(), options.tls())
                   .find("etcd_disk_defrag_inflight")
@@ -193,12 +194,12 @@ final class LiveMembers implements MemberCalls, AutoCloseable {
     }
   }
 
-  /// {@return whether a call to defragment is waiting for its answer} For any thread.
+  /// {@return whether a Defragment call is waiting for its answer} Any thread may call this.
   boolean isDefragmenting() {
     return isDefragmenting;
   }
 
-  /// {@return false if somebody else was faster}
+  /// {@return false if the revision had already been compacted}
   boolean compact(long revision) {
     return at(anyHealthy(), WORK_LIMIT).compact(revision);
   }

@@ -30,8 +30,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/// One agent's maintenance of one cluster, under one reading of the configuration. One thread runs
-/// its rounds.
+/// One agent's maintenance of one cluster. It is created again when the settings change. One thread
+/// runs its rounds.
 public final class Maintenance implements Closeable {
   private final MachineBackup backup;
   private final MaintenanceSettings settings;
@@ -62,11 +62,12 @@ public final class Maintenance implements Closeable {
 
   /// @param obstacles for each task that was due and was not done, the reason
   /// @param isFull whether the cluster had a NOSPACE alarm
-  /// @param hasChanged whether sizes or alarms have changed, which the next backup run notes
+  /// @param hasChanged whether a db's size or an alarm has changed, which the next backup run
+  ///     records
   public record Outcome(Map<Task, Finding> obstacles, boolean isFull, boolean hasChanged) {}
 
   private interface Work {
-    /// {@return whether it has changed the cluster}
+    /// {@return whether the task has changed the cluster}
     boolean run() throws IOException;
   }
 
@@ -88,7 +89,7 @@ public final class Maintenance implements Closeable {
             .map(rule -> new Defragmenter(rule, members, turns, preconditions, clock, log));
   }
 
-  /// Does what is due. A task that is blocked holds up no other.
+  /// Runs the tasks that are due. A blocked task does not keep the others from running.
   ///
   /// @throws Fault if the cluster does not answer
   public Outcome round() throws IOException {
@@ -114,7 +115,8 @@ public final class Maintenance implements Closeable {
     return new Outcome(obstacles, after.isFull(), hasDefragmented || hasDisarmed);
   }
 
-  /// {@return whether a member is silent because an agent defragments it} For any thread.
+  /// {@return whether a member is not answering because an agent defragments it} Any thread may
+  /// call this.
   public boolean isMemberPaused() {
     return isOtherPaused || members.isDefragmenting();
   }
@@ -135,7 +137,7 @@ public final class Maintenance implements Closeable {
       turns.refresh();
       return turns.isTaken();
     } catch (Fault | IOException unread) {
-      // Then nothing excuses the silent member.
+      // Without a claim in sight, the silent member is not excused and its alarms are shown.
       return false;
     }
   }

@@ -12,16 +12,18 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 
-/// What `doctor` says about the size of the db, by the heads of a cluster's machines.
+/// What `doctor` says about the size of the db. It uses the sizes in the heads of the cluster's
+/// machines.
 public record MaintenanceAdvice(List<Head> heads, MaintenanceSettings settings) {
-  /// A db that was never compacted is worth a remark from this share of its quota on.
+  /// A db that was never compacted gets a suggestion once it fills this share of its quota.
   private static final double NOTABLE_SHARE = 0.05;
 
   public MaintenanceAdvice {
     heads = List.copyOf(heads);
   }
 
-  /// {@return the warnings about the quota} For etcd's alarms, `doctor` asks the members.
+  /// {@return the warnings about the quota} etcd's own alarms are left out, because `doctor` asks
+  /// the members for them.
   public List<Finding> warnings() {
     return EtcdWarning.latestIn(heads).stream()
         .filter(warning -> !warning.kind().isAlarm())

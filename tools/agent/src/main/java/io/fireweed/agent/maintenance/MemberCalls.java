@@ -2,13 +2,15 @@ package io.fireweed.agent.maintenance;
 
 import java.io.IOException;
 
-/// What a defragmentation asks of a cluster. A member is named by its id in the last look.
+/// The calls to the cluster that a defragmentation needs. Members are named by their ids in the
+/// last [ClusterState].
 interface MemberCalls {
-  /// {@return a fresh look, in which a member that is defragmenting is unhealthy}
+  /// {@return the cluster's present state, in which a member that is defragmenting counts as
+  /// unhealthy}
   ClusterState lookClosely() throws IOException;
 
   void handOver(long leader, long successor);
 
-  /// After a failure, the member may be defragmenting all the same.
+  /// If this throws, the member may nevertheless be defragmenting.
   void defragment(long member);
 }

@@ -8,13 +8,14 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/// The quotas that the machines have noted in their heads. Each machine can read the flags of its
-/// own member, so this is how the others learn a quota that the member does not report.
+/// The quotas that the machines have recorded in their heads. Each machine can read the flags of
+/// its own member, so this is how the other machines learn a quota that the member does not report.
 record NotedQuotas(List<Head> heads, Instant now) {
-  /// A running agent asks for a quota every 10 minutes.
+  /// An older record is ignored, because a running agent renews its record every 10 minutes.
   private static final Duration LONGEST_AGE = Duration.ofMinutes(15);
 
-  /// {@return the smallest of the current notes, with which no alarm is disarmed too early}
+  /// {@return the smallest quota that was recently recorded for a member} The smallest is safest,
+  /// because NOSPACE is then never disarmed too early.
   Optional<Long> findBytes(long clusterId, long member) {
     return heads.stream()
         .filter(head -> head.clusterId() == clusterId)

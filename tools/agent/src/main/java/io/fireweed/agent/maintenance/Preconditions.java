@@ -20,14 +20,15 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 
-/// What the backups and this machine's disk must show before maintenance changes the cluster.
+/// Checks the backups and this machine's disk before maintenance changes the cluster.
 ///
-/// @param first the repository that has the plans and the turns
+/// @param first the first repository, which holds the recovery plans and the [DefragTurns]
 record Preconditions(MachineBackup backup, Repository first, InstantSource clock)
     implements Defragmenter.OwnMachine {
   private static final Advice STATUS = Advice.of("see why: ").run("fireweed status -c FILE");
 
-  /// The log in the data directory says whose disk this is; a name could be a mistake.
+  /// {@return whether the member runs on this machine} The ids in the data directory's WAL decide,
+  /// because a configured name could be wrong.
   @Override
   public boolean runs(ClusterState cluster, ClusterState.MemberState member) throws IOException {
     return backup.settings().memberDir().isPresent()
@@ -50,7 +51,7 @@ record Preconditions(MachineBackup backup, Repository first, InstantSource clock
     Catalog catalog = read(first);
     Folder _ = requireCurrent(catalog, cluster);
     requireShared(catalog, cluster);
-    // A member that sends a snapshot would stay paused until the end of that transfer.
+    // A member that is sending a snapshot would stay paused until the transfer has ended.
     if (new SnapshotTurn(first.store(), backup.cluster().name(), "", member.sizes().size(), clock)
         .isTaken()) {
       throw new RefusedException("a backup is taking a snapshot");
@@ -70,7 +71,8 @@ record Preconditions(MachineBackup backup, Repository first, InstantSource clock
     }
   }
 
-  /// {@return this machine's folder, if its backups are up to date and undisputed}
+  /// {@return this machine's folder of backups} It refuses if those backups are out of date, or if
+  /// the members differ from them or from each other.
   Folder requireCurrent(Catalog catalog, ClusterState cluster) {
     Folder own =
         catalog.folders().stream()
@@ -100,7 +102,8 @@ record Preconditions(MachineBackup backup, Repository first, InstantSource clock
             .isAfter(clock.instant());
   }
 
-  /// An agent that writes to another place would not see this one's claim.
+  /// Refuses unless every voter's machine backs up into this repository. An agent that uses another
+  /// repository would not see this agent's claim.
   private static void requireShared(Catalog catalog, ClusterState cluster) {
     List<Head> heads =
         catalog.folders().stream()
@@ -124,7 +127,8 @@ record Preconditions(MachineBackup backup, Repository first, InstantSource clock
     }
   }
 
-  /// A machine whose settings have no name notes the id, since k3s draws a new name at each reset.
+  /// A head names its member by name or by id. It has the id if the settings have no name, as with
+  /// k3s, which picks a new name at each reset.
   static boolean isFromMachineOf(Head head, long id, String name) {
     return head.notes(Head.MEMBER_ID).contains(Long.toHexString(id))
         || head.notes(Head.MEMBER).contains(name);

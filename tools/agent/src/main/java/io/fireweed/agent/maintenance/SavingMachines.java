@@ -15,10 +15,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.LongSupplier;
 
-/// Finds the machines that still back a cluster up. One whose runs fail is among them.
+/// Finds the machines that still back up a cluster, including those whose backup runs fail.
 ///
-/// After an outage of the store every head is old. So a machine counts as stopped only when this
-/// agent has itself seen its head stand still, or when a compaction has passed it already.
+/// An old head does not prove that its machine has stopped, because every head is old after an
+/// outage of the store. So this agent must also have watched the head stay unchanged, unless the
+/// cluster is already compacted up to the head's revision.
 final class SavingMachines {
   private final LongSupplier nanoTime;
   private final Map<String, Seen> heads = new HashMap<>();
@@ -53,7 +54,8 @@ final class SavingMachines {
     return saved;
   }
 
-  /// Starts to count again, after a time in which the machines may have been unable to save.
+  /// Forgets how long the heads have been unchanged. It is called after a failure, during which the
+  /// other machines may have been unable to save too.
   void forget() {
     heads.clear();
   }

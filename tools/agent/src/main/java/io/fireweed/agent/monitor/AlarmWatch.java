@@ -14,21 +14,21 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Notices when the alarms of one cluster and repository begin and end, and likewise the warnings
-/// about the cluster's etcd.
+/// Turns the changing status of one cluster and repository into events: one when an alarm or a
+/// warning begins, and one when it ends.
 public final class AlarmWatch {
-  /// An agent that barely keeps up ends `behind` with each upload, and raises it again seconds
-  /// later. So the end of that alarm is announced only when it has lasted this long.
+  /// The end of `behind` is announced only when the alarm has been absent for this long. An agent
+  /// that barely keeps up ends the alarm with each upload, and raises it again seconds later.
   private static final Duration CAUGHT_UP = Duration.ofMinutes(1);
 
-  /// `copy_source` stays until it is acknowledged, so it is announced again when the source loses
-  /// more. A deletion that goes on would otherwise be announced twice a minute.
+  /// `copy_source` stays raised until it is acknowledged, so it is announced again when the source
+  /// loses more files. This pause keeps an ongoing deletion from being announced twice a minute.
   private static final Duration BETWEEN_LOSSES = Duration.ofMinutes(15);
 
   private Instant lastBehind = Instant.EPOCH;
   private Instant lastLoss = Instant.EPOCH;
 
-  /// The announcement of each kind of alarm or warning that has not ended.
+  /// For each kind of alarm or warning that is still raised, the event that announced it.
   private final Map<Enum<?>, Event> raised = new HashMap<>();
 
   /// {@return an event for each alarm that has begun or ended since the last call}
@@ -69,7 +69,7 @@ public final class AlarmWatch {
   }
 
   /// {@return an event for each warning that has begun or ended since the last call} A warning is
-  /// announced once, however many repositories have noted it.
+  /// announced once, even if several repositories have it.
   ///
   /// @param coverages the cluster's status in each repository
   public List<Event> warningChanges(List<Coverage> coverages, Instant now) {
@@ -85,7 +85,7 @@ public final class AlarmWatch {
       if (kind == EtcdWarning.Kind.DIAGNOSIS
           && announced != null
           && beginning.filter(next -> !next.text().equals(announced.text())).isPresent()) {
-        // Another diagnosis has another cure, so it is announced too.
+        // A different diagnosis needs a different remedy, so it is announced too.
         raised.remove(kind);
       }
       findChange(kind, beginning, coverages.getFirst(), now).ifPresent(events::add);
@@ -93,7 +93,7 @@ public final class AlarmWatch {
     return events;
   }
 
-  /// {@return the end of each raised alarm, for a cluster that is no longer configured}
+  /// {@return an event that ends each raised alarm, for a cluster that is no longer configured}
   public List<Event> endAll(Coverage coverage, Instant now) {
     return Stream.of(AgentAlarm.Kind.values())
         .flatMap(kind -> Stream.ofNullable(raised.get(kind)))
@@ -101,7 +101,8 @@ public final class AlarmWatch {
         .toList();
   }
 
-  /// @param beginning the announcement of this kind of alarm or warning, if it is present now
+  /// @param beginning the event that would announce this alarm or warning; empty if it is not
+  ///     raised
   private Optional<Event> findChange(
       Enum<?> kind, Optional<Event> beginning, Coverage at, Instant now) {
     if (beginning.isEmpty()) {

@@ -12,10 +12,10 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// Something that an operator is told when it happens.
+/// Something that the agent reports to the operator, in the log and through the webhook.
 ///
-/// @param kind the word of an alarm or a warning, or `burst`
-/// @param code the cause of an alarm; a pin has none
+/// @param kind the name of the alarm or warning, or `burst` for a pin
+/// @param code the cause of the alarm or warning; empty for a pin
 public record Event(
     Change change,
     String kind,
@@ -29,13 +29,13 @@ public record Event(
   private static final String FENCE = "```";
   private static final String ZERO_WIDTH_SPACE = "\u200b";
 
-  /// The first character of a mention: `<!here>` and `<@U1>` in Slack, `@all` in Mattermost. The
-  /// names of points are left alone, since people copy them.
+  /// Matches the first character of a mention in a chat: `<!here>` and `<@U1>` in Slack, `@all` in
+  /// Mattermost. It does not match the names of points such as `@latest`, because people copy those
+  /// into commands.
   private static final Pattern MENTION =
       Pattern.compile(
           "<(?=[!@#])|(?<![\\p{L}\\p{N}])@(?=\\p{L})(?!(?:latest|proven)\\b|rev:|pin:)");
 
-  /// What has happened.
   public enum Change {
     ALARM,
     WARNING,
@@ -47,20 +47,21 @@ public record Event(
     }
   }
 
-  /// {@return it in one line, without where it happened}
+  /// {@return the event in one line, without its cluster and repository}
   public String told() {
     return change.word() + " " + kind + ": " + code.map(cause -> cause.tag(text)).orElse(text);
   }
 
-  /// {@return the same, and a line with the hint}
+  /// {@return the line of [#told], followed by a line with the hint if there is one}
   public Advice printed() {
     return Advice.of(told()).and(hint.isEmpty() ? Advice.NONE : Advice.of("\nhint: ").and(hint));
   }
 
-  /// {@return the body of a webhook} Slack and Mattermost show `text`, and Discord `content`. An
-  /// event may quote keys, which must not notify anybody; `message` has them unchanged.
+  /// {@return the body of a webhook call} Slack and Mattermost show the field `text`, and Discord
+  /// shows `content`. An event may quote a key that looks like a mention, so those fields are
+  /// escaped. The field `message` has the text unchanged.
   ///
-  /// @param copy the state of the protected copy, if this machine keeps one
+  /// @param copy the state of the protected copy, if this machine maintains one
   String json(String machine, Optional<Coverage> copy) {
     String shown = "Fireweed on " + machine + ": " + cluster + ": " + printed().text();
     Stream<Map.Entry<String, String>> fields =

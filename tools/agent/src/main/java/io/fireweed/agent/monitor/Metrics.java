@@ -33,7 +33,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/// Serves `/metrics` and `/healthz`. What is not known has no series: a zero would be a claim.
+/// Serves `/metrics` and `/healthz`. An unknown value has no series, because a zero would look like
+/// a measurement.
 public final class Metrics {
   private static final String PREFIX = "fireweed_";
 
@@ -42,7 +43,7 @@ public final class Metrics {
   private final Supplier<Map<String, Map<Path, Instant>>> certificateEnds;
   private final InstantSource clock;
 
-  /// By cluster and repository.
+  /// The number of pinned bursts of deletions, by cluster and repository.
   private final Map<List<String>, Long> burstCounts = new ConcurrentHashMap<>();
 
   private final Map<MetricFamily<Gauge>, Function<Coverage, Optional<? extends Number>>> plain =
@@ -88,8 +89,9 @@ public final class Metrics {
           "cluster",
           "repository");
 
-  /// @param source must answer at once
-  /// @param certificateEnds by cluster and file; it must answer at once too
+  /// Both suppliers are called for each scrape, and must not block.
+  ///
+  /// @param certificateEnds supplies when the certificates expire, by cluster and file
   public Metrics(
       Supplier<List<Coverage>> source,
       Supplier<Map<String, Map<Path, Instant>>> certificateEnds,
@@ -254,7 +256,7 @@ public final class Metrics {
     return time.toMillis() / 1000.0;
   }
 
-  /// {@return the port that serves them, on one thread}
+  /// Starts to serve both paths on one thread, and returns the port, which the caller closes.
   public ListeningPorts serve(PortUrl address) throws IOException {
     ListeningPorts port =
         ListeningPorts.bind(
@@ -280,9 +282,10 @@ public final class Metrics {
     return port;
   }
 
-  /// The texts of alarms may name keys, so only their kinds are told.
+  /// {@return the answer to `/healthz`} It has only the kinds of the alarms, because their texts
+  /// may name keys.
   ///
-  /// @param wanted the names of the clusters that are asked for; none for all
+  /// @param wanted the names of the clusters to report on; empty for all
   private HttpAnswer health(List<String> wanted) {
     List<Coverage> all = source.get();
     if (!wanted.stream().allMatch(name -> all.stream().anyMatch(one -> isOf(one, name)))) {
@@ -305,7 +308,8 @@ public final class Metrics {
         : HttpAnswer.error(503, String.join("\n", lines));
   }
 
-  /// A cluster that waits for its first backup has no alarm yet, but nothing could be restored.
+  /// A cluster that waits for its first backup has no alarm yet. It still counts as unhealthy,
+  /// because nothing could be restored.
   private static List<String> troubles(Coverage coverage) {
     return coverage.alarms().isEmpty() && coverage.stored().isEmpty()
         ? List.of("starting")

@@ -23,13 +23,14 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/// Sends events to the webhook, in order and until it accepts or refuses them, and calls the
-/// heartbeat. Neither holds up the other, or the caller.
+/// Sends events to the webhook, and calls the heartbeat URL. Events are sent in order, and each is
+/// repeated until the webhook accepts or refuses it. The webhook and the heartbeat have a thread
+/// each, so they delay neither each other nor the caller.
 public final class Notifier implements AutoCloseable {
-  /// While the webhook is away, the oldest beyond these are dropped.
+  /// How many events may wait for an unreachable webhook. Beyond that, the oldest are dropped.
   private static final int MAX_WAITING = 1000;
 
-  /// A webhook may fail at one event and take the next. This is about an hour.
+  /// An event is given up after about an hour, because the webhook may fail only for this event.
   private static final int MAX_TRIES = 60;
 
   private static final Duration LAST_CHANCE = Duration.ofSeconds(2);
@@ -50,14 +51,14 @@ public final class Notifier implements AutoCloseable {
   private final LongAdder failureCount = new LongAdder();
   private Optional<Long> beatNanos = Optional.empty();
 
-  /// @param settings those of now
+  /// @param settings supplies the current settings
   public Notifier(String machine, Supplier<Settings> settings, AdviceSink log) {
     this.machine = machine;
     this.settings = settings;
     this.log = log;
   }
 
-  /// @param copy the state of the protected copy, if this machine keeps one
+  /// @param copy the state of the protected copy, if this machine maintains one
   public void send(Event event, Optional<Coverage> copy) {
     if (settings.get().agent().notifications().webhook().isPresent()) {
       posting.execute(() -> post(event.json(machine, copy)));
@@ -72,7 +73,8 @@ public final class Notifier implements AutoCloseable {
     } while (!isSettled && retry.again());
   }
 
-  /// Calls the heartbeat if that is due. For one thread, and only while all is well.
+  /// Calls the heartbeat URL if a call is due. The agent's main thread calls this, and only while
+  /// all is well.
   public void beat() {
     AgentSettings.Notify notify = settings.get().agent().notifications();
     long now = System.nanoTime();
@@ -94,7 +96,7 @@ public final class Notifier implements AutoCloseable {
     }
   }
 
-  /// {@return false if it failed, and another try may succeed}
+  /// {@return false if the call failed and is worth repeating}
   private boolean call(
       String what,
       Function<AgentSettings.Notify, Optional<URI>> which,

@@ -1,7 +1,8 @@
-/// How an agent tells others: [Metrics] for Prometheus, and a [Notifier] that sends each [Event] to
-/// a webhook and calls the heartbeat. [AlarmWatch] turns changing coverage into events.
+/// How an agent reports to other systems. [Metrics] serves Prometheus, and a [Notifier] sends each
+/// [Event] to a webhook and calls the heartbeat URL. [AlarmWatch] turns changes of the status into
+/// events.
 ///
-/// Invariant: no metric and no answer of `/healthz` holds a key.
+/// Invariant: no metric and no answer of `/healthz` contains an etcd key.
 @NullMarked
 package io.fireweed.agent.monitor;
 

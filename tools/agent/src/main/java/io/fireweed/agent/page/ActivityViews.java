@@ -27,18 +27,21 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 
-/// What the rows of a period tell. It keeps its last readings, and belongs to one thread.
+/// Answers the requests that read the key changes of a period: its writes and deletions, and the
+/// versions of a key. It caches its last readings, and is not thread-safe.
 final class ActivityViews {
   private static final int MAX_KEPT = 4;
   private static final int MAX_DELETIONS = 100;
 
-  /// A reading that newer revisions have passed still serves for so many times what it took.
+  /// A cached reading that lacks the newest revisions is still used for this many times as long as
+  /// it took to read.
   private static final int COST_FACTOR = 5;
 
-  /// A reading that found something amiss serves for so long: it may have been mended.
+  /// A cached reading with warnings expires after this time, or later if it was slow to read,
+  /// because the damage may have been repaired.
   private static final Duration DOUBT = Duration.ofMinutes(1);
 
-  /// So far before a moment the versions of a key are looked for at first.
+  /// How far before a moment the versions of a key are searched, unless the request asks for all.
   private static final Duration VERSIONS = Duration.ofHours(24);
 
   private final ScratchFolders folders;
@@ -69,8 +72,12 @@ final class ActivityViews {
       Optional<Suggestions.Command> command,
       List<String> cautions) {}
 
-  /// @param lane the ids of cluster and history
-  /// @param revision the last that the lane had then
+  /// A cached reading.
+  ///
+  /// @param lane the ids of the cluster and of the generation
+  /// @param revision the generation's last revision when it was read
+  /// @param fresh the request's parameter `fresh`, which the page changes to get the newest
+  ///     revisions
   private record Kept(
       List<String> lane,
       Instant from,

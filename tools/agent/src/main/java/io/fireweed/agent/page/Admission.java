@@ -16,8 +16,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Who may ask. Every user of a machine can reach its loopback address, and every site that a
-/// browser there has open can try to.
+/// Decides which requests the page answers. Listening on loopback is no protection by itself: every
+/// user of the machine can connect, and so can every web site that is open in a browser there.
 final class Admission {
   private static final String TOKEN = "token";
   private static final String COOKIE = "fireweed-";
@@ -43,7 +43,7 @@ final class Admission {
   private final Set<String> hosts;
   private final PortUrl address;
 
-  /// @param hosts beside those of loopback; `*.` stands for one label
+  /// @param hosts the names that are allowed besides those of loopback; `*.` matches one DNS label
   Admission(String token, Collection<String> hosts, PortUrl address) {
     this.token = token;
     this.hosts =
@@ -53,7 +53,7 @@ final class Admission {
     this.address = address;
   }
 
-  /// {@return the answer to a call that gets no other}
+  /// {@return a refusal or a redirect; nothing if the request may be served}
   Optional<HttpAnswer> intercept(HttpHead head) {
     String called = head.header("host").orElse("");
     String host = PageSettings.findHost(called).orElse("");
@@ -66,7 +66,7 @@ final class Admission {
       return Optional.of(HttpAnswer.methodNotAllowed("GET"));
     }
     if (head.path().startsWith(Api.PREFIX)) {
-      // A site on another port of the same host is sent the cookie too.
+      // The cookie is not enough: a browser also sends it for a site on another port of this host.
       boolean isOurs =
           head.header("sec-fetch-site").map(Set.of("same-origin", "none")::contains).orElse(true);
       return isOurs && offered(head).anyMatch(this::isToken)
@@ -82,7 +82,8 @@ final class Admission {
     return head.parameters(TOKEN).stream().findFirst().map(given -> exchange(given, called));
   }
 
-  /// The token leaves the address, so that it is not pasted into a chat with it.
+  /// Exchanges the token in the URL for a cookie, and redirects. The token then leaves the address
+  /// bar, so that nobody pastes it into a chat by accident.
   private HttpAnswer exchange(String given, String called) {
     HttpAnswer onward = HttpAnswer.empty(303).with("Location", "./");
     return isToken(given.strip())
@@ -96,8 +97,8 @@ final class Admission {
         : onward;
   }
 
-  /// Browsers keep the cookies of all ports of a host together, so the name has the port that the
-  /// browser called. Behind `ssh -L` that differs from the port on which the page listens.
+  /// Browsers share cookies among all ports of a host, so the name includes the port that the
+  /// browser called. Behind `ssh -L`, that port differs from the port on which the page listens.
   private String cookieName(String called) {
     Matcher port = PORT.matcher(called);
     return COOKIE + (port.find() ? port.group(1) : Integer.toString(address.port()));

@@ -31,16 +31,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/// Sends each question to the thread that can answer it.
+/// Routes each API request to the thread that answers it.
 ///
-/// One thread has the dbs, and one reads periods. So a visitor takes two cores at most, and neither
-/// holds up the overview.
+/// One thread works on restored dbs, and another reads the key changes of periods. So visitors keep
+/// at most two cores busy with long work, and that work never delays the overview.
 final class Api implements Closeable {
   static final String PREFIX = "/api/";
 
   private static final Duration END_LIMIT = Duration.ofSeconds(5);
 
-  /// So long after the last question the dbs are given up, and the disk has its room back.
+  /// When no request has used the restored dbs for this long, they are deleted to free the disk.
   private static final Duration IDLE = Duration.ofMinutes(15);
 
   private final Page.Options options;
@@ -86,7 +86,7 @@ final class Api implements Closeable {
     return Thread.ofPlatform().daemon().name(name).factory();
   }
 
-  /// Answers at once or later, from any thread.
+  /// Calls `reply` at once, or later from another thread.
   void ask(HttpHead head, Consumer<HttpAnswer> reply) {
     String name = head.path().substring(PREFIX.length());
     Query query = new Query(head.query(), options.clock());
@@ -168,7 +168,8 @@ final class Api implements Closeable {
     };
   }
 
-  /// Ticks live for seconds, and who asks for the newest means now.
+  /// {@return whether a request needs a new listing} Ticks exist only for seconds, so a cached
+  /// listing may lack the newest revisions or name ticks that are gone.
   private static boolean needsNewest(String name, Query query, Listing listing) {
     return switch (name) {
       case "activity" -> query.find("fresh").isPresent();
@@ -217,7 +218,7 @@ final class Api implements Closeable {
     try {
       moments.visits().sweep();
     } catch (IOException | Fault unusable) {
-      // The first moment tells that there is no room.
+      // If the scratch folder is unusable, the first request for a moment reports that.
     }
   }
 
@@ -232,7 +233,7 @@ final class Api implements Closeable {
     try {
       moments.visits().close();
     } catch (IOException unclosed) {
-      // Its file has no name, and goes with this process.
+      // The db's file is already unlinked, so its space is freed when this process ends.
     }
   }
 

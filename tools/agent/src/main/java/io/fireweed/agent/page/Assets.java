@@ -6,7 +6,7 @@ import java.io.InputStream;
 import java.util.HashMap;
 import java.util.Map;
 
-/// The files of the page, from the module `ui`. They hold nothing of a repository.
+/// The static files of the page, from the module `ui`. They contain no data from a repository.
 final class Assets {
   private static final String FOLDER = "/io/fireweed/ui/";
   private static final String INDEX = "index.html";

@@ -25,7 +25,7 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/// Whether one cluster is covered.
+/// One cluster's entry in the overview: whether its backups are up to date, and its alarms.
 record ClusterView(
     String id,
     String name,
@@ -108,7 +108,8 @@ record ClusterView(
 
   record Hashes(MemberAgreement.Verdict verdict, String told) {}
 
-  /// @param warning is among `warnings` too, and stays for programs that read it here
+  /// @param warning repeats an entry of `warnings`, for programs that already read it from this
+  ///     field
   record Db(long bytes, Optional<Long> quotaBytes, long percent, Optional<AlarmLine> warning) {
     static Db of(DbUsage db, Function<Advice, String> advice) {
       Failure.Step next = Failure.Step.of(DbUsage.HINT, advice);
@@ -137,7 +138,7 @@ record ClusterView(
     }
   }
 
-  /// @param met what the page itself has found
+  /// @param met the alarms about damage that the page has found while reading objects
   static ClusterView of(Listing listing, List<AgentAlarm> met, Instant now) {
     List<AlarmLine> alarms = new ArrayList<>();
     listing
@@ -163,7 +164,7 @@ record ClusterView(
               Advice.of("ask it as its own user: ").run("fireweed status -c FILE")));
     }
     Coverage coverage = told.orElse(listing.coverage());
-    // The agent lists the repository less often than the page does.
+    // Add the alarms that only the page's listing has, because the agent lists less often.
     Set<AgentAlarm.Kind> kinds =
         coverage.alarms().stream().map(AgentAlarm::kind).collect(Collectors.toSet());
     coverage =

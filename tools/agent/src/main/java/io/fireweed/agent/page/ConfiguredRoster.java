@@ -11,7 +11,8 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 
-/// The clusters of a configuration as its folder has them now, and what the agent says of them.
+/// The clusters of a configuration, including those that are now in its `clusters-dir`, and the way
+/// to ask the agent about them.
 public final class ConfiguredRoster implements Shelf.Roster {
   private final Settings settings;
   private final String machine;
@@ -28,13 +29,13 @@ public final class ConfiguredRoster implements Shelf.Roster {
     try {
       clusters = clusters.readAgain();
     } catch (IOException unread) {
-      // The agent keeps its clusters too, and raises an alarm.
+      // Keep the last known clusters. The agent does the same, and raises the alarm.
     }
     return clusters.names();
   }
 
-  /// {@return who asks this machine's agent} No agent answers for a cluster that has never had a
-  /// usable file, so the mistake in that file is the answer.
+  /// {@return the way to ask this machine's agent about a cluster} If no agent answers and the
+  /// cluster's file has a mistake, the answer is an alarm about that mistake.
   public Shelf.Informant informant(String cluster, Repository repository) {
     return () -> {
       Optional<Coverage> told = AgentCalls.findCoverage(settings, machine, cluster, repository);

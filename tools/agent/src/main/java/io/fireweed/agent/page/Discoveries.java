@@ -8,9 +8,9 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
-/// Damage that the page has met while it read objects, and that no list of names shows.
+/// Remembers the damage that the page has found while reading objects, which a listing cannot show.
 final class Discoveries {
-  /// As long as a hole is an alarm.
+  /// How long damage is shown. The alarm about a hole lasts equally long.
   private static final Duration LIFE = Duration.ofHours(1);
 
   private final Map<String, Found> byCluster = new ConcurrentHashMap<>();

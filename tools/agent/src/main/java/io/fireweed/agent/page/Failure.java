@@ -15,10 +15,10 @@ import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Why a question has no answer.
+/// Why a request failed, as the page is told.
 ///
-/// @param status of HTTP
-/// @param command the one that the hint ends with
+/// @param status the HTTP status
+/// @param command the command that the hint recommends, which the page shows separately
 record Failure(int status, String error, String hint, Optional<String> command, boolean needsKey) {
   static final Failure NO_KEY =
       new Failure(
@@ -31,7 +31,7 @@ record Failure(int status, String error, String hint, Optional<String> command, 
   private static final Pattern COMMAND =
       Pattern.compile("(?m)(.*): ((?:fireweed|etcdctl|journalctl|kubectl|systemctl) .*)$");
 
-  /// Carries one to where it is answered.
+  /// Carries a [Failure] up to the code that answers the request.
   static final class Told extends RuntimeException {
     private static final long serialVersionUID = 1;
     private final transient Failure failure;
@@ -42,7 +42,7 @@ record Failure(int status, String error, String hint, Optional<String> command, 
     }
   }
 
-  /// A hint, and the first command in it.
+  /// A hint, split into its words and its first command.
   record Step(String hint, Optional<String> command) {
     static Step of(Advice hint, Function<Advice, String> advice) {
       String whole = advice.apply(hint);

@@ -12,8 +12,9 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/// Work that may take long. A call waits a moment for it and is otherwise told how far it is; the
-/// same call again finds the same job. One that nobody asks for any more is given up.
+/// Runs the work for requests that may take long. A request waits briefly for the result, and
+/// otherwise gets the progress so far. Repeating the request finds the same job. A job is cancelled
+/// when nobody has asked for it for a while.
 final class Jobs {
   private static final Duration HOLD = Duration.ofMillis(700);
   private static final Duration ABANDONED = Duration.ofSeconds(10);
@@ -22,7 +23,7 @@ final class Jobs {
 
   private final Map<Object, Job> jobs = new HashMap<>();
 
-  /// What is done once for all who ask.
+  /// The work of a job, which is done once for all identical requests.
   @FunctionalInterface
   interface Work {
     HttpAnswer run(Progress progress);
@@ -56,8 +57,8 @@ final class Jobs {
     }
   }
 
-  /// @param question what tells one job from another
-  /// @param lane where it runs
+  /// @param question identifies the job: equal questions share one job
+  /// @param lane runs the work
   void ask(Object question, Executor lane, Work work, Consumer<HttpAnswer> reply) {
     Optional<Job> found = findOrBegin(question, lane, work);
     if (found.isEmpty()) {
@@ -100,7 +101,7 @@ final class Jobs {
     return Optional.of(job);
   }
 
-  /// Lets every job end at its next step.
+  /// Cancels every job. Each ends when it next reports progress.
   synchronized void giveUp() {
     jobs.values().forEach(job -> job.isGivenUp = true);
   }

@@ -27,11 +27,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// What one list of a repository has told of one cluster.
+/// What one listing of a repository shows about one cluster.
 ///
-/// @param id what the page calls it
-/// @param found nothing if it has no backups, or they could not be read
-/// @param failure why they could not
+/// @param id the cluster's id in requests and answers
+/// @param found empty if the cluster has no backups, or if they could not be read
+/// @param failure why `found` is empty
 record Listing(
     String id,
     String name,
@@ -40,7 +40,7 @@ record Listing(
     Coverage coverage,
     Optional<Found> found,
     Optional<Failure> failure) {
-  /// @param drills by their paths
+  /// @param drills the drill records, by their paths
   record Found(
       Overview overview,
       Outline outline,
@@ -50,8 +50,8 @@ record Listing(
       List<MemberRow> members,
       boolean isRecovering) {}
 
-  /// @param catalog of that cluster
-  /// @param before the last listing of it
+  /// @param catalog a catalog that holds only this cluster
+  /// @param before the previous listing of this cluster
   static Listing read(
       String id, String name, Shelf shelf, Catalog catalog, Optional<Listing> before, Instant now)
       throws IOException {
@@ -85,16 +85,16 @@ record Listing(
     try {
       return new Plans(repository, name).findOpen(now).isPresent();
     } catch (CorruptException | UnsupportedException unread) {
-      // The view of recoveries tells why.
+      // RecoveryView reports the unreadable plan.
       return false;
     }
   }
 
-  /// {@return that of a cluster of which nothing can be told}
+  /// {@return the listing of a cluster whose backups are missing or unreadable}
   static Listing failed(
       String id, String name, Shelf shelf, Optional<Listing> before, Throwable cause) {
     Shelf.Voice voice = voiceOf(name, shelf, before);
-    // A disk that is no longer mounted is empty too.
+    // Backups that have vanished are a failure, because an unmounted disk also looks empty.
     Failure failure =
         cause instanceof NotFoundException
                 && before.filter(last -> last.found().isPresent() || last.isUnknown()).isPresent()
@@ -126,7 +126,7 @@ record Listing(
     return found.orElseThrow(() -> new Failure.Told(failure.orElseThrow()));
   }
 
-  /// {@return whether there is a key for what is encrypted in it}
+  /// {@return whether the backups are unencrypted, or the page has the key to decrypt them}
   boolean isReadable() {
     return shelf.repository().repository().keys().hasIdentity()
         || found.stream()
@@ -135,7 +135,7 @@ record Listing(
             .noneMatch(ObjectName::isEncrypted);
   }
 
-  /// {@return its outline, for a question about rows}
+  /// {@return the outline, for a request that reads keys and therefore must be able to decrypt}
   Outline requireReadable() {
     if (!isReadable()) {
       throw new Failure.Told(Failure.NO_KEY);
@@ -143,7 +143,8 @@ record Listing(
     return require().outline();
   }
 
-  /// {@return the id by which a lane must be named, unless it is meant anyway}
+  /// {@return the id that selects a generation; nothing for the current generation, which is the
+  /// default}
   static Optional<String> findNeeded(GenerationOutline lane) {
     return Optional.of(lane.id()).filter(_ -> lane.state() != GenerationOutline.State.CURRENT);
   }

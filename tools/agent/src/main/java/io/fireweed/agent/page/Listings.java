@@ -12,16 +12,18 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.stream.Stream;
 
-/// The last list of every repository. It is read again only while somebody looks.
+/// Caches the last listing of every repository. Listings are renewed only when requests need them.
 final class Listings {
-  /// A list is good for so long, or for [#COST_FACTOR] times what it took.
+  /// A listing is fresh for this long, or for [#COST_FACTOR] times as long as it took if that is
+  /// more.
   private static final Duration FRESH = Duration.ofSeconds(3);
   private static final int COST_FACTOR = 4;
 
-  /// A list that takes longer than this is not waited for, unless the last is [#STALE].
+  /// If listing takes longer than this, a request gets the previous listing instead of waiting.
   private static final Duration QUICK = Duration.ofMillis(300);
 
-  /// For so long beyond its life it is still shown while the next is read.
+  /// The previous listing is used in that way for at most this long after it has ceased to be
+  /// fresh.
   private static final Duration STALE = Duration.ofSeconds(20);
 
   private final List<Shelf> shelves;
@@ -31,7 +33,7 @@ final class Listings {
   private volatile Optional<Taken> last = Optional.empty();
   private CompletableFuture<Taken> next;
 
-  /// How far back the lists go, in a repository that is old enough for a difference.
+  /// How far back the listings go. This matters only in a repository that is older than a day.
   enum Depth {
     LAST_DAY,
     WHOLE_PAST
@@ -49,7 +51,7 @@ final class Listings {
     }
   }
 
-  /// Begins the first list, unless it is of the whole past, which few visitors need.
+  /// Starts the first listing at once, except a listing of the whole past, which few visitors need.
   Listings(List<Shelf> shelves, Depth depth, Executor reader, InstantSource clock) {
     this.depth = depth;
     this.clock = clock;
@@ -61,7 +63,7 @@ final class Listings {
             : CompletableFuture.completedFuture(Taken.NOTHING);
   }
 
-  /// {@return a list that is recent enough for a verdict}
+  /// {@return listings that are recent enough to show the state of the backups}
   List<Listing> recent() {
     Optional<Taken> known = last;
     if (known.isPresent() && known.get().age().compareTo(known.get().life()) < 0) {
@@ -77,18 +79,18 @@ final class Listings {
         .listings();
   }
 
-  /// {@return a list that has what was stored until a moment ago}
+  /// {@return listings that began at most a second ago}
   List<Listing> newest() {
     long asked = System.nanoTime() - Duration.ofSeconds(1).toNanos();
     Optional<Taken> known = last;
-    // The first may have been under way for long.
+    // A listing that is already under way may have begun too early, so a second may be needed.
     while (known.filter(taken -> taken.beganNanos() - asked >= 0).isEmpty()) {
       known = Optional.of(read().join());
     }
     return known.orElseThrow().listings();
   }
 
-  /// Frees the memory of a list that is older than some time.
+  /// Frees the memory of the listings if they are older than `idle`.
   synchronized void dropAfter(Duration idle) {
     if (next.isDone() && last.filter(taken -> taken.age().compareTo(idle) > 0).isPresent()) {
       last = Optional.empty();

@@ -23,7 +23,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// What there was at a moment. It belongs to the thread of its [Visits].
+/// Answers the requests about the keys at one moment. Only the thread that owns the [Visits] may
+/// use it.
 record MomentViews(Visits visits, Values values, Discoveries discoveries) {
   record Roots(String keys, Optional<String> objects) {}
 
@@ -74,12 +75,12 @@ record MomentViews(Visits visits, Values values, Discoveries discoveries) {
       List<String> remarks,
       List<Suggestions.Command> commands) {}
 
-  /// A moment, and the lane to which its commands and further questions must keep.
+  /// An opened moment, with the generation that its commands and later requests must refer to.
   ///
-  /// @param at names it in those questions
+  /// @param at the text that names the moment in later requests
   private record Opened(Visit visit, GenerationOutline lane, String at, List<String> remarks) {}
 
-  /// @param history in which the moment is looked for
+  /// @param history the history in which to look for the moment
   private Opened open(
       Listing listing, Query query, String parameter, Optional<String> history, Progress progress)
       throws IOException {
@@ -192,7 +193,7 @@ record MomentViews(Visits visits, Values values, Discoveries discoveries) {
   DiffView diff(Listing listing, Query query, Progress progress) throws IOException {
     Place place = query.folder();
     Opened opened = open(listing, query, progress);
-    // The newest is what the cluster has now, not where a replaced history ended.
+    // `latest` means what the cluster has now, and not the end of a history that was replaced.
     Optional<String> history = query.findHistory("to");
     boolean isNow =
         query.find("to").orElse("latest").equals("latest")

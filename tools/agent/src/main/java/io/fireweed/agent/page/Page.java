@@ -32,9 +32,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/// Serves the page, until it is closed.
+/// The HTTP server of the web page. It serves until it is closed.
 public final class Page implements Closeable {
-  /// What is said if the files of the page are not in this build.
+  /// The message for a build that lacks the static files of the page.
   public static final String NOT_BUILT =
       "this build lacks the page, since Node.js was missing\nhint: install Node.js 20.19 or later, and build again: ./dev build";
 
@@ -48,17 +48,17 @@ public final class Page implements Closeable {
   private final String token;
   private final Assets assets;
 
-  /// What is shown.
+  /// Whether the page shows real backups or the demo.
   public enum Subject {
     BACKUPS,
     DEMO
   }
 
-  /// @param address port 0 for any
-  /// @param tls needed for any address but loopback
-  /// @param hosts names that browsers may call it by, beside its address and those in its
+  /// @param address where to listen; port 0 picks a free port
+  /// @param tls required unless the address is loopback
+  /// @param hosts the host names that browsers may use, besides the address and the names in the
   ///     certificate
-  /// @param token nothing for a new one
+  /// @param token the access token; if empty, a random token is made
   public record Options(
       PortUrl address,
       Optional<PortTlsOptions> tls,
@@ -79,7 +79,8 @@ public final class Page implements Closeable {
     }
   }
 
-  /// @throws RefusedException if the port is taken, or others could listen in
+  /// @throws RefusedException if the port is in use, or if an address other than loopback has no
+  ///     TLS
   public Page(List<Shelf> shelves, Options options) throws IOException {
     if (options.tls().isEmpty() && !PageSettings.isLoopback(options.address().host())) {
       throw new RefusedException(
@@ -154,7 +155,7 @@ public final class Page implements Closeable {
               List.of(options.address()),
               options.tls(),
               ConnectionLimits.defaults(),
-              // No origin is spelled like that, so no other site may read an answer.
+              // No real origin matches this text, so no other site may read an answer.
               new WebRules(Set.of("none of them"), Set.of()),
               PortOptions.SocketReuse.NONE,
               1),

@@ -12,7 +12,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// The parameters of one question, checked as they are taken. An empty one is absent.
+/// The parameters of one request. Each is validated when it is read, and an empty value counts as
+/// absent.
 record Query(Map<String, List<String>> parameters, InstantSource clock) {
   private static final String IN = " in ";
   private static final int MAX_BUCKETS = 4000;
@@ -27,7 +28,7 @@ record Query(Map<String, List<String>> parameters, InstantSource clock) {
         .filter(text -> !text.isEmpty());
   }
 
-  /// {@return the cluster that it is about; without a name the first}
+  /// {@return the cluster that the request names, or the first cluster if it names none}
   Listing cluster(List<Listing> all) {
     return all.stream()
         .filter(one -> find("cluster").map(one.id()::equals).orElse(true))
@@ -44,7 +45,8 @@ record Query(Map<String, List<String>> parameters, InstantSource clock) {
                         "choose one in the overview")));
   }
 
-  /// {@return the history of a moment: the one that it names itself, else that of the question}
+  /// {@return the history of the moment in a parameter} A moment may name its own history, as in
+  /// `rev:5 in ID`. Otherwise the parameter `history` applies.
   Optional<String> findHistory(String name) {
     return find(name)
         .filter(text -> text.contains(IN))
@@ -52,7 +54,8 @@ record Query(Map<String, List<String>> parameters, InstantSource clock) {
         .or(() -> find("history"));
   }
 
-  /// {@return what names a revision of one history for good, whatever history a question has}
+  /// {@return a text that names a revision together with its history} The parameter `history` of a
+  /// later request does not change its meaning.
   static String spell(long revision, String history) {
     return "rev:" + revision + IN + history;
   }
@@ -89,7 +92,8 @@ record Query(Map<String, List<String>> parameters, InstantSource clock) {
     return findBytes("key").orElseThrow(() -> mistake("key", "a key"));
   }
 
-  /// {@return the period that it names, by default one between two times}
+  /// {@return the period that the request names} By default it ends at `usualTo`, and is as long as
+  /// the time from `usualFrom` to `usualTo`.
   TimeBuckets buckets(Instant usualFrom, Instant usualTo) {
     long to = number("to", usualTo.toEpochMilli(), MAX_MILLIS);
     long from =

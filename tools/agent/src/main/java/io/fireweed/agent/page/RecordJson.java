@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/// Spells a tree of records as JSON: components by name, times in milliseconds, constants in lower
-/// case, and what is absent as `null`.
+/// Writes nested records as JSON: components under their names, times in milliseconds, enum
+/// constants in lower case, and an empty `Optional` as `null`.
 final class RecordJson {
   private RecordJson() {}
 

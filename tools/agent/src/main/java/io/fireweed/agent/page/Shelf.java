@@ -11,25 +11,26 @@ import java.util.function.Function;
 
 /// One repository that the page shows.
 ///
-/// @param repository stays open for as long as the page is served, and closes with it
-/// @param voices by the name of a cluster
+/// @param repository must stay open for as long as the page is served
+/// @param voices returns the [Voice] for the name of a cluster
 public record Shelf(OpenRepository repository, Roster roster, Function<String, Voice> voices) {
-  /// Is asked before each listing, because clusters come and go.
+  /// Names the clusters to show. It is asked before each listing, because clusters come and go.
   @FunctionalInterface
   public interface Roster {
-    /// {@return the clusters that should be in the repository; none for all that are}
+    /// {@return the clusters that should be in the repository; empty to show all that are there}
     List<String> names();
   }
 
-  /// What the caller knows of one cluster.
+  /// What the page needs from its caller for one cluster: how to write commands for it, and how to
+  /// ask its agent.
   ///
-  /// @param advice makes the commands in a hint whole
+  /// @param advice fills in the placeholders of the commands in a hint
   public record Voice(CommandWords words, Function<Advice, String> advice, Informant agent) {}
 
   /// Asks this machine's agent.
   @FunctionalInterface
   public interface Informant {
-    /// {@return nothing if none runs}
+    /// {@return the agent's status of the cluster; nothing if no agent runs}
     Optional<Coverage> findCoverage() throws IOException;
   }
 }

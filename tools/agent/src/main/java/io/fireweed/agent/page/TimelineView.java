@@ -22,7 +22,7 @@ import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
-/// A period by the names of the objects.
+/// The timeline of a period. It is made from listings, so it needs no key to decrypt the backups.
 record TimelineView(
     long from,
     long to,
@@ -36,7 +36,7 @@ record TimelineView(
   static final Duration USUAL = Duration.ofHours(24);
   private static final Duration SHORTEST = Duration.ofMinutes(5);
 
-  /// Of marks that stand in one part of the period, one of each kind and lane is enough.
+  /// Marks with the same slot would be drawn on top of each other, so only the first is sent.
   private record Slot(MarkKind kind, String history, int bucket, boolean failed) {}
 
   enum MarkKind {
@@ -105,7 +105,7 @@ record TimelineView(
             .toList());
   }
 
-  /// {@return the period that a question names, by default the last day of the backups}
+  /// {@return the period that a request names, by default the last day of the backups}
   static TimeBuckets buckets(Outline outline, Query query) {
     Instant last = last(outline);
     Duration all = Duration.between(first(outline), last);

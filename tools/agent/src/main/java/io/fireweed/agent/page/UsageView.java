@@ -20,9 +20,10 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// What fills the db and what writes most, as `fireweed usage` counts it.
+/// What fills the db and what is written most, as `fireweed usage` counts it.
 ///
-/// @param written the bytes that were written in each equal part of the time `from` to `to`
+/// @param written the bytes that were written in each of the equal intervals between `from` and
+///     `to`
 record UsageView(
     long from,
     long to,

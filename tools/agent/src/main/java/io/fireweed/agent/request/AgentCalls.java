@@ -20,11 +20,12 @@ import java.time.InstantSource;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/// What a command has the agent of its machine do, if one runs for that cluster and repository.
+/// The requests that a command can make to the agent on its machine, if an agent is running for
+/// this cluster and repository.
 public record AgentCalls(MachineBackup backup, String location) {
-  /// Has the agent take a step, or else takes one.
+  /// Asks the agent to make a backup. If no agent does, this process makes the backup itself.
   ///
-  /// @param waits hears whom it waits for
+  /// @param waits receives notes for the user, such as what the backup is waiting for
   public BackupReport backUp(
       BackupJob.Scope scope, Progress progress, Consumer<String> waits, InstantSource clock)
       throws IOException {
@@ -49,7 +50,8 @@ public record AgentCalls(MachineBackup backup, String location) {
     }
   }
 
-  /// The agent goes by its own configuration, whatever the command has named.
+  /// Checks that the agent has saved the cluster that the command meant. The agent uses its own
+  /// endpoints, whichever endpoints the command was given.
   private static void requireSameCluster(BackupJob job) throws IOException {
     Optional<String> other = HeadCheck.findContradiction(job);
     if (other.isPresent()) {
@@ -64,8 +66,9 @@ public record AgentCalls(MachineBackup backup, String location) {
     }
   }
 
-  /// {@return what the agent says; nothing if none runs, or if it knows nothing yet} The cluster's
-  /// name is enough, because an agent goes on with a cluster whose file has broken.
+  /// {@return the agent's status; nothing if no agent runs, or if it knows nothing yet} This takes
+  /// the cluster's name instead of its settings, because an agent keeps serving a cluster whose
+  /// file has become unusable.
   public static Optional<Coverage> findCoverage(
       Settings settings, String machine, String cluster, Repository repository) throws IOException {
     return new Mailbox(
@@ -75,7 +78,7 @@ public record AgentCalls(MachineBackup backup, String location) {
         .map(Answers::coverage);
   }
 
-  /// Has an agent that runs make a segment of its ticks now.
+  /// Asks the agent, if one is running, to turn its ticks into a segment now.
   public void hurry(Repository repository) throws IOException {
     Optional<Label> _ = mailbox(repository).ask(Mailbox.Request.BACKUP);
   }

@@ -35,7 +35,7 @@ import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// What an agent answers, written and read.
+/// Encodes and decodes the agent's answers to commands.
 public final class Answers {
   static final String KIND = "answer";
 
@@ -50,8 +50,8 @@ public final class Answers {
     return answer.find("declined").isPresent();
   }
 
-  /// {@return whether the agent was given other endpoints} That of an earlier release does not
-  /// tell.
+  /// {@return whether the client has an endpoint that the agent lacks} An agent of an earlier
+  /// release does not send its endpoints, and the result is then false.
   static boolean hasOtherEndpoints(Label answer, ClientOptions client) {
     List<String> told = answer.all("endpoint");
     return !told.isEmpty() && !told.containsAll(texts(client.endpoints(), Endpoint::toString));
@@ -103,7 +103,7 @@ public final class Answers {
 
   /// {@return the report in an answer; nothing if the agent declined}
   ///
-  /// @throws Fault or [IOException] as the agent's step did
+  /// @throws Fault or [IOException], if the agent's backup run failed with one
   static Optional<BackupReport> report(Label answer) throws IOException {
     if (answer.find("failure").isPresent()) {
       String message = answer.text("message");
@@ -240,7 +240,8 @@ public final class Answers {
         each(answer, "trouble", i -> alarm(answer, i)));
   }
 
-  /// An agent of an earlier release sends only the size, and one of a later release new kinds.
+  /// An agent of an earlier release sends no warnings, so the quota warning is derived from the
+  /// size of the db. An agent of a later release may send unknown kinds, which are ignored.
   private static List<EtcdWarning> warnings(Label answer) {
     if (answer.all("warning").isEmpty()) {
       return answer.find("db").flatMap(DbUsage::parse).flatMap(EtcdWarning::findNearlyFull).stream()
@@ -277,7 +278,7 @@ public final class Answers {
     return answer.all("code").stream().skip(index).findFirst().flatMap(Code::find);
   }
 
-  /// The agent may be of another release than the command.
+  /// An agent of a later release may send an unknown kind, which is shown as `failing`.
   private static AgentAlarm.Kind kind(String name) {
     return Stream.of(AgentAlarm.Kind.values())
         .filter(kind -> kind.name().equals(name))
@@ -311,7 +312,8 @@ public final class Answers {
     return IntStream.range(0, answer.all(field).size()).mapToObj(item).toList();
   }
 
-  /// The command that asks may be of an earlier release, which fails on a name that it cannot read.
+  /// {@return the stored objects without the newer kinds} The command may be of an earlier release,
+  /// which fails on a name that it cannot parse.
   private static List<StoredObject> listed(BackupReport report) {
     return report.stored().stream()
         .filter(

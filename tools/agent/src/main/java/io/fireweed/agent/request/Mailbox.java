@@ -34,16 +34,17 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/// The folder `agent` in the work directory of one cluster and repository.
+/// Carries requests from commands to the agent, and its answers back. It is the folder `agent` in
+/// the work directory of one cluster and repository.
 ///
-/// | name | is |
+/// | file | meaning |
 /// |---|---|
 /// | `lock` | locked while an agent runs |
-/// | `<id>.<request>` | empty; a command waits for it |
-/// | `<id>.answer` | what the agent says; empty if its disk had no room for that |
+/// | `<id>.<request>` | an empty file; the command that created it waits for the answer |
+/// | `<id>.answer` | the agent's answer; empty if the disk had no room for it |
 ///
-/// Files, since the path of a socket may have only 107 bytes, and their rights are those of the
-/// directory.
+/// It uses files rather than a Unix socket, because the path of a socket is limited to 107 bytes,
+/// and because the directory's permissions already say who may ask.
 public final class Mailbox {
   private static final String ANSWER = ".answer";
   private static final Duration LOOK = Duration.ofMillis(50);
@@ -54,7 +55,6 @@ public final class Mailbox {
   private final Path workspace;
   private final Path folder;
 
-  /// What a command wants.
   public enum Request {
     BACKUP,
     SAVE,
@@ -65,9 +65,9 @@ public final class Mailbox {
     }
   }
 
-  /// A request that the agent has taken.
+  /// A request that the agent has collected.
   ///
-  /// @param answer to be called once, by any thread
+  /// @param answer sends the answer; it must be called once, from any thread
   public record Letter(Request request, Consumer<Label> answer) {}
 
   public Mailbox(Path workspace) {
@@ -75,9 +75,9 @@ public final class Mailbox {
     this.folder = workspace.resolve("agent");
   }
 
-  /// Makes this process the agent. {@return what ends that}
+  /// Takes the lock that makes this process the agent. Closing the result releases the lock.
   ///
-  /// @throws RefusedException if another is
+  /// @throws RefusedException if another agent holds the lock
   public Closeable open(Instant now) throws IOException {
     try {
       return lock(now);
@@ -90,7 +90,7 @@ public final class Mailbox {
     disk.createDirectories(folder);
     Path name = folder.resolve("lock");
     DiskFile lock = disk.exists(name) ? disk.openWrite(name) : disk.create(name);
-    // A command holds it for a moment, to see whether it is free.
+    // Try for a while, because a command holds the lock briefly to see whether an agent runs.
     for (Retry retry = Retry.every(LOOK).within(LOCK_PATIENCE);
         !tryLock(lock, LockMode.EXCLUSIVE); ) {
       if (!retry.again()) {
@@ -116,8 +116,9 @@ public final class Mailbox {
     return lock::close;
   }
 
-  /// Only its owner may set the time of a file, and a pod may come back as another user of the same
-  /// group. Truncating the empty file renews its time too, and needs no room.
+  /// Sets the time of the lock file, by which commands recognise a new agent. Only the owner may
+  /// set a file's time, and a pod may restart as another user of the same group. That user
+  /// truncates the empty file instead, which also updates the time and needs no disk space.
   private static void stamp(Path lock, Instant now) throws IOException {
     try {
       Files.setLastModifiedTime(lock, FileTime.from(now));
@@ -127,7 +128,7 @@ public final class Mailbox {
     }
   }
 
-  /// {@return whether the lock of its agent has been deleted, as with the whole work directory}
+  /// {@return whether the lock file has been deleted, as happens with the whole work directory}
   public boolean isGone() {
     return Files.notExists(folder.resolve("lock"));
   }
@@ -141,9 +142,9 @@ public final class Mailbox {
     }
   }
 
-  /// {@return the requests that have come since the last call}
+  /// {@return the requests that have arrived since the last call}
   ///
-  /// @param failures hears of an answer that could not be written
+  /// @param failures receives the failure if an answer cannot be written
   public List<Letter> collect(Consumer<Exception> failures) throws IOException {
     List<Letter> letters = new ArrayList<>();
     for (Path file : disk.list(folder)) {
@@ -166,7 +167,8 @@ public final class Mailbox {
     return letters;
   }
 
-  /// An answer is not synced: nobody waits for it after a crash, and `status` asks for a hundred.
+  /// Writes an answer without syncing it. Nobody waits for the answer after a crash, and one
+  /// `fireweed status` may ask for a hundred answers.
   private void write(Path target, Label answer, Consumer<Exception> failures) {
     Path unfinished = folder.resolve("new-" + target.getFileName());
     try {
@@ -178,7 +180,7 @@ public final class Mailbox {
     } catch (Fault | IOException failure) {
       try {
         disk.delete(unfinished);
-        // An empty file needs no room, and ends the wait of the command.
+        // An empty file needs no disk space, and ends the command's wait.
         disk.create(target).close();
       } catch (IOException also) {
         failure.addSuppressed(also);
@@ -188,7 +190,7 @@ public final class Mailbox {
     }
   }
 
-  /// {@return the agent's answer; nothing if none runs here, or if it ends before it has one}
+  /// {@return the agent's answer; nothing if no agent runs, or if it ends before it answers}
   Optional<Label> ask(Request request) throws IOException {
     Optional<Long> agent = findAgent();
     if (agent.isEmpty()) {
@@ -237,7 +239,8 @@ public final class Mailbox {
     }
   }
 
-  /// {@return when the agent began, if one runs} One that has started anew knows no old request.
+  /// {@return when the agent started, if one is running} A different time shows that the agent has
+  /// restarted, and may have lost the request.
   private Optional<Long> findAgent() throws IOException {
     Path name = folder.resolve("lock");
     if (!Files.isReadable(name)) {

@@ -30,10 +30,11 @@ import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.stream.Stream;
 
-/// Reads the status of configured clusters: from this machine's agent, or else from the repository.
+/// Reads the status of configured clusters from this machine's agent, or else from the repository.
+/// It is not thread-safe.
 ///
-/// The agent looks for requests four times a second, so it is asked for all clusters at once. For
-/// one thread.
+/// The agent looks for requests only four times a second, so the requests for all clusters are sent
+/// at once.
 public final class StatusReader implements Closeable {
   private final Settings settings;
   private final String machine;
@@ -47,11 +48,11 @@ public final class StatusReader implements Closeable {
     OpenRepository open(String location) throws IOException;
   }
 
-  /// @param answers of the agent, by the name of the cluster
+  /// @param answers the agent's answers, by the name of the cluster
   private record Inquiry(
       OpenRepository open, Map<String, Future<Optional<ClusterStatus>>> answers) {}
 
-  /// @param clusters the names of those that will be read
+  /// @param clusters the names of all clusters whose status will be read
   public StatusReader(
       Settings settings,
       String machine,
@@ -85,7 +86,7 @@ public final class StatusReader implements Closeable {
                 clock.instant())
             : CopyFacts.read(repository.store(), settings)
                 .over(RepositoryFacts.read(repository, cluster, clock.instant()), clock.instant());
-    // A broken file is the cause of the other alarms.
+    // A mistake in the cluster's file comes first, because it causes the other alarms.
     Stream<AgentAlarm> mistake =
         settings.configured().findMistake(cluster).map(AgentAlarm::ofUnusedFile).stream();
     Coverage coverage =
@@ -99,7 +100,8 @@ public final class StatusReader implements Closeable {
         clock.instant());
   }
 
-  /// An agent that answers has added its own diagnosis.
+  /// Adds a diagnosis to a status that was read from the repository. An agent's answer already has
+  /// one.
   private Coverage diagnosed(String name, Coverage coverage, Repository repository)
       throws IOException {
     Optional<Survey> survey =
@@ -116,7 +118,8 @@ public final class StatusReader implements Closeable {
         : DiagnosisWarning.into(coverage, DiagnosisWarning.find(survey.get()));
   }
 
-  /// {@return the status of every cluster in every repository} A failure to read one is its alarm.
+  /// {@return the status of every cluster in every repository} A status that cannot be read has the
+  /// failure as its alarm.
   public List<ClusterStatus> readAll() {
     List<ClusterStatus> all = new ArrayList<>();
     for (String location : settings.repositories()) {
@@ -132,7 +135,7 @@ public final class StatusReader implements Closeable {
   }
 
   private ClusterStatus unknown(String cluster, String location, Exception failure) {
-    // A location as it is configured may hold credentials.
+    // The configured location is never shown, because it may contain credentials.
     String shown =
         Optional.ofNullable(inquiries.get(location))
             .map(inquiry -> inquiry.open().repository().store().location())
@@ -145,7 +148,7 @@ public final class StatusReader implements Closeable {
         clock.instant());
   }
 
-  /// {@return the repository at a location, which closes with this}
+  /// {@return the repository at a location} It is closed together with this reader.
   public Repository repository(String location) throws IOException {
     return inquiry(location).open().repository();
   }

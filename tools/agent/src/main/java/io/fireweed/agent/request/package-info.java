@@ -1,7 +1,8 @@
-/// How a command asks the agent on its machine: through the [Mailbox] in their work directory.
-/// [AgentCalls] is the command's side. [Answers] are written as the labels of a repository are.
+/// How a command asks the agent on its machine: through the [Mailbox] in the work directory that
+/// they share. [AgentCalls] is the command's side. [Answers] use the same format as the labels in a
+/// repository.
 ///
-/// A [StatusReader] asks for many clusters at once, and reads the repository where no agent runs.
+/// A [StatusReader] asks about many clusters at once, and reads the repository if no agent runs.
 @NullMarked
 package io.fireweed.agent.request;
 

@@ -11,7 +11,8 @@ import java.io.UncheckedIOException;
 import java.util.Locale;
 import java.util.Objects;
 
-/// An alarm of the agent. It begins and ends by its kind, however its text changes meanwhile.
+/// An alarm of the agent. Its kind identifies it: a change of its text does not make it a new
+/// alarm.
 public record AgentAlarm(Kind kind, Code code, String text, Advice hint) {
   /// The subject of an alarm; `docs/reference/metrics-and-alarms.md` has a line for each.
   public enum Kind {
@@ -38,7 +39,7 @@ public record AgentAlarm(Kind kind, Code code, String text, Advice hint) {
       this.code = code;
     }
 
-    /// {@return the usual cause of such an alarm}
+    /// {@return the code of the usual cause of such an alarm}
     public Code code() {
       return code;
     }
@@ -48,7 +49,7 @@ public record AgentAlarm(Kind kind, Code code, String text, Advice hint) {
     }
   }
 
-  /// An alarm that has the usual cause of its kind.
+  /// Creates an alarm with the usual code of its kind.
   public AgentAlarm(Kind kind, String text, String hint) {
     this(kind, text, Advice.of(hint));
   }
@@ -61,7 +62,7 @@ public record AgentAlarm(Kind kind, Code code, String text, Advice hint) {
     return new AgentAlarm(kind, finding.code(), finding.message(), finding.hint());
   }
 
-  /// {@return a failure as an alarm, with its own code and hint if it has them}
+  /// {@return the alarm for a failure} The failure's own code and hint are used if it has them.
   public static AgentAlarm of(Kind kind, Exception failure, String hint) {
     return of(kind, failure, Advice.of(hint));
   }
@@ -70,7 +71,7 @@ public record AgentAlarm(Kind kind, Code code, String text, Advice hint) {
     return of(kind, Finding.of(failure, kind.code(), hint).withMessage(describe(failure)));
   }
 
-  /// {@return the alarm of a cluster that has never had a usable file}
+  /// {@return the alarm for a cluster whose file in `clusters-dir` has never been usable}
   public static AgentAlarm ofUnusedFile(Finding mistake) {
     return of(
         Kind.SETTINGS,

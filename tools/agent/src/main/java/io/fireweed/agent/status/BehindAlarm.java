@@ -8,8 +8,8 @@ import java.util.Optional;
 
 /// Raises the alarm `behind`: the newest backup is too old, or there is none.
 ///
-/// An agent that backs up judges by what it has stored itself. Everybody else judges by the
-/// repository, which needs a wider limit.
+/// An agent that backs up knows what it has stored itself. Any other reader has only the
+/// repository, and must allow the newest backup to be older.
 final class BehindAlarm {
   private BehindAlarm() {}
 
@@ -21,8 +21,8 @@ final class BehindAlarm {
         Advice.of("start the agent: ").run("fireweed run -c FILE"));
   }
 
-  /// {@return the alarm, if the newest point is older than two backup runs and a minute} An idle
-  /// cluster has no ticks, so only each run shows that its backups are up to date.
+  /// {@return the alarm, if the newest point is older than two backup intervals plus a minute} An
+  /// idle cluster has no ticks, so only the regular runs show that its backups are up to date.
   ///
   /// @param every the time between backup runs
   static Optional<AgentAlarm> findInRepository(Duration age, Duration every) {
@@ -38,7 +38,7 @@ final class BehindAlarm {
 
   /// {@return the alarm, if this agent has stored nothing for longer than `limit`}
   ///
-  /// @param hasStored whether it has stored a backup since it started
+  /// @param hasStored whether the agent has stored a backup since it started
   static Optional<AgentAlarm> findInAgent(Duration age, Duration limit, boolean hasStored) {
     if (age.compareTo(limit) <= 0) {
       return Optional.empty();

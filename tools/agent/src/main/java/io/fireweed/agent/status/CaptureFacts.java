@@ -19,9 +19,10 @@ import java.util.stream.Stream;
 
 /// What an agent knows of its own backups. This is newer than its last reading of the repository.
 ///
-/// @param age the age of the newest stored point, or else of the agent, by a monotonic clock
-/// @param limit how old the newest stored point may be; nothing while the agent is starting
-/// @param alarms those that the agent's steps and ticks have raised
+/// @param age the age of the newest stored point by a monotonic clock; if the agent has stored
+///     nothing, the time since it started
+/// @param limit how old the newest stored point may be; empty while the agent is starting
+/// @param alarms the alarms that the agent's backup runs and ticks have raised
 public record CaptureFacts(
     Optional<ContinuousCapture.Standing> standing,
     Duration age,
@@ -36,7 +37,7 @@ public record CaptureFacts(
                 one ->
                     one.untilNanos().map(_ -> new Coverage.Mark(one.revision(), now.minus(age))));
     Optional<Coverage.Mark> stored = own.or(listed::stored);
-    // Only a listing shows a gap between the last base and the newest revision.
+    // The agent's newest revision counts as restorable only if the listing found no gap before it.
     boolean isWhole = listed.stored().equals(listed.complete());
     Optional<Head> head = standing.flatMap(ContinuousCapture.Standing::head);
     Optional<Coverage.Mark> proven =
@@ -86,7 +87,8 @@ public record CaptureFacts(
   }
 
   /// {@return how long an unsaved write may have waited} Before the agent's first backup, the
-  /// stored point may be much older than the agent, and even of the cluster from before a recovery.
+  /// stored point may be much older than the agent. It may even belong to the cluster that a
+  /// recovery has replaced.
   private Duration longestWait(Optional<Coverage.Mark> stored, Instant now) {
     return stored
         .map(mark -> Duration.between(mark.time(), now))

@@ -27,7 +27,7 @@ import java.util.TreeMap;
 public final class ClusterMembers {
   private ClusterMembers() {}
 
-  /// {@return the members in the newest segment; none if that cannot be read}
+  /// {@return the members that the newest segment lists; none if the segment cannot be read}
   public static List<MemberRow> read(Catalog catalog, List<ClusterGeneration> generations)
       throws IOException {
     Optional<Folder> newest =
@@ -49,8 +49,8 @@ public final class ClusterMembers {
     }
   }
 
-  /// {@return the client URLs that the newest head lists, by member name} A member whose name is in
-  /// no head and not in `named` is called by its host and port.
+  /// {@return the client URLs that the newest head lists, by member name} If neither a head nor
+  /// `named` has a member's name, its host and port are used as the name.
   ///
   /// @param generations the backups that no restore has replaced
   public static SortedMap<String, List<String>> clientUrls(

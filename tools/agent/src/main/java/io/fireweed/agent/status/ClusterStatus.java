@@ -6,26 +6,27 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/// A [Coverage], with who has told it and when.
+/// A [Coverage], with its source and the time at which it was read.
 public record ClusterStatus(Coverage coverage, Source source, Instant time) {
-  /// Among clusters with alarms, the one that would lose the most comes first. The others are in
-  /// the order of their names, since their ages differ only by chance.
+  /// Among clusters with alarms, the cluster with the oldest backup comes first, because it would
+  /// lose the most. Other clusters are sorted by name, since the ages of their backups differ only
+  /// by chance.
   private static final Comparator<ClusterStatus> WORST_FIRST =
       Comparator.comparing(ClusterStatus::state)
           .thenComparing(ClusterStatus::behindSince)
           .thenComparing(status -> status.coverage().cluster());
 
-  /// Who has told it.
+  /// Whether the running agent reported the status, or it was read from the repository.
   public enum Source {
     AGENT,
     REPOSITORY
   }
 
-  /// How a cluster stands, the worst first.
+  /// The state of a cluster's backups, from worst to best.
   public enum State {
     ALARM,
     STARTING,
-    /// Covered, with a warning about etcd itself.
+    /// The backups are up to date, but there is a warning about etcd itself.
     WARNING,
     COVERED
   }
@@ -46,7 +47,7 @@ public record ClusterStatus(Coverage coverage, Source source, Instant time) {
         : Instant.MAX;
   }
 
-  /// {@return for each cluster the status of its worst repository, the worst cluster first}
+  /// {@return for each cluster its status in its worst repository, with the worst cluster first}
   public static List<ClusterStatus> summarize(List<ClusterStatus> all) {
     Set<String> seen = new HashSet<>();
     return all.stream()

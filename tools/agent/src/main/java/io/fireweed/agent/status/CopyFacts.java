@@ -26,9 +26,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 
-/// What the copier's records add to the status of a protected copy.
+/// What the records that the copier keeps in a protected copy add to the status of that copy.
 public sealed interface CopyFacts {
-  /// {@return the coverage that was read from the repository, with these facts}
+  /// {@return the coverage that was read from the repository, updated with these facts}
   Coverage over(Coverage listed, Instant now);
 
   /// {@return the facts, for a reader that does not know whether the store is a protected copy}
@@ -40,14 +40,14 @@ public sealed interface CopyFacts {
     }
   }
 
-  /// {@return the facts about the repository of a configuration}
+  /// {@return the facts about the repository that `settings` name}
   static CopyFacts read(ObjectStore store, Settings settings) throws IOException {
     return settings.agent().copy().isEmpty()
         ? read(store)
         : read(store, knownCopy(settings), settings.agent().copy().get().keep());
   }
 
-  /// {@return the facts about the copy that this machine keeps}
+  /// {@return the facts about the copy that this machine maintains}
   static CopyFacts read(ObjectStore store, KnownCopy known, Duration keep) throws IOException {
     try {
       Optional<CopyState> state = CopyState.find(store);
@@ -70,7 +70,7 @@ public sealed interface CopyFacts {
     return new Found(state.get(), SourceAlarm.find(store), expiries);
   }
 
-  /// {@return this machine's memory of the copy that a configuration describes}
+  /// {@return what this machine remembers about the copy that `settings` describe}
   static KnownCopy knownCopy(Settings settings) {
     return new KnownCopy(
         ThisMachine.workDir(settings),
@@ -86,7 +86,8 @@ public sealed interface CopyFacts {
     }
   }
 
-  /// The copy that this machine has had is not there. Its lack of backups needs no second alarm.
+  /// The copy that this machine has been maintaining has disappeared. This alarm replaces the alarm
+  /// about missing backups, which would have the same cause.
   record Gone(Finding finding) implements CopyFacts {
     @Override
     public Coverage over(Coverage listed, Instant now) {
@@ -113,10 +114,11 @@ public sealed interface CopyFacts {
 
   /// The records of a protected copy.
   ///
-  /// @param expiries the warnings about a large expiry, by cluster
+  /// @param expiries by cluster, the warning that unusually many backups have expired in the source
   record Found(CopyState state, Optional<SourceAlarm> alarm, Map<String, Finding> expiries)
       implements CopyFacts {
-    /// A copier that has been level within this time is not the reason why the newest point is old.
+    /// If the copy had caught up with its source within this time, an old newest point is the fault
+    /// of the source and not of the copier.
     private static final Duration RECENT = Duration.ofSeconds(90);
 
     public Found {
@@ -134,7 +136,8 @@ public sealed interface CopyFacts {
           alarms(listed, now));
     }
 
-    /// After a rehearsal, the next backup run shows that the cluster has lived on.
+    /// {@return whether the cluster was restored after the copy's newest backup} If the restore was
+    /// only a rehearsal, the next backup of the original cluster makes this false again.
     private boolean isFromBeforeRestore(Coverage listed) {
       Instant restored = state.restores().get(listed.cluster());
       return restored != null

@@ -14,15 +14,17 @@ import java.util.stream.Stream;
 /// @param stored the newest revision that the storage has
 /// @param complete the newest revision that can be restored
 /// @param proven the newest revision that a second member has confirmed
-/// @param unbrokenSince the start of the [Reach], which ends with `complete`
+/// @param unbrokenSince the time from which every moment up to `complete` can be restored
 /// @param base when the last base was taken
-/// @param copied when a protected copy was last level with its source
+/// @param copied when a protected copy had last caught up with its source
 /// @param holeCount the number of ranges of revisions that no machine has saved
 /// @param contradictionCount the number of other clusters that have backups under this name
 /// @param capture present if this status comes from an agent that backs up
-/// @param standby present if the agent keeps one; its time is when it last matched the repository
+/// @param standby present if the agent keeps a standby; its time is when the standby last matched
+///     the repository
 /// @param db the size of the db of the member that is nearest to its quota
-/// @param warnings about etcd itself, and that of `drill`; they do not count for [#isCovered]
+/// @param warnings the warnings about etcd itself and from the last drill; [#isCovered] ignores
+///     them
 public record Coverage(
     String cluster,
     String repository,
@@ -55,8 +57,7 @@ public record Coverage(
   /// A revision, and the time up to which it includes every write.
   public record Mark(long revision, Instant time) {}
 
-  /// @param lag how long the oldest write that the store lacks may have waited; zero if it lacks
-  ///     none
+  /// @param lag how long the oldest unsaved write may have waited; zero if all writes are stored
   public record Capture(
       Duration lag,
       long lagRevisions,
@@ -65,8 +66,8 @@ public record Coverage(
       long spoolBytes,
       long differingCount) {}
 
-  /// {@return whether the newest writes are known to be stored} While an agent starts, they are
-  /// not, and there is no alarm either.
+  /// {@return whether the newest writes are known to be stored} While an agent is starting, this
+  /// can be false although there is no alarm.
   public boolean isCovered() {
     return alarms.isEmpty()
         && stored.isPresent()
@@ -79,12 +80,12 @@ public record Coverage(
     return unbrokenSince.flatMap(since -> complete.map(mark -> new Reach(since, mark.time())));
   }
 
-  /// {@return a copy with more alarms}
+  /// {@return this coverage with additional alarms}
   public Coverage with(List<AgentAlarm> more) {
     return withFindings(warnings, Stream.concat(alarms.stream(), more.stream()).toList());
   }
 
-  /// {@return a copy with other warnings and alarms}
+  /// {@return this coverage with its warnings and alarms replaced}
   public Coverage withFindings(List<EtcdWarning> otherWarnings, List<AgentAlarm> otherAlarms) {
     return new Coverage(
         cluster,
@@ -111,9 +112,10 @@ public record Coverage(
     return copied.isPresent() && stored.isEmpty() && complete.isPresent();
   }
 
-  /// {@return this as the coverage of a protected copy, with other findings} A copy lags, so it
-  /// does not warn about etcd.
+  /// {@return this coverage as that of a protected copy, with its warnings and alarms replaced} The
+  /// warnings about etcd are dropped, because a copy lags behind the cluster.
   ///
+  /// @param level when the copy had last caught up with its source
   /// @param current the stored revision, unless the cluster has been restored since
   Coverage asCopy(
       Optional<Instant> level,

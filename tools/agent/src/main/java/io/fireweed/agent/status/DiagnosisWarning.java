@@ -28,8 +28,8 @@ public final class DiagnosisWarning {
 
   private DiagnosisWarning() {}
 
-  /// {@return whether a status has an alarm that a diagnosis may explain} A store that is away
-  /// explains those alarms by itself, and would only hold the survey up.
+  /// {@return whether a status has an alarm that a diagnosis may explain} If the store is
+  /// unreachable, that already explains the alarms, and a survey would only wait for the store.
   public static boolean isCalledFor(Coverage coverage) {
     return coverage.alarms().stream().anyMatch(alarm -> SYMPTOMS.contains(alarm.kind()))
         && coverage.alarms().stream().noneMatch(alarm -> alarm.code() == Code.STORAGE_UNREACHABLE);
@@ -37,7 +37,7 @@ public final class DiagnosisWarning {
 
   /// {@return a survey of the cluster, if this machine has one of its members}
   ///
-  /// @param repository the first of the settings
+  /// @param repository the first repository in the settings
   public static Optional<Survey> findSurvey(
       MachineBackup backup, Repository repository, Instant now) {
     return backup
@@ -61,7 +61,7 @@ public final class DiagnosisWarning {
                     Advice.of("see what to run on each machine: ").run("fireweed doctor")));
   }
 
-  /// {@return a status with the warning before all others}
+  /// {@return the status with this warning in front of its other warnings}
   public static Coverage into(Coverage coverage, Optional<EtcdWarning> warning) {
     return coverage.withFindings(
         Stream.concat(warning.stream(), coverage.warnings().stream()).toList(), coverage.alarms());

@@ -10,15 +10,15 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 
-/// What one drill has shown. It holds no keys, and no output of the operator's command.
+/// The result of one drill. It holds no keys, and no output of the operator's command.
 ///
 /// @param time when the drill began
-/// @param every how often its agent drills
-/// @param pointAge how old the restored point was then
-/// @param restoring the time from the beginning until the member served
+/// @param every how often the agent that ran it runs drills
+/// @param pointAge how old the restored point was when the drill began
+/// @param restoring the time from the start of the drill until the member served
 /// @param failure why the drill failed; empty if it passed
-/// @param keyLack which of Kubernetes' values the last saved keys do not decrypt; this does not
-///     fail the drill
+/// @param keyLack says which of Kubernetes' encrypted values the newest saved keys cannot decrypt;
+///     the drill passes nevertheless
 public record DrillRecord(
     String machine,
     Instant time,
@@ -89,7 +89,7 @@ public record DrillRecord(
                     .runAnywhere("fireweed drill REPO@latest")));
   }
 
-  /// {@return the alarm to raise if this is the last drill: it has failed, or is too old}
+  /// {@return the alarm to raise if this is the last drill, and it has failed or is too old}
   Optional<AgentAlarm> findAlarm(Instant now) {
     if (failure.isPresent()) {
       return Optional.of(

@@ -16,11 +16,11 @@ import java.util.TreeMap;
 
 /// The records of one cluster's drills, `<cluster>/drills/drill-<time>-<machine>.txt`.
 public record Drills(Repository repository, String cluster) {
-  /// A year of daily ones.
+  /// Enough for a year of daily drills.
   private static final int MAX_COUNT = 400;
 
-  /// {@return the newest readable record} A record from the future counts only if there is no
-  /// other, because it would hide all later drills.
+  /// {@return the newest readable record} A record that is dated in the future is used only if
+  /// there is no other, because it would hide all later drills.
   public Optional<DrillRecord> findLast(Instant now) throws IOException {
     String present = path(now.plus(Duration.ofHours(1)), "");
     for (String path :
@@ -35,9 +35,10 @@ public record Drills(Repository repository, String cluster) {
     return Optional.empty();
   }
 
-  /// {@return all readable records, by their paths} A record never changes.
+  /// {@return all readable records, by their paths}
   ///
-  /// @param known what an earlier call has returned; those are not read again
+  /// @param known the result of an earlier call. Those records are not read again, because a record
+  ///     never changes.
   public Map<String, DrillRecord> all(Map<String, DrillRecord> known) throws IOException {
     Map<String, DrillRecord> all = new TreeMap<>();
     for (String path : paths()) {
@@ -52,12 +53,12 @@ public record Drills(Repository repository, String cluster) {
     try {
       return repository.findLabel(path, DrillRecord.KIND).map(DrillRecord::of);
     } catch (CorruptException | UnsupportedException unread) {
-      // The record before this one then raises the alarm that a drill is overdue.
+      // An older record is used instead, and raises the alarm if a drill is overdue.
       return Optional.empty();
     }
   }
 
-  /// Stores a record, and deletes the oldest.
+  /// Stores a record, and deletes the oldest records beyond [#MAX_COUNT].
   public void add(DrillRecord record) throws IOException {
     repository
         .store()

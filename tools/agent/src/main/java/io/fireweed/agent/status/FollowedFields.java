@@ -9,17 +9,19 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/// A [FollowedCluster] as fields of a label. Each name begins with a prefix.
+/// Writes and reads a [FollowedCluster] as fields of a label. Each field's name begins with
+/// `prefix`.
 ///
 /// | field | meaning |
 /// |---|---|
-/// | `revision`, `time` | of its last snapshot |
-/// | `member`, `member-name` | a line for each id, in hex, and for each name |
+/// | `revision`, `time` | the revision and time of the cluster's last snapshot |
+/// | `member`, `member-name` | a line for each member's id, in hex, and for each member's name |
 /// | `key` | a line for each [OldestKeys.Key]: its three numbers, as 16 hex digits each |
-/// | `complete-below` | no key that was created before this revision lacks a line |
-/// | `own`, `foreign` | a line for each shape of the names of its snapshots, and of other files |
+/// | `complete-below` | every key that was created before this revision has a `key` line |
+/// | `own`, `foreign` | a line for each name pattern of its snapshots, and of other files |
 record FollowedFields(String prefix) {
-  /// A label is limited in size. A name that is left out is only examined again.
+  /// A label is limited in size. If a name pattern is left out, its files are merely examined
+  /// again.
   private static final int NAMES_MAX = 1000;
 
   private static final int DIGITS = 16;

@@ -16,7 +16,7 @@ import java.util.Optional;
 ///
 /// @param evidence the reason for the verdict, as a sentence
 public record MemberAgreement(Verdict verdict, String evidence) {
-  /// How long a comparison of hashes also speaks for later revisions.
+  /// For this long, a comparison of hashes is taken to hold for later revisions too.
   private static final Duration VALIDITY = Duration.ofHours(1);
 
   public enum Verdict {
@@ -75,7 +75,8 @@ public record MemberAgreement(Verdict verdict, String evidence) {
         .findFirst();
   }
 
-  /// Among witnesses of the same revision, one that found a difference counts.
+  /// {@return the newest hash check} If several checked the same revision, a check that found a
+  /// difference is preferred.
   private static Optional<ObjectName> findLastWitness(List<Folder> folders) {
     return folders.stream()
         .flatMap(folder -> folder.witnesses().stream())
@@ -85,7 +86,7 @@ public record MemberAgreement(Verdict verdict, String evidence) {
                 .thenComparing(name -> name.has(Witness.Verdict.DIFFERS)));
   }
 
-  /// An old witness still holds if a recent backup found the cluster at the same revision.
+  /// An old hash check is still valid if a recent backup found the cluster at the same revision.
   private static boolean isOutdated(ObjectName witness, Coverage coverage, Instant now) {
     Optional<Coverage.Mark> newest = coverage.stored();
     boolean isIdle =

@@ -38,7 +38,7 @@ import java.util.stream.Stream;
 
 /// Works out a cluster's [Coverage] from the names of its objects and the heads of its machines.
 public final class RepositoryFacts {
-  /// How long a new hole is an alarm. A hole cannot be filled, so its alarm must end by itself.
+  /// How long a new hole raises an alarm. A hole cannot be filled, so its alarm must end by itself.
   private static final Duration HOLE_ALARM_TIME = Duration.ofHours(1);
 
   private static final Advice POINTS = Advice.of("see: ").run("fireweed points REPO --max-age 2m");
@@ -83,7 +83,7 @@ public final class RepositoryFacts {
         List.of());
   }
 
-  /// {@return the coverage by the repository alone}
+  /// {@return the coverage as the repository shows it, without asking an agent}
   ///
   /// @param cluster the name of the cluster's folder
   public static Coverage read(Repository repository, String cluster, Instant now)
@@ -91,7 +91,7 @@ public final class RepositoryFacts {
     return of(Catalog.readRecent(repository, cluster + "/"), cluster, now);
   }
 
-  /// @param catalog the catalog of `cluster` alone
+  /// @param catalog a catalog that holds only `cluster`
   public static Coverage of(Catalog catalog, String cluster, Instant now) throws IOException {
     return catalog.folders().isEmpty()
         ? nothing(cluster, catalog.repository().store().location())

@@ -5,8 +5,8 @@ import java.util.Map;
 
 /// Hints about the agent's own service, which is a systemd unit or a pod.
 ///
-/// A manifest names its pod in `POD_NAME` and `POD_NAMESPACE`. Without them, the hints assume the
-/// namespace and label of our DaemonSet.
+/// A pod's manifest passes the pod's name in `POD_NAME` and `POD_NAMESPACE`. Without those
+/// variables, the hints assume the namespace and label of Fireweed's DaemonSet.
 public final class ServiceHints {
   public static final ServiceHints HERE = new ServiceHints(System.getenv());
 

@@ -17,13 +17,13 @@ import java.util.Optional;
 
 /// Works out the [Coverage] of a folder of another tool's snapshots.
 ///
-/// A listing shows no revisions. So the stored point is the last snapshot that has passed a drill,
-/// and the base is the newest snapshot.
+/// A listing of such a folder shows no revisions. So `stored` is the last snapshot that has passed
+/// a drill, and `base` is the time of the newest snapshot.
 public final class WatchFacts {
   private WatchFacts() {}
 
-  /// @param location as it is configured, perhaps with a pattern
-  /// @param workspace holds the [WatchState]
+  /// @param location the location as it is configured, which may end with a file name pattern
+  /// @param workspace the directory that holds the [WatchState]
   public static Coverage read(
       ObjectStore store,
       String location,
@@ -85,7 +85,8 @@ public final class WatchFacts {
             .run("fireweed accept -c FILE --confirm"));
   }
 
-  /// The usual hint for an overdue drill speaks of records in a repository.
+  /// Replaces the hint of an overdue drill. The usual hint refers to drill records in a repository,
+  /// which a watcher does not have.
   private static AgentAlarm ofWatcher(AgentAlarm alarm) {
     return alarm.kind() == AgentAlarm.Kind.DRILL_OVERDUE
         ? new AgentAlarm(alarm.kind(), alarm.text(), ServiceHints.HERE.readLog())

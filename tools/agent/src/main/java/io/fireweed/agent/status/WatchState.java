@@ -17,14 +17,15 @@ import java.util.Optional;
 
 /// What an agent that watches snapshots remembers: the file `last-drill` in its work directory.
 ///
-/// It is the label of a [DrillRecord] with these fields added:
+/// The file is the label of a [DrillRecord] with these fields added:
 ///
 /// | field | meaning |
 /// |---|---|
 /// | `file` | the newest file at that drill: its length, its time in the store, and its name |
-/// | `passed-revision`, `passed-time` | the last snapshot that has passed a drill, if one has |
+/// | `passed-revision`, `passed-time` | the last snapshot that has passed a drill, if any |
 /// | `followed-…` | the watched cluster, see [FollowedFields] |
-/// | `conflict`, `rival-…` | why the newest snapshot contradicts it, and what that one shows |
+/// | `conflict` | why the newest snapshot contradicts the watched cluster, if it does |
+/// | `rival-…` | the cluster as that contradicting snapshot shows it |
 public record WatchState(
     DrillRecord drill,
     String file,
@@ -35,7 +36,7 @@ public record WatchState(
   private static final FollowedFields FOLLOWED = new FollowedFields("followed-");
   private static final FollowedFields RIVAL = new FollowedFields("rival-");
 
-  /// {@return the state after an operator has accepted the cluster that is in conflict}
+  /// {@return the state after an operator has accepted the cluster in the contradicting snapshot}
   public WatchState accepted() {
     FollowedCluster rival = conflict.orElseThrow().rival();
     return new WatchState(
@@ -48,7 +49,7 @@ public record WatchState(
         Optional.empty());
   }
 
-  /// {@return what tells a file from an earlier one of the same name}
+  /// {@return a text that distinguishes a file from an earlier file of the same name}
   public static String identify(ListedFile file) {
     return file.sizeBytes()
         + " "
@@ -57,7 +58,7 @@ public record WatchState(
         + file.name();
   }
 
-  /// {@return the state, if it can be read} Without one the agent drills at once.
+  /// {@return the stored state, if it can be read} Without a state, the agent drills at once.
   public static Optional<WatchState> find(Path workspace) {
     Path file = workspace.resolve(NAME);
     try {

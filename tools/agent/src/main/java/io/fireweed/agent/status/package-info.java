@@ -3,10 +3,10 @@
 /// | type | job |
 /// |---|---|
 /// | [Coverage] | the status of one cluster in one repository, with each [AgentAlarm] |
-/// | [RepositoryFacts] | reads it from the repository; raises `hole` and `contradiction` |
-/// | [CaptureFacts] | updates it with what a running agent knows of its own backups |
-/// | [BehindAlarm] | raises `behind`, for both of them |
-/// | [WatchFacts], [WatchState], [FollowedFields] | the same for another tool's snapshots |
+/// | [RepositoryFacts] | reads the status from the repository; raises `hole` and `contradiction` |
+/// | [CaptureFacts] | updates the status with what a running agent knows of its own backups |
+/// | [BehindAlarm] | raises `behind`, for `RepositoryFacts` and `CaptureFacts` |
+/// | [WatchFacts], [WatchState], [FollowedFields] | the status of another tool's snapshots |
 /// | [CopyFacts] | adds the age and the alarms of a protected copy |
 /// | [Drills] | stores each [DrillRecord], which raises `drill_failed` and `drill_overdue` |
 /// | [ClusterMembers], [MemberAgreement] | the members, and whether their hashes agree |
