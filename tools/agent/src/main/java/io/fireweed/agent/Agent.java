@@ -41,12 +41,12 @@ import java.util.function.Supplier;
 /// The service that `fireweed run` starts. It backs up every configured cluster continuously, and
 /// raises an alarm when that fails.
 public final class Agent {
-  private static final Duration MAIL = Duration.ofMillis(250);
+  private static final Duration MAILBOX_INTERVAL = Duration.ofMillis(250);
   private static final Duration LONGEST_CERTIFICATE_PAUSE = Duration.ofMinutes(1);
-  private static final int MAILS_A_SECOND = 4;
+  private static final int ROUNDS_PER_SECOND = 4;
 
   private final Host host;
-  private final Reloading reloading;
+  private final ConfigurationWatch configurationWatch;
   private final Notifier notifier;
   private final Metrics metrics;
   private final PageProcess page;
@@ -117,8 +117,8 @@ public final class Agent {
   /// @throws RefusedException if an agent cannot work with these settings
   public Agent(Path file, Settings settings, Host host) {
     this.host = host;
-    this.reloading = new Reloading(file, host.environment());
-    this.sharedContents = reloading.noteReading();
+    this.configurationWatch = new ConfigurationWatch(file, host.environment());
+    this.sharedContents = configurationWatch.noteReading();
     this.setup = new Setup(settings);
     this.notifier =
         new Notifier(host.machine(), () -> setup.settings(), text -> host.log().accept("", text));
@@ -241,7 +241,7 @@ public final class Agent {
         Optional.of(
             new Fleet(
                 setup,
-                new ServedCluster.ClusterMetadata(
+                new ServedCluster.AgentServices(
                     host, destinations, new Semaphore(1), this::overlay, this::announce)));
   }
 
@@ -254,13 +254,13 @@ public final class Agent {
   }
 
   private void supervise(Supervisor supervisor) throws IOException {
-    Footprint footprint = new Footprint();
+    HeapTrimmer heapTrimmer = new HeapTrimmer();
     try {
       for (int round = 0;
-          !stopping.await(MAIL.toMillis(), TimeUnit.MILLISECONDS);
-          round = (round + 1) % MAILS_A_SECOND) {
+          !stopping.await(MAILBOX_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+          round = (round + 1) % ROUNDS_PER_SECOND) {
         if (round == 0) {
-          clusters().forEach(ServedCluster::regainWorkDirectory);
+          clusters().forEach(ServedCluster::recreateWorkDirectoryIfGone);
         }
         clusters().forEach(ServedCluster::answerMail);
         if (mustBackUp.getAndSet(false)) {
@@ -268,14 +268,14 @@ public final class Agent {
           clusters().forEach(ServedCluster::startCapture);
         }
         if (mustReload.getAndSet(false)) {
-          load(Renewal.OF_ALL);
-        } else if (round == 0 && reloading.hasChanged()) {
-          load(settingsAlarms.isEmpty() ? Renewal.OF_WHAT_DIFFERS : Renewal.OF_ALL);
+          load(Renewal.ALL_CLUSTERS);
+        } else if (round == 0 && configurationWatch.hasChanged()) {
+          load(settingsAlarms.isEmpty() ? Renewal.CHANGED_CLUSTERS : Renewal.ALL_CLUSTERS);
         }
         if (round == 0) {
           followFolder();
           supervisor.alive(review());
-          footprint.trim();
+          heapTrimmer.trim();
         }
       }
     } catch (InterruptedException e) {
@@ -291,10 +291,10 @@ public final class Agent {
   }
 
   private void followFolder() {
-    boolean wasUnreadable = fleet().isFolderUnread();
+    boolean wasUnreadable = fleet().isFolderUnreadable();
     fleet().follow(setup);
     // The configuration may have been rejected only because `clusters-dir` was unreadable.
-    if (wasUnreadable && !fleet().isFolderUnread() && !settingsAlarms.isEmpty()) {
+    if (wasUnreadable && !fleet().isFolderUnreadable() && !settingsAlarms.isEmpty()) {
       reload();
     }
   }
@@ -344,17 +344,17 @@ public final class Agent {
 
   /// Which clusters reconnect after the configuration has been read again.
   private enum Renewal {
-    OF_ALL,
-    OF_WHAT_DIFFERS
+    ALL_CLUSTERS,
+    CHANGED_CLUSTERS
   }
 
   /// Reads the configuration again. If it has a mistake, the agent keeps its old settings and
   /// raises an alarm.
   private void load(Renewal renewal) {
     try {
-      FileContents contents = reloading.noteReading();
-      Setup next = new Setup(reloading.read());
-      if (renewal == Renewal.OF_WHAT_DIFFERS && contents.equals(sharedContents)) {
+      FileContents contents = configurationWatch.noteReading();
+      Setup next = new Setup(configurationWatch.read());
+      if (renewal == Renewal.CHANGED_CLUSTERS && contents.equals(sharedContents)) {
         fleet().configureListed(setup, next.settings().configured());
         return;
       }
@@ -380,7 +380,7 @@ public final class Agent {
       fleet().renew(next);
       page.renew();
     } catch (Fault | IOException mistake) {
-      AgentAlarm told =
+      AgentAlarm alarm =
           AgentAlarm.of(
               AgentAlarm.Kind.SETTINGS,
               mistake,
@@ -388,11 +388,11 @@ public final class Agent {
       settingsAlarms =
           List.of(
               new AgentAlarm(
-                  told.kind(),
+                  alarm.kind(),
                   "the agent keeps its old settings, because the new ones cannot be used: "
-                      + told.text()
+                      + alarm.text()
                       + (isGuardOff() ? "; until then, the guard lets etcd start unchecked" : ""),
-                  told.hint()));
+                  alarm.hint()));
     }
   }
 
@@ -410,7 +410,7 @@ public final class Agent {
   private boolean isGuardOff() {
     return setup.settings().member().isPresent()
         && !setup.settings().isOfPod()
-        && !reloading.isUsableByGuard();
+        && !configurationWatch.isUsableByGuard();
   }
 
   /// Makes the agent read its configuration again, and the files that the configuration names. Any

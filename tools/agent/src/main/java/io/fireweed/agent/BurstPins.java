@@ -31,14 +31,14 @@ final class BurstPins {
   /// burst, but they may disagree about which deletion was its first.
   private static final Duration SAME_BURST = Duration.ofMinutes(2);
 
-  private final Place place;
+  private final LoopContext context;
   private final String repository;
   private final Consumer<Event> events;
   private final Queue<DeletionBurst> bursts = new ConcurrentLinkedQueue<>();
 
   /// @param repository the repository's location, as messages show it
-  BurstPins(Place place, String repository, Consumer<Event> events) {
-    this.place = place;
+  BurstPins(LoopContext context, String repository, Consumer<Event> events) {
+    this.context = context;
     this.repository = repository;
     this.events = events;
   }
@@ -54,7 +54,7 @@ final class BurstPins {
 
   /// Pins the queued bursts, and removes expired pins. A burst stays queued if the storage fails.
   void update(OpenRepository open, Runnable afterEachBurst) throws IOException {
-    if (!place.setup().captures()) {
+    if (!context.setup().captures()) {
       return;
     }
     Pins pins = new Pins(open.repository());
@@ -73,19 +73,19 @@ final class BurstPins {
             text + pin.revision() + ", before that, is pinned as " + pin.name(),
             Advice.of("see what is gone: ")
                 .run("fireweed diff REPO@pin:" + pin.name() + " REPO@latest"));
-      } catch (CorruptException | NotFoundException | RefusedException lasting) {
+      } catch (CorruptException | NotFoundException | RefusedException permanent) {
         announce(
             text
                 + burst.revision()
                 + ", before that, could not be pinned: "
-                + FailureText.of(lasting),
+                + FailureText.of(permanent),
             Advice.of("see what there is with: ").run("fireweed points REPO"));
       }
       bursts.remove();
       afterEachBurst.run();
     }
-    pins.removeExpired(place.now())
-        .forEach(pin -> place.log().accept("note: the pin " + pin.name() + " has ended"));
+    pins.removeExpired(context.now())
+        .forEach(pin -> context.log().accept("note: the pin " + pin.name() + " has ended"));
   }
 
   private void announce(String text, Advice hint) {
@@ -94,18 +94,18 @@ final class BurstPins {
             Event.Change.PINNED,
             "burst",
             Optional.empty(),
-            place.cluster(),
+            context.cluster(),
             repository,
             text,
             hint,
-            place.now()));
+            context.now()));
   }
 
   private Pin pin(OpenRepository open, Pins pins, DeletionBurst burst) throws IOException {
-    AgentSettings.AutoPins rules = place.settings().agent().pins();
+    AgentSettings.AutoPins rules = context.settings().agent().pins();
     String name = "burst-" + burst.revision();
     List<Pin> automatic =
-        pins.of(place.cluster()).stream().filter(pin -> pin.maker() == Pin.Maker.AGENT).toList();
+        pins.of(context.cluster()).stream().filter(pin -> pin.maker() == Pin.Maker.AGENT).toList();
     Optional<Pin> same =
         automatic.stream()
             .filter(
@@ -125,9 +125,9 @@ final class BurstPins {
       pin =
           new Pinning(
                   open,
-                  new ScratchFolders(Map.of(), List.of(place.workspace())),
-                  place.log(),
-                  place.host().clock())
+                  new ScratchFolders(Map.of(), List.of(context.workspace())),
+                  context.log(),
+                  context.host().clock())
               .pin(
                   new Pinning.Wish(
                       new Moment.AtRevision(burst.revision()),
@@ -139,7 +139,7 @@ final class BurstPins {
                       Optional.of(new Moment.AtTime(burst.time().minus(Duration.ofMinutes(1))))));
     } catch (RefusedException refusal) {
       // Another agent may have just created the same pin.
-      return pins.of(place.cluster()).stream()
+      return pins.of(context.cluster()).stream()
           .filter(other -> other.name().equals(name))
           .findFirst()
           .orElseThrow(() -> refusal);

@@ -41,7 +41,7 @@ import java.util.stream.Stream;
 /// local spool while the store does not answer.
 final class CaptureLoop {
   /// How long the members of a recovered cluster may take to start, one after the other.
-  private static final Duration STARTING = Duration.ofMinutes(2);
+  private static final Duration MEMBERS_START_TIME = Duration.ofMinutes(2);
 
   /// The first pause before a step that has to open the watch again. It can be short, because the
   /// step itself waits for the cluster.
@@ -53,15 +53,15 @@ final class CaptureLoop {
 
   /// When the store has not answered for this long, new revisions are copied to the spool. That
   /// raises no alarm.
-  private static final Duration SILENCE = Duration.ofSeconds(2);
+  private static final Duration STORE_SILENCE = Duration.ofSeconds(2);
 
   private static final Duration SILENCE_CHECK = Duration.ofMillis(400);
 
   /// An agent that is stopping waits this long for a store that does not answer. It needs the rest
   /// of its time to write a segment to the spool.
-  private static final Duration LAST_WAIT = Duration.ofSeconds(10);
+  private static final Duration STORE_WAIT_WHEN_STOPPING = Duration.ofSeconds(10);
 
-  private final Place place;
+  private final LoopContext context;
   private final RepositoryLoop repositoryLoop;
   private final Worker steps = new Worker("steps", this::step, this::finish);
   private final Worker ticks = new Worker("ticks", this::tick, this::tickForTheLastTime);
@@ -77,20 +77,20 @@ final class CaptureLoop {
 
   /// The state of the previous capture. It is reported until the new capture has a state of its
   /// own.
-  private volatile Optional<ContinuousCapture.Standing> earlier = Optional.empty();
+  private volatile Optional<ContinuousCapture.Standing> previousStanding = Optional.empty();
 
   private Retry retry = Retry.doubling(FIRST_RETRY, LONGEST_RETRY);
-  private long calmNanos = System.nanoTime();
+  private long lastStepNanos = System.nanoTime();
   private long wokenNanos = System.nanoTime() - LONGEST_RETRY.toNanos();
 
   private record Open(ClusterSetup setup, WatchedStore store, ContinuousCapture capture) {}
 
-  CaptureLoop(Place place, RepositoryLoop repositoryLoop) {
-    this.place = place;
+  CaptureLoop(LoopContext context, RepositoryLoop repositoryLoop) {
+    this.context = context;
     this.repositoryLoop = repositoryLoop;
-    this.stepping = new FailureTracker(place.log(), "the backup");
-    this.ticking = new FailureTracker(place.log(), "a temporary increment");
-    this.copying = new FailureTracker(place.log(), "copying new revisions to the spool");
+    this.stepping = new FailureTracker(context.log(), "the backup");
+    this.ticking = new FailureTracker(context.log(), "a temporary increment");
+    this.copying = new FailureTracker(context.log(), "copying new revisions to the spool");
     this.alarms = new CaptureAlarms(stepping, ticking, firstStep, System::nanoTime);
   }
 
@@ -113,64 +113,67 @@ final class CaptureLoop {
     long start = System.nanoTime();
     List<Mailbox.Letter> asked =
         Stream.generate(letters::poll).takeWhile(Objects::nonNull).toList();
-    Duration every = place.settings().schedule().every();
-    boolean mayPass = true;
-    boolean isCostly = false;
+    Duration every = context.settings().schedule().every();
+    boolean mayBeTemporary = true;
+    boolean hasFailedWithSnapshot = false;
     try {
       ContinuousCapture capture = opened();
       ContinuousCapture.Standing before = capture.standing();
       // Back off if the watch keeps ending, or each end would start another backup run at once.
-      if (before.isWatching() || start - calmNanos > CaptureAlarms.GRACE.toNanos()) {
+      if (before.isWatching() || start - lastStepNanos > CaptureAlarms.GRACE.toNanos()) {
         retry = Retry.doubling(FIRST_RETRY, LONGEST_RETRY);
       } else if (before.head().isPresent() && asked.isEmpty()) {
         Waiting.pause(retry.nextPause());
       }
-      calmNanos = start;
+      lastStepNanos = start;
       BackupReport report =
           capture.step(
               asked.stream().anyMatch(letter -> letter.request() == Mailbox.Request.SAVE)
                   ? BackupJob.Scope.WITH_BASE
                   : BackupJob.Scope.WHAT_IS_DUE);
-      take(report, before, capture.standing());
+      noteReport(report, before, capture.standing());
       alarms.noteSpoolsSetAside(capture.asides());
-      Label answer = Answers.of(report, place.clusterSetup().cluster().client());
+      Label answer = Answers.of(report, context.clusterSetup().cluster().client());
       asked.forEach(letter -> letter.answer().accept(answer));
     } catch (IOException | RuntimeException failure) {
       stepping.failed(failure);
       asked.forEach(letter -> letter.answer().accept(Answers.of(failure)));
       // After a recovery, the first member contradicts the backups until the others answer too.
-      mayPass =
+      mayBeTemporary =
           failure instanceof UnavailableException
-              || (failure instanceof CorruptException && stepping.findLasting(STARTING).isEmpty());
-      isCostly = open.filter(one -> one.capture().hasTakenSnapshot()).isPresent();
+              || (failure instanceof CorruptException
+                  && stepping.findLasting(MEMBERS_START_TIME).isEmpty());
+      hasFailedWithSnapshot = open.filter(one -> one.capture().hasTakenSnapshot()).isPresent();
     }
     open.ifPresent(one -> one.capture().takeBursts().forEach(repositoryLoop::pin));
     Optional<ContinuousCapture.Standing> now = standing();
-    boolean isAway = now.filter(one -> one.store() != ContinuousCapture.Store.THERE).isPresent();
-    boolean isBlind = now.filter(ContinuousCapture.Standing::isWatching).isEmpty();
+    boolean isStoreUnreachable =
+        now.filter(one -> one.store() != ContinuousCapture.Store.THERE).isPresent();
+    boolean lacksWatch = now.filter(ContinuousCapture.Standing::isWatching).isEmpty();
     unsavedKeys.lookIfDue(
-        place.settings(),
-        place.clusterSetup().cluster(),
+        context.settings(),
+        context.clusterSetup().cluster(),
         now.flatMap(ContinuousCapture.Standing::head)
             .map(Head::addresses)
             .orElse(Map.of())
             .keySet());
     firstStep.ended();
-    Duration pause = place.untilNextRound(every, start).minusNanos(System.nanoTime() - start);
-    if (isCostly) {
+    Duration pause = context.untilNextRound(every, start).minusNanos(System.nanoTime() - start);
+    if (hasFailedWithSnapshot) {
       return every;
     }
-    return isAway || (isBlind && mayPass)
-        ? Collections.min(List.of(every, isAway ? LONGEST_RETRY : Duration.ofSeconds(1)))
+    return isStoreUnreachable || (lacksWatch && mayBeTemporary)
+        ? Collections.min(
+            List.of(every, isStoreUnreachable ? LONGEST_RETRY : Duration.ofSeconds(1)))
         : pause;
   }
 
   /// {@return the capture, which is opened again if the settings have changed}
   private ContinuousCapture opened() throws IOException {
-    ClusterSetup setup = place.clusterSetup();
+    ClusterSetup setup = context.clusterSetup();
     if (open.filter(one -> one.setup().equals(setup)).isEmpty()) {
       MachineBackup backup = setup.backup();
-      WatchedStore store = new WatchedStore(backup.open(place.location(), place.log()));
+      WatchedStore store = new WatchedStore(backup.open(context.location(), context.log()));
       try {
         finishQuietly();
         close();
@@ -180,12 +183,12 @@ final class CaptureLoop {
                     setup,
                     store,
                     new ContinuousCapture(
-                        backup.job(place.location(), store, BackupJob.Scope.WHAT_IS_DUE),
+                        backup.job(context.location(), store, BackupJob.Scope.WHAT_IS_DUE),
                         setup.shared().settings().agent(),
                         setup.watch(),
-                        new SnapshotSlots.User(place.destination().slots(), steps::isStopping),
-                        place.host().clock(),
-                        (_, _, _, _) -> firstStep.moved())));
+                        new SnapshotSlots.User(context.destination().slots(), steps::isStopping),
+                        context.host().clock(),
+                        (_, _, _, _) -> firstStep.noteProgress())));
       } catch (IOException | RuntimeException failure) {
         store.close();
         throw failure;
@@ -208,7 +211,7 @@ final class CaptureLoop {
 
   private void close() throws IOException {
     Optional<Open> old = open;
-    earlier = standing();
+    previousStanding = standing();
     old.ifPresent(one -> one.capture().takeBursts().forEach(repositoryLoop::pin));
     open = Optional.empty();
     if (old.isPresent()) {
@@ -218,12 +221,12 @@ final class CaptureLoop {
     }
   }
 
-  private void take(
+  private void noteReport(
       BackupReport report, ContinuousCapture.Standing before, ContinuousCapture.Standing after) {
     boolean hadFailed = stepping.succeeded();
-    report.notes().forEach(text -> place.log().accept(Advice.of("note: ").and(text)));
+    report.notes().forEach(text -> context.log().accept(Advice.of("note: ").and(text)));
     if (!before.isWatching() || report.base().isPresent()) {
-      place
+      context
           .log()
           .accept(
               "saved up to revision "
@@ -248,7 +251,7 @@ final class CaptureLoop {
 
   private Duration tick() {
     long start = System.nanoTime();
-    Optional<Duration> every = place.settings().agent().tick();
+    Optional<Duration> every = context.settings().agent().tick();
     Optional<Open> now = every.isPresent() ? open : Optional.empty();
     try {
       if (now.isPresent()) {
@@ -277,7 +280,7 @@ final class CaptureLoop {
   private void tickForTheLastTime() {
     Optional<Open> now = open;
     try {
-      if (now.isPresent() && place.settings().agent().tick().isPresent()) {
+      if (now.isPresent() && context.settings().agent().tick().isPresent()) {
         now.get().capture().tickForTheLastTime();
       }
     } catch (IOException | RuntimeException failure) {
@@ -290,7 +293,7 @@ final class CaptureLoop {
     try {
       if (now.isPresent()) {
         now.get().capture().settleCopies();
-        if (now.get().store().isSilentFor(SILENCE)) {
+        if (now.get().store().isSilentFor(STORE_SILENCE)) {
           now.get().capture().copyToSpool();
           boolean _ = copying.succeeded();
         }
@@ -306,9 +309,9 @@ final class CaptureLoop {
   private void copyUntilTheEnd() {
     long start = System.nanoTime();
     while (!steps.endsWithin(copyIfSilent())) {
-      if (System.nanoTime() - start > LAST_WAIT.toNanos()) {
+      if (System.nanoTime() - start > STORE_WAIT_WHEN_STOPPING.toNanos()) {
         open.map(Open::store)
-            .filter(store -> store.isSilentFor(SILENCE))
+            .filter(store -> store.isSilentFor(STORE_SILENCE))
             .ifPresent(WatchedStore::abandon);
       }
     }
@@ -323,7 +326,7 @@ final class CaptureLoop {
       throw gone;
     } finally {
       last.capture().settleCopies();
-      if (isUnmounted || last.store().hasFailed() || last.store().isSilentFor(SILENCE)) {
+      if (isUnmounted || last.store().hasFailed() || last.store().isSilentFor(STORE_SILENCE)) {
         last.capture().finishInSpool();
       }
     }
@@ -349,7 +352,7 @@ final class CaptureLoop {
   /// Waits for the loop to end, and logs up to which revision the backups are stored.
   void awaitEnd(Duration limit) {
     boolean hasEnded = steps.endsWithin(limit);
-    place
+    context
         .log()
         .accept(
             (hasEnded ? "stopped; " : "stopped amid a step; ")
@@ -378,15 +381,15 @@ final class CaptureLoop {
   private Optional<ContinuousCapture.Standing> standing() {
     Optional<ContinuousCapture.Standing> own = open.map(one -> one.capture().standing());
     return own.filter(one -> one.revision() > 0 || one.store() != ContinuousCapture.Store.THERE)
-        .or(() -> earlier)
+        .or(() -> previousStanding)
         .or(() -> own);
   }
 
   /// {@return the coverage that was read from the repository, updated with what this loop knows}
   Coverage over(Coverage listed) {
-    Settings settings = place.settings();
+    Settings settings = context.settings();
     CaptureFacts facts =
         alarms.facts(standing(), settings.schedule().every(), settings.agent().tick());
-    return unsavedKeys.into(facts.over(listed, place.now()));
+    return unsavedKeys.into(facts.over(listed, context.now()));
   }
 }

@@ -30,7 +30,7 @@ final class CertificateWatch {
 
   /// The certificates that the member used when it was last seen running. They are remembered so
   /// that a warning does not end while the member restarts.
-  private List<CertificateUse> ofMember = List.of();
+  private List<CertificateUse> memberCertificates = List.of();
 
   private List<CertificateFlaw> lastFlaws = List.of();
   private volatile Optional<EtcdWarning> warning = Optional.empty();
@@ -56,25 +56,31 @@ final class CertificateWatch {
       return UsedCertificates.ofClient(cluster, CertificateUse.Issuer.OPERATOR);
     }
     if (settings.kubeadm().isPresent()) {
-      ofMember = UsedCertificates.ofKubeadm(new KubeadmFolder(settings.kubeadm().get()));
+      memberCertificates = UsedCertificates.ofKubeadm(new KubeadmFolder(settings.kubeadm().get()));
     } else if (settings.memberDir().isPresent()) {
-      ofMember =
+      memberCertificates =
           RunningMember.all().stream()
               .filter(process -> process.runsOn(settings.memberDir().get()))
               .findFirst()
               .map(UsedCertificates::ofRunning)
               .orElseGet(
                   // A container's files disappear when it stops, which is no damage.
-                  () -> ofMember.stream().filter(use -> Files.exists(use.certificate())).toList());
+                  () ->
+                      memberCertificates.stream()
+                          .filter(use -> Files.exists(use.certificate()))
+                          .toList());
     }
-    List<CertificateUse> uses = new ArrayList<>(ofMember);
+    List<CertificateUse> uses = new ArrayList<>(memberCertificates);
     uses.addAll(UsedCertificates.besideMember(cluster, settings.kubeadm()));
     return uses;
   }
 
   void note(CertificateReport report) {
     List<Finding> found =
-        report.flaws().stream().filter(this::counts).map(CertificateFlaw::finding).toList();
+        report.flaws().stream()
+            .filter(this::deservesWarning)
+            .map(CertificateFlaw::finding)
+            .toList();
     lastFlaws = report.flaws();
     ends = report.ends();
     warning =
@@ -94,7 +100,7 @@ final class CertificateWatch {
   /// {@return whether a flaw deserves a warning} Damage must be seen twice, because a certificate
   /// and its key do not match for a moment while they are renewed. An unreadable file is ignored,
   /// because the agent need not run as root.
-  private boolean counts(CertificateFlaw flaw) {
+  private boolean deservesWarning(CertificateFlaw flaw) {
     return switch (flaw.kind()) {
       case EXPIRING, EXPIRED -> true;
       case DAMAGED, NOT_YET_VALID -> lastFlaws.contains(flaw);

@@ -17,9 +17,9 @@ import java.util.function.Supplier;
 /// The loops that an agent runs for one cluster and one repository. It starts and stops them, and
 /// combines what they know into one [Coverage].
 final class ClusterLoops {
-  private final Place place;
+  private final LoopContext context;
   private final Mailbox mailbox;
-  private volatile Closeable presence;
+  private volatile Closeable agentLock;
   private final RepositoryLoop repositoryLoop;
   private volatile Optional<CaptureLoop> capture = Optional.empty();
   private final DrillLoop drills;
@@ -27,24 +27,25 @@ final class ClusterLoops {
   private final FailureTracker answering;
 
   /// @throws RefusedException if another agent already serves this cluster and repository
-  ClusterLoops(Place place, Semaphore drillTurn, Consumer<Event> events) throws IOException {
-    this.place = place;
-    this.mailbox = new Mailbox(place.workspace());
-    this.presence = mailbox.open(place.now());
-    this.repositoryLoop = new RepositoryLoop(place, events);
-    this.drills = new DrillLoop(place, repositoryLoop, drillTurn);
-    boolean isFirstRepository = place.location().equals(place.settings().repository());
+  ClusterLoops(LoopContext context, Semaphore drillTurn, Consumer<Event> events)
+      throws IOException {
+    this.context = context;
+    this.mailbox = new Mailbox(context.workspace());
+    this.agentLock = mailbox.open(context.now());
+    this.repositoryLoop = new RepositoryLoop(context, events);
+    this.drills = new DrillLoop(context, repositoryLoop, drillTurn);
+    boolean isFirstRepository = context.location().equals(context.settings().repository());
     this.standby =
         isFirstRepository
-            ? place.settings().agent().standby().map(dir -> new StandbyLoop(place, dir))
+            ? context.settings().agent().standby().map(dir -> new StandbyLoop(context, dir))
             : Optional.empty();
-    this.answering = new FailureTracker(place.log(), "answering a command");
+    this.answering = new FailureTracker(context.log(), "answering a command");
   }
 
   /// Starts the [CaptureLoop], unless it runs already or the configuration turns backups off.
   void startCapture() {
-    if (capture.isEmpty() && place.setup().captures()) {
-      capture = Optional.of(new CaptureLoop(place, repositoryLoop));
+    if (capture.isEmpty() && context.setup().captures()) {
+      capture = Optional.of(new CaptureLoop(context, repositoryLoop));
       capture.get().start();
     }
   }
@@ -61,8 +62,8 @@ final class ClusterLoops {
     drills.start();
   }
 
-  Place place() {
-    return place;
+  LoopContext context() {
+    return context;
   }
 
   void stepNow() {
@@ -81,7 +82,7 @@ final class ClusterLoops {
   }
 
   private boolean isWaitingForMember() {
-    return capture.isEmpty() && place.setup().captures();
+    return capture.isEmpty() && context.setup().captures();
   }
 
   /// {@return the answer to `fireweed status`} While a pod waits for its member, the agent has no
@@ -93,7 +94,7 @@ final class ClusterLoops {
   Coverage coverage() {
     if (isWaitingForMember()) {
       // The pod raises its own alarm, which says why its member has not started to serve.
-      return RepositoryFacts.nothing(place.cluster(), repositoryLoop.coverage().repository());
+      return RepositoryFacts.nothing(context.cluster(), repositoryLoop.coverage().repository());
     }
     Coverage listed = repositoryLoop.coverage().with(drills.alarms());
     Coverage known = capture.map(loop -> loop.over(listed)).orElse(listed);
@@ -117,7 +118,7 @@ final class ClusterLoops {
           letter
               .answer()
               .accept(
-                  repositoryLoop.hasRead() || place.setup().captures()
+                  repositoryLoop.hasRead() || context.setup().captures()
                       ? Answers.of(forOperator(status.get()))
                       : Answers.declined());
         } else if (capture.isPresent()) {
@@ -132,13 +133,13 @@ final class ClusterLoops {
   }
 
   /// Creates the work directory again if it was deleted. Returns true if it did so.
-  boolean regainsWorkDirectory() {
+  boolean recreateWorkDirectoryIfGone() {
     if (!mailbox.isGone()) {
       return false;
     }
-    try (Closeable _ = presence) {
-      presence = mailbox.open(place.now());
-      place.log().accept("note: the work directory was gone, and is made anew");
+    try (Closeable _ = agentLock) {
+      agentLock = mailbox.open(context.now());
+      context.log().accept("note: the work directory was gone, and is made anew");
       return true;
     } catch (Fault | IOException failure) {
       answering.failed(failure);
@@ -161,7 +162,7 @@ final class ClusterLoops {
 
   /// @param left supplies the time that remains until the agent must have stopped
   void awaitEnd(Supplier<Duration> left) throws IOException {
-    try (Closeable _ = presence) {
+    try (Closeable _ = agentLock) {
       capture.ifPresent(loop -> loop.awaitEnd(left.get()));
       repositoryLoop.stop(left.get());
       drills.awaitEnd(left.get());
@@ -175,6 +176,6 @@ final class ClusterLoops {
 
   /// Releases the mailbox of loops that were never started.
   void abandon() throws IOException {
-    presence.close();
+    agentLock.close();
   }
 }

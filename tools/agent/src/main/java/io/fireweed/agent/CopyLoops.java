@@ -36,13 +36,13 @@ import java.util.function.Supplier;
 /// and deletes expired files. A third extends the object locks. The loops are separate so that a
 /// long task never delays the copy of a segment.
 final class CopyLoops {
-  private static final Duration COMPARISON = Duration.ofHours(1);
+  private static final Duration COMPARISON_INTERVAL = Duration.ofHours(1);
   private static final Duration LONGEST_RETRY = Duration.ofMinutes(5);
 
   private final Supplier<Setup> setups;
   private final InstantSource clock;
   private final AdviceSink log;
-  private final BooleanSupplier isWell;
+  private final BooleanSupplier areBackupsHealthy;
   private final Runnable listAgain;
   private final KnownCopy known;
   private final Copier copier;
@@ -51,7 +51,7 @@ final class CopyLoops {
   private final Loop following;
   private final List<Loop> loops;
   private volatile boolean hasTriedComparison;
-  private volatile boolean hasLooked;
+  private volatile boolean hasReadFacts;
   private volatile CopyFacts facts = new CopyFacts.None();
 
   /// The last period in which the copy was unreachable, recorded when the copy came back.
@@ -64,20 +64,20 @@ final class CopyLoops {
     Duration run(ObjectStore copy) throws IOException;
   }
 
-  /// @param isWell returns whether the agent has read the copy and has no alarm about its backups.
-  ///     Expired files are deleted only then.
+  /// @param areBackupsHealthy returns whether the agent has read the copy and has no alarm about
+  ///     its backups. Expired files are deleted only then.
   /// @param listAgain is called when the copy has become reachable again
   CopyLoops(
       Supplier<Setup> setups,
       InstantSource clock,
       AdviceSink log,
-      BooleanSupplier isWell,
+      BooleanSupplier areBackupsHealthy,
       Runnable listAgain) {
     this.listAgain = listAgain;
     this.setups = setups;
     this.clock = clock;
     this.log = log;
-    this.isWell = isWell;
+    this.areBackupsHealthy = areBackupsHealthy;
     this.known = CopyFacts.knownCopy(setups.get().settings());
     this.copier = new Copier(clock, known);
     this.comparing = new Loop("comparing the copy", this::compare);
@@ -110,7 +110,7 @@ final class CopyLoops {
   Coverage into(Coverage listed, long listedNanos) {
     // Report nothing until the copier's records have been read. From the listing alone, a copy with
     // an alarm would seem up to date, and a copy that has vanished would seem new.
-    if (!hasLooked && following.failing.findLasting(Duration.ZERO).isEmpty()) {
+    if (!hasReadFacts && following.failing.findLasting(Duration.ZERO).isEmpty()) {
       return RepositoryFacts.nothing(listed.cluster(), listed.repository());
     }
     CopyFacts current = factsFor(listedNanos);
@@ -150,7 +150,7 @@ final class CopyLoops {
     };
   }
 
-  private void look(ObjectStore copy) throws IOException {
+  private void readFacts(ObjectStore copy) throws IOException {
     CopyFacts before = facts;
     CopyFacts read = CopyFacts.read(copy, known, settings().keep());
     boolean isBack = read instanceof CopyFacts.Found && isOutOfReach(before);
@@ -158,7 +158,7 @@ final class CopyLoops {
       absence = Optional.of(new Absence(before, System.nanoTime()));
     }
     facts = read;
-    hasLooked = true;
+    hasReadFacts = true;
     if (read instanceof CopyFacts.Found) {
       known.remember();
       if (isBack) {
@@ -169,9 +169,8 @@ final class CopyLoops {
   }
 
   private Duration follow(ObjectStore copy) throws IOException {
-    look(copy);
-    // Wait for the first comparison. It may have much to catch up on, which this loop would copy
-    // too.
+    readFacts(copy);
+    // Wait for the first comparison, or both loops would copy the backlog after a start.
     if (hasTriedComparison
         && facts instanceof CopyFacts.Found found
         && found.state().level().isPresent()) {
@@ -181,7 +180,7 @@ final class CopyLoops {
           comparing.worker.wake();
         }
       }
-      look(copy);
+      readFacts(copy);
     }
     return settings().every();
   }
@@ -190,9 +189,9 @@ final class CopyLoops {
     try (ObjectStore source = openSource()) {
       Route route = route(source, copy);
       copier.compare(route, Progress.NONE).notes().forEach(note -> log.accept("note: " + note));
-      look(copy);
+      readFacts(copy);
       long deletedCount =
-          isWell.getAsBoolean()
+          areBackupsHealthy.getAsBoolean()
               ? CopyRetention.apply(route, settings().keep(), clock.instant())
               : 0;
       if (deletedCount > 0) {
@@ -201,7 +200,7 @@ final class CopyLoops {
     } finally {
       hasTriedComparison = true;
     }
-    return COMPARISON;
+    return COMPARISON_INTERVAL;
   }
 
   /// Extends the object locks without opening the source, because the locks matter most when the
@@ -214,7 +213,7 @@ final class CopyLoops {
     if (count > 0) {
       log.accept("extended the locks of " + Humanize.count(count, "file"));
     }
-    return COMPARISON;
+    return COMPARISON_INTERVAL;
   }
 
   private ObjectStore openSource() throws IOException {
@@ -235,7 +234,7 @@ final class CopyLoops {
     private final Job job;
     private final FailureTracker failing;
     private final Worker worker;
-    private Duration usualPause = COMPARISON;
+    private Duration usualPause = COMPARISON_INTERVAL;
     private int failureCount;
 
     Loop(String task, Job job) {
@@ -259,8 +258,7 @@ final class CopyLoops {
         if (!worker.isStopping()) {
           failing.failed(failure);
         }
-        // The pause grows with each failure, because full listings are too expensive to repeat
-        // often.
+        // The pause grows with each failure, because full listings are expensive.
         failureCount++;
         return Collections.min(
             List.of(settings().every().multipliedBy(failureCount), usualPause, LONGEST_RETRY));

@@ -23,7 +23,7 @@ final class DiagnosisLoop {
   private static final Duration WHILE_WARNING = Duration.ofSeconds(30);
   private static final Duration LONGEST_PAUSE = Duration.ofMinutes(5);
 
-  private final Place place;
+  private final LoopContext context;
   private final Supplier<Coverage> status;
   private final Worker worker = new Worker("diagnosis", this::round, () -> {});
   private final FailureTracker failing;
@@ -34,19 +34,19 @@ final class DiagnosisLoop {
   private volatile Optional<EtcdWarning> besideAlarm = Optional.empty();
   private volatile Optional<EtcdWarning> lasting = Optional.empty();
 
-  /// @param place the cluster in its first repository
+  /// @param context the cluster in its first repository
   /// @param status supplies the cluster's status in that repository, and must be thread-safe
-  DiagnosisLoop(Place place, Supplier<Coverage> status) {
-    this.place = place;
+  DiagnosisLoop(LoopContext context, Supplier<Coverage> status) {
+    this.context = context;
     this.status = status;
-    this.failing = new FailureTracker(place.log(), "the diagnosis");
+    this.failing = new FailureTracker(context.log(), "the diagnosis");
   }
 
   /// Starts the loop if the agent backs up and the settings name a member. Only the agent's main
   /// thread calls this.
   void start() {
-    if (place.setup().captures()
-        && place.settings().forCluster(place.cluster()).member().isPresent()) {
+    if (context.setup().captures()
+        && context.settings().forCluster(context.cluster()).member().isPresent()) {
       worker.startOnce();
     }
   }
@@ -111,10 +111,10 @@ final class DiagnosisLoop {
   }
 
   private Optional<EtcdWarning> look(boolean hasAlarm) throws IOException {
-    try (OpenRepository open = place.open(Persistence.NONE)) {
+    try (OpenRepository open = context.open(Persistence.NONE)) {
       Optional<Survey> survey =
           DiagnosisWarning.findSurvey(
-              place.clusterSetup().backup(), open.repository(), place.now());
+              context.clusterSetup().backup(), open.repository(), context.now());
       return survey.isEmpty() || (!hasAlarm && survey.get().doesEveryVoterAnswer())
           ? Optional.empty()
           : DiagnosisWarning.find(survey.get());

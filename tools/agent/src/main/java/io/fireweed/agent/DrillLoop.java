@@ -25,35 +25,35 @@ import java.util.concurrent.ThreadLocalRandom;
 final class DrillLoop {
   /// The longest pause between two readings of the drill records, and before a failed drill is
   /// repeated.
-  private static final Duration LOOK = Duration.ofHours(1);
-  private static final Duration FIRST_HEAD_PATIENCE = Duration.ofMinutes(10);
+  private static final Duration LONGEST_PAUSE = Duration.ofHours(1);
+  private static final Duration FIRST_BACKUP_LIMIT = Duration.ofMinutes(10);
 
-  private static final Duration FIRST_LOOK = Duration.ofMinutes(1);
+  private static final Duration SHORT_PAUSE = Duration.ofMinutes(1);
 
-  private final Place place;
+  private final LoopContext context;
   private final RepositoryLoop repositoryLoop;
   private final Semaphore turn;
   private final Worker worker = new Worker("drills", this::round, () -> {});
-  private final FailureTracker failing;
+  private final FailureTracker recording;
   private final WatchedDrills watched;
   private boolean hasWaited;
 
   /// When this agent last began a drill. This prevents one drill after another if the record cannot
   /// be stored.
-  private Instant tried = Instant.EPOCH;
+  private Instant lastAttempt = Instant.EPOCH;
 
   /// @param turn is shared by all drills of this process, so that only one runs at a time
-  DrillLoop(Place place, RepositoryLoop repositoryLoop, Semaphore turn) {
-    this.place = place;
+  DrillLoop(LoopContext context, RepositoryLoop repositoryLoop, Semaphore turn) {
+    this.context = context;
     this.repositoryLoop = repositoryLoop;
     this.turn = turn;
-    this.failing = new FailureTracker(place.log(), "recording a drill");
-    this.watched = new WatchedDrills(place, turn, failing, worker::isStopping);
+    this.recording = new FailureTracker(context.log(), "recording a drill");
+    this.watched = new WatchedDrills(context, turn, recording, worker::isStopping);
   }
 
   /// Starts the loop if the settings ask for drills. Only the agent's main thread calls this.
   void start() {
-    if (place.settings().agent().drill().isPresent()) {
+    if (context.settings().agent().drill().isPresent()) {
       worker.startOnce();
     }
   }
@@ -75,7 +75,7 @@ final class DrillLoop {
   }
 
   List<AgentAlarm> alarms() {
-    return failing
+    return recording
         .findLasting(Duration.ZERO)
         .map(
             failure ->
@@ -88,11 +88,11 @@ final class DrillLoop {
   }
 
   private Duration round() {
-    Optional<AgentSettings.Drill> wanted = place.settings().agent().drill();
-    if (wanted.isEmpty() || !place.setup().canRead()) {
-      return LOOK;
+    Optional<AgentSettings.Drill> wanted = context.settings().agent().drill();
+    if (wanted.isEmpty() || !context.setup().canRead()) {
+      return LONGEST_PAUSE;
     }
-    Optional<WatchSettings> watch = place.settings().agent().watch();
+    Optional<WatchSettings> watch = context.settings().agent().watch();
     if (watch.isPresent()) {
       if (watched.look(watch.get(), wanted.get())) {
         repositoryLoop.wake();
@@ -100,47 +100,49 @@ final class DrillLoop {
       return Collections.min(List.of(watch.get().every(), wanted.get().every()));
     }
     Duration every = wanted.get().every();
-    Duration soon = Collections.min(List.of(FIRST_LOOK, every));
+    Duration soon = Collections.min(List.of(SHORT_PAUSE, every));
     // A random delay keeps agents that start together from all drilling: one is first, and the
     // others find its record.
-    Duration scatter =
+    Duration jitter =
         Duration.ofMillis(
             ThreadLocalRandom.current()
-                .nextLong(1 + Collections.min(List.of(every, LOOK)).toMillis() / 20));
+                .nextLong(1 + Collections.min(List.of(every, LONGEST_PAUSE)).toMillis() / 20));
     if (!hasWaited) {
       hasWaited = true;
-      return scatter;
+      return jitter;
     }
     try (OpenRepository open =
-        place.open(new Persistence(Persistence.Scope.EVERYTHING, place.log()))) {
-      Drills drills = new Drills(open.repository(), place.cluster());
-      Duration again = Collections.min(List.of(every, LOOK));
-      Instant now = place.now();
+        context.open(new Persistence(Persistence.Scope.EVERYTHING, context.log()))) {
+      Drills drills = new Drills(open.repository(), context.cluster());
+      Duration retryPause = Collections.min(List.of(every, LONGEST_PAUSE));
+      Instant now = context.now();
       Duration left =
           drills
               .findLast(now)
               .map(
                   last ->
-                      (last.failure().isPresent() ? again : every)
+                      (last.failure().isPresent() ? retryPause : every)
                           .minus(Duration.between(last.time(), now).abs()))
               .orElse(Duration.ZERO);
-      left = Collections.max(List.of(left, again.minus(Duration.between(tried, now).abs())));
+      left =
+          Collections.max(
+              List.of(left, retryPause.minus(Duration.between(lastAttempt, now).abs())));
       if (left.isPositive()) {
-        return Collections.min(List.of(left, LOOK)).plus(scatter);
+        return Collections.min(List.of(left, LONGEST_PAUSE)).plus(jitter);
       }
-      if (Catalog.readRecent(open.repository(), place.cluster() + "/").folders().stream()
+      if (Catalog.readRecent(open.repository(), context.cluster() + "/").folders().stream()
           .allMatch(folder -> isUnfinished(folder, now))) {
         return soon;
       }
-      if (place.settings().agent().copy().isPresent()
+      if (context.settings().agent().copy().isPresent()
           && CopyState.find(open.repository().store()).flatMap(CopyState::level).isEmpty()) {
         return soon;
       }
       turn.acquire();
       DrillRecord record;
       try {
-        tried = place.now();
-        record = new ScheduledDrill(place, wanted.get(), open).run();
+        lastAttempt = context.now();
+        record = new ScheduledDrill(context, wanted.get(), open).run();
       } finally {
         turn.release();
       }
@@ -163,16 +165,16 @@ final class DrillLoop {
         && folder.findNewest().stream()
             .allMatch(
                 name ->
-                    Duration.between(name.timeOrEpoch(), now).abs().compareTo(FIRST_HEAD_PATIENCE)
+                    Duration.between(name.timeOrEpoch(), now).abs().compareTo(FIRST_BACKUP_LIMIT)
                         < 0);
   }
 
   private void store(Drills drills, DrillRecord record) {
     try {
       drills.add(record);
-      boolean _ = failing.succeeded();
+      boolean _ = recording.succeeded();
     } catch (Fault | IOException failure) {
-      failing.failed(failure);
+      recording.failed(failure);
     }
     repositoryLoop.wake();
   }

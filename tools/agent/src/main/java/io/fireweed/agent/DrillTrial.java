@@ -26,10 +26,10 @@ import java.util.stream.Stream;
 
 /// The part of an agent's drill that does not depend on where its db comes from: it starts one
 /// member, runs the operator's command, and puts the result into the log and a record.
-record DrillTrial(Place place, AgentSettings.Drill settings) {
+record DrillTrial(LoopContext context, AgentSettings.Drill settings) {
   static final String ROOM_HINT = "free some, or name another disk as backup.work-dir";
 
-  private static final DrillWatch NOBODY =
+  private static final DrillWatch NO_PROGRESS =
       new DrillWatch() {
         @Override
         public void begin(String what) {}
@@ -38,26 +38,26 @@ record DrillTrial(Place place, AgentSettings.Drill settings) {
         public void update(String step, long done, long total, Unit unit) {}
       };
 
-  static Path folderOf(Place place) {
-    return place.workspace().resolve("drill");
+  static Path folderOf(LoopContext context) {
+    return context.workspace().resolve("drill");
   }
 
   /// Empties the drill's folder, in which an earlier drill may have left files.
   void clearFolder() throws IOException {
     Disk disk = new LocalDisk();
-    if (disk.exists(folderOf(place))) {
-      disk.deleteTree(folderOf(place));
+    if (disk.exists(folderOf(context))) {
+      disk.deleteTree(folderOf(context));
     }
-    disk.createDirectories(folderOf(place));
+    disk.createDirectories(folderOf(context));
   }
 
   /// @param db the db file of `source`, whose size says how much disk space the drill needs
   DrillReport run(DrillPlan.Source source, Path db, long revision) throws IOException {
-    Room.require(folderOf(place), Files.size(db), "the member of a drill", ROOM_HINT);
-    DrillReport report = new Drill(new LocalDisk(), NOBODY).run(plan(source, revision));
+    Room.require(folderOf(context), Files.size(db), "the member of a drill", ROOM_HINT);
+    DrillReport report = new Drill(new LocalDisk(), NO_PROGRESS).run(plan(source, revision));
     for (DrillStep step : report.steps()) {
       if (step.result() instanceof StepResult.NotChecked(String what)) {
-        place.log().accept("drill: " + what);
+        context.log().accept("drill: " + what);
       }
     }
     return report;
@@ -81,7 +81,7 @@ record DrillTrial(Place place, AgentSettings.Drill settings) {
       Duration restoring,
       Optional<String> failure) {
     Duration took = Duration.ofNanos(System.nanoTime() - startNanos);
-    place
+    context
         .log()
         .accept(
             failure
@@ -94,7 +94,7 @@ record DrillTrial(Place place, AgentSettings.Drill settings) {
                         age.toMillis() / 1e3,
                         restoring.toMillis() / 1e3)));
     return new DrillRecord(
-        place.host().machine(), time, settings.every(), revision, age, restoring, took, failure);
+        context.host().machine(), time, settings.every(), revision, age, restoring, took, failure);
   }
 
   private DrillPlan plan(DrillPlan.Source source, long revision) {
@@ -104,19 +104,20 @@ record DrillTrial(Place place, AgentSettings.Drill settings) {
             .<DrillPlan.EtcdChoice>map(DrillPlan.EtcdChoice.Given::new)
             .orElse(
                 new DrillPlan.EtcdChoice.OnPath(
-                    place.host().environment().getOrDefault("PATH", ""), place.host().ownEtcd()));
+                    context.host().environment().getOrDefault("PATH", ""),
+                    context.host().ownEtcd()));
     return new DrillPlan(
         source,
-        folderOf(place),
+        folderOf(context),
         DrillPlan.Remains.REMOVED,
         etcd,
-        place.clusterSetup().cluster().client().login(),
+        context.clusterSetup().cluster().client().login(),
         settings.timeout(),
         new DrillPlan.Trial.OneMember(
             settings.command(),
             Map.of(
                 "FIREWEED_CLUSTER",
-                place.cluster(),
+                context.cluster(),
                 "FIREWEED_REVISION",
                 Long.toString(revision))));
   }
@@ -125,7 +126,7 @@ record DrillTrial(Place place, AgentSettings.Drill settings) {
   /// a failure, because it has proved nothing.
   Optional<String> findFailure(DrillReport report) {
     for (DrillStep step : report.steps()) {
-      List<String> told =
+      List<String> problems =
           switch (step.result()) {
             case StepResult.Passed _,
                 StepResult.Decrypted _,
@@ -147,9 +148,9 @@ record DrillTrial(Place place, AgentSettings.Drill settings) {
             case StepResult.Unhealthy(String reason, List<String> log) ->
                 Stream.concat(Stream.of(reason), log.stream()).toList();
           };
-      if (!told.isEmpty()) {
-        told.forEach(line -> place.log().accept("drill: " + Bytes.ofUtf8(line)));
-        return Optional.of(step.kind().words() + ": " + told.getFirst());
+      if (!problems.isEmpty()) {
+        problems.forEach(line -> context.log().accept("drill: " + Bytes.ofUtf8(line)));
+        return Optional.of(step.kind().words() + ": " + problems.getFirst());
       }
     }
     return Optional.empty();

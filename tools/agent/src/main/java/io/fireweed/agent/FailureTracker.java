@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 /// Remembers since when a repeated task has been failing, and why. It logs each type of failure at
 /// most once a minute, and logs when the task works again.
 final class FailureTracker {
-  private static final Duration REPEAT = Duration.ofMinutes(1);
+  private static final Duration LOG_INTERVAL = Duration.ofMinutes(1);
 
   private final AdviceSink log;
   private final String task;
@@ -47,7 +47,7 @@ final class FailureTracker {
       loggedNanos.clear();
     }
     Long logged = loggedNanos.get(failure.getClass());
-    if (logged == null || now - logged > REPEAT.toNanos()) {
+    if (logged == null || now - logged > LOG_INTERVAL.toNanos()) {
       loggedNanos.put(failure.getClass(), now);
       log.accept(Advice.of("warning: " + task + " failed: ").and(describe(failure)));
       CallLog.explain(failure);
@@ -77,12 +77,12 @@ final class FailureTracker {
     return succeeded("");
   }
 
-  /// @param reservation is appended to the log line "... works again"
-  synchronized boolean succeeded(String reservation) {
+  /// @param suffix is appended to the log line "... works again"
+  synchronized boolean succeeded(String suffix) {
     boolean hadFailed = last.isPresent();
     last = Optional.empty();
     if (hadFailed) {
-      log.accept(task + " works again" + reservation);
+      log.accept(task + " works again" + suffix);
     }
     return hadFailed;
   }

@@ -20,17 +20,17 @@ final class FirstStep {
 
   private final LongSupplier nanoTime;
   private final long beganNanos;
-  private volatile long movedNanos;
+  private volatile long progressNanos;
   private volatile OptionalLong endedNanos = OptionalLong.empty();
 
   FirstStep(LongSupplier nanoTime) {
     this.nanoTime = nanoTime;
     this.beganNanos = nanoTime.getAsLong();
-    this.movedNanos = beganNanos;
+    this.progressNanos = beganNanos;
   }
 
-  void moved() {
-    movedNanos = nanoTime.getAsLong();
+  void noteProgress() {
+    progressNanos = nanoTime.getAsLong();
   }
 
   /// Records that a run has ended, whether or not it succeeded.
@@ -44,7 +44,7 @@ final class FirstStep {
   boolean isMakingProgress(Duration every) {
     long now = nanoTime.getAsLong();
     return now - endedNanos.orElse(now) < FIRST_TICK.toNanos()
-        && now - movedNanos < LONGEST_SILENCE.plus(every).toNanos()
+        && now - progressNanos < LONGEST_SILENCE.plus(every).toNanos()
         && now - beganNanos < LONGEST_STEP.toNanos();
   }
 }

@@ -30,7 +30,7 @@ final class Fleet {
   /// under way after this time is abandoned.
   private static final Duration STOP_LIMIT = Duration.ofSeconds(20);
 
-  private final ServedCluster.ClusterMetadata around;
+  private final ServedCluster.AgentServices services;
   private final FolderWatch folderWatch;
   private final Map<String, ServedCluster> served = new ConcurrentSkipListMap<>();
 
@@ -43,12 +43,12 @@ final class Fleet {
   /// Creates the loops of all clusters, without starting them.
   ///
   /// @throws io.fireweed.format.fault.RefusedException if another agent serves one of the clusters
-  Fleet(Setup setup, ServedCluster.ClusterMetadata around) throws IOException {
+  Fleet(Setup setup, ServedCluster.AgentServices services) throws IOException {
     ConfiguredClusters configured = setup.settings().configured();
-    this.around = around;
+    this.services = services;
     this.folderWatch = new FolderWatch(configured.files());
     configured.listed().forEach(cluster -> configure(setup, cluster));
-    configured.files().forEach(file -> take(setup, file));
+    configured.files().forEach(file -> applyFile(setup, file));
     try {
       openAll(configured);
     } catch (IOException | RuntimeException failure) {
@@ -103,7 +103,7 @@ final class Fleet {
 
   /// {@return whether the last attempt to read the folder failed} The alarm follows only after
   /// several failures.
-  boolean isFolderUnread() {
+  boolean isFolderUnreadable() {
     return folderWatch.hasFailed();
   }
 
@@ -124,7 +124,7 @@ final class Fleet {
           .findFirst()
           .ifPresentOrElse(own -> cluster.configure(setup, own), () -> cluster.renew(setup));
     }
-    folderWatch.forget();
+    folderWatch.readAllAgain();
   }
 
   /// Adds, changes and removes clusters according to their files. The agent calls this once a
@@ -138,7 +138,7 @@ final class Fleet {
     try {
       FolderWatch.Changes changes = folderWatch.look(folder.get());
       folderAlarms = List.of();
-      changes.read().forEach(file -> take(setup, file));
+      changes.read().forEach(file -> applyFile(setup, file));
       changes.removed().forEach(name -> remove(setup, name));
     } catch (Fault | IOException unread) {
       folderAlarms =
@@ -154,7 +154,7 @@ final class Fleet {
         .forEach(ServedCluster::joinIfDue);
   }
 
-  private void take(Setup setup, ClusterFile file) {
+  private void applyFile(Setup setup, ClusterFile file) {
     switch (file) {
       case ClusterFile.Usable usable -> {
         configure(setup, usable.cluster());
@@ -166,12 +166,12 @@ final class Fleet {
 
   private void configure(Setup setup, Settings.Cluster cluster) {
     if (named(cluster.name()).configure(setup, cluster)) {
-      around.host().log().accept(cluster.name(), READ_AGAIN);
+      services.host().log().accept(cluster.name(), READ_AGAIN);
     }
   }
 
   private ServedCluster named(String name) {
-    return served.computeIfAbsent(name, _ -> new ServedCluster(name, around));
+    return served.computeIfAbsent(name, _ -> new ServedCluster(name, services));
   }
 
   private void remove(Setup setup, String name) {
@@ -195,7 +195,7 @@ final class Fleet {
     try {
       cluster.awaitEnd(countdown());
     } catch (IOException failure) {
-      around.host().log().accept(cluster.name(), "warning: " + AgentAlarm.describe(failure));
+      services.host().log().accept(cluster.name(), "warning: " + AgentAlarm.describe(failure));
     } finally {
       cluster.giveUp();
     }

@@ -31,7 +31,7 @@ final class FolderWatch {
 
     /// Whether to read the file even if it is unchanged. A broken file is read every time, because
     /// the cause may be elsewhere, such as a missing certificate or permission.
-    boolean isDue = true;
+    boolean mustRead = true;
   }
 
   /// @param known the files that were read at the start
@@ -40,8 +40,8 @@ final class FolderWatch {
   }
 
   /// Makes [#look] read every file again, because the variables in the files may have new values.
-  void forget() {
-    entries.values().forEach(entry -> entry.isDue = true);
+  void readAllAgain() {
+    entries.values().forEach(entry -> entry.mustRead = true);
   }
 
   /// {@return the changes since the last call} A change is reported only when two calls in a row
@@ -68,7 +68,7 @@ final class FolderWatch {
           entry.watch.look(Stream.concat(files.stream(), entry.named.stream()).toList());
           if (files.isEmpty() && entry.watch.isSteady()) {
             removed.add(name);
-          } else if (entry.watch.hasChanged() || (entry.isDue && entry.watch.isSteady())) {
+          } else if (entry.watch.hasChanged() || (entry.mustRead && entry.watch.isSteady())) {
             read.add(read(entry, folder, name, files));
           }
         });
@@ -85,7 +85,7 @@ final class FolderWatch {
       Entry entry, ClusterFolder folder, String name, List<Path> files) {
     entry.watch.noteReading();
     ClusterFile file = folder.read(name, files);
-    entry.isDue = file instanceof ClusterFile.Broken;
+    entry.mustRead = file instanceof ClusterFile.Broken;
     if (file instanceof ClusterFile.Usable usable) {
       entry.named = usable.named();
     }

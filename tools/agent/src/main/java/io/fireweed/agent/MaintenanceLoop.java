@@ -17,7 +17,7 @@ final class MaintenanceLoop {
   /// sooner.
   private static final Duration PAUSE_WHEN_FULL = Duration.ofSeconds(10);
 
-  private final Place place;
+  private final LoopContext context;
   private final Runnable whenChanged;
   private final Worker worker = new Worker("maintenance", this::round, this::close);
   private final FailureTracker failing;
@@ -26,18 +26,18 @@ final class MaintenanceLoop {
 
   private record Open(ClusterSetup setup, Maintenance maintenance) {}
 
-  /// @param place the cluster in its first repository
+  /// @param context the cluster in its first repository
   /// @param whenChanged is run after the size of a db or an alarm of etcd has changed
-  MaintenanceLoop(Place place, Runnable whenChanged) {
-    this.place = place;
+  MaintenanceLoop(LoopContext context, Runnable whenChanged) {
+    this.context = context;
     this.whenChanged = whenChanged;
-    this.failing = new FailureTracker(place.log(), "maintenance");
-    this.status = new MaintenanceStatus(place.log(), System::nanoTime);
+    this.failing = new FailureTracker(context.log(), "maintenance");
+    this.status = new MaintenanceStatus(context.log(), System::nanoTime);
   }
 
   /// Starts the loop if the settings ask for maintenance. Only the agent's main thread calls this.
   void start() {
-    if (!place.settings().agent().maintenance().equals(MaintenanceSettings.OFF)) {
+    if (!context.settings().agent().maintenance().equals(MaintenanceSettings.OFF)) {
       worker.startOnce();
     }
   }
@@ -68,7 +68,7 @@ final class MaintenanceLoop {
   }
 
   private Duration round() {
-    Setup setup = place.setup();
+    Setup setup = context.setup();
     if (!setup.captures()
         || setup.settings().agent().maintenance().equals(MaintenanceSettings.OFF)) {
       close();
@@ -77,7 +77,7 @@ final class MaintenanceLoop {
     }
     Duration pause = LONGEST_PAUSE;
     try {
-      Maintenance.Outcome outcome = opened(place.clusterSetup()).round();
+      Maintenance.Outcome outcome = opened(context.clusterSetup()).round();
       status.note(outcome);
       boolean _ = failing.succeeded();
       if (outcome.hasChanged()) {
@@ -95,7 +95,8 @@ final class MaintenanceLoop {
       close();
       open =
           Optional.of(
-              new Open(setup, new Maintenance(setup.backup(), place.host().clock(), place.log())));
+              new Open(
+                  setup, new Maintenance(setup.backup(), context.host().clock(), context.log())));
     }
     return open.orElseThrow().maintenance();
   }

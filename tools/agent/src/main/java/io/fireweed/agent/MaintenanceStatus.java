@@ -45,7 +45,7 @@ final class MaintenanceStatus {
   private final Map<String, Long> shownFromNanos = new HashMap<>();
 
   private long excusedUntilNanos;
-  private boolean isAtWork;
+  private boolean isActive;
 
   private record Blocked(Finding reason, long sinceNanos, boolean isWarning) {}
 
@@ -60,14 +60,15 @@ final class MaintenanceStatus {
   synchronized void note(Maintenance.Outcome outcome) {
     long now = nanoTime.getAsLong();
     Duration patience = outcome.isFull() ? PATIENCE_WHEN_FULL : PATIENCE;
-    isAtWork = true;
+    isActive = true;
     blocked.keySet().retainAll(outcome.obstacles().keySet());
     outcome
         .obstacles()
         .forEach(
             (task, reason) -> {
               Blocked before = blocked.get(task);
-              if (before == null || !words(before.reason()).equals(words(reason))) {
+              if (before == null
+                  || !withoutNumbers(before.reason()).equals(withoutNumbers(reason))) {
                 log.accept("note: " + reason.message());
               }
               long since = before == null ? now : before.sinceNanos();
@@ -76,7 +77,7 @@ final class MaintenanceStatus {
   }
 
   synchronized void clear() {
-    isAtWork = false;
+    isActive = false;
     blocked.clear();
   }
 
@@ -86,7 +87,7 @@ final class MaintenanceStatus {
 
   synchronized Coverage into(Coverage coverage) {
     List<EtcdWarning> warnings = new ArrayList<>(coverage.warnings());
-    warnings.replaceAll(this::withWork);
+    warnings.replaceAll(this::withMaintenanceNote);
     blocked.values().stream()
         .filter(Blocked::isWarning)
         .map(Blocked::reason)
@@ -98,8 +99,8 @@ final class MaintenanceStatus {
     return coverage.withFindings(warnings, shownAlarms(coverage));
   }
 
-  private EtcdWarning withWork(EtcdWarning warning) {
-    if (!isAtWork || warning.kind() != EtcdWarning.Kind.NOSPACE) {
+  private EtcdWarning withMaintenanceNote(EtcdWarning warning) {
+    if (!isActive || warning.kind() != EtcdWarning.Kind.NOSPACE) {
       return warning;
     }
     boolean isHeldUp = blocked.values().stream().anyMatch(Blocked::isWarning);
@@ -129,7 +130,7 @@ final class MaintenanceStatus {
     return now - shownFrom >= 0 ? coverage.alarms() : others;
   }
 
-  private static String words(Finding reason) {
+  private static String withoutNumbers(Finding reason) {
     return reason.message().replaceAll(" \\d+", " ");
   }
 }

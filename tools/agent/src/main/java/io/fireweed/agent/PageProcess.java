@@ -18,7 +18,7 @@ import java.util.function.Supplier;
 /// Runs the agent's web page, `fireweed ui`, as a separate process with a lower priority. Whatever
 /// a visitor asks for, the backups then keep their memory and their share of the processor.
 final class PageProcess {
-  private static final Duration AGAIN = Duration.ofSeconds(30);
+  private static final Duration RESTART_PAUSE = Duration.ofSeconds(30);
   private static final Duration END_LIMIT = Duration.ofSeconds(8);
 
   private final Path configuration;
@@ -74,7 +74,7 @@ final class PageProcess {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
-    return AGAIN;
+    return RESTART_PAUSE;
   }
 
   private synchronized Optional<Process> launch() throws IOException {

@@ -39,7 +39,7 @@ final class RepositoryLoop {
           AgentAlarm.Kind.HOLE,
           AgentAlarm.Kind.DRILL_OVERDUE);
 
-  private final Place place;
+  private final LoopContext context;
   private final Worker worker = new Worker("repository", this::read, this::pinLastBursts);
   private final BurstPins pins;
   private final FailureTracker failing;
@@ -49,12 +49,12 @@ final class RepositoryLoop {
   private boolean awaitsConfirmation;
   private Set<AgentAlarm.Kind> lastKinds = Set.of();
 
-  RepositoryLoop(Place place, Consumer<Event> events) {
-    String repository = place.destination().shown();
-    this.place = place;
-    this.pins = new BurstPins(place, repository, events);
-    this.coverage = RepositoryFacts.nothing(place.cluster(), repository);
-    this.failing = new FailureTracker(place.log(), "reading the repository");
+  RepositoryLoop(LoopContext context, Consumer<Event> events) {
+    String repository = context.destination().shown();
+    this.context = context;
+    this.pins = new BurstPins(context, repository, events);
+    this.coverage = RepositoryFacts.nothing(context.cluster(), repository);
+    this.failing = new FailureTracker(context.log(), "reading the repository");
   }
 
   void start() {
@@ -75,7 +75,7 @@ final class RepositoryLoop {
 
   private void pinLastBursts() {
     if (pins.hasQueued()) {
-      try (OpenRepository open = place.open(Persistence.NONE)) {
+      try (OpenRepository open = context.open(Persistence.NONE)) {
         pins.update(open, this::wake);
       } catch (IOException | RuntimeException failure) {
         failing.failed(failure);
@@ -94,20 +94,20 @@ final class RepositoryLoop {
 
   /// Reads the repository once, and returns the pause before the next reading.
   private Duration read() {
-    Settings.Schedule schedule = place.settings().schedule();
+    Settings.Schedule schedule = context.settings().schedule();
     long beganNanos = System.nanoTime();
-    try (OpenRepository open = place.open(Persistence.NONE)) {
-      Optional<WatchSettings> watch = place.settings().agent().watch();
+    try (OpenRepository open = context.open(Persistence.NONE)) {
+      Optional<WatchSettings> watch = context.settings().agent().watch();
       Coverage read =
           watch.isPresent()
               ? WatchFacts.read(
                   open.repository().store(),
-                  place.location(),
+                  context.location(),
                   watch.get(),
-                  place.cluster(),
-                  place.workspace(),
-                  place.now())
-              : RepositoryFacts.read(open.repository(), place.cluster(), place.now());
+                  context.cluster(),
+                  context.workspace(),
+                  context.now())
+              : RepositoryFacts.read(open.repository(), context.cluster(), context.now());
       Set<AgentAlarm.Kind> before = lastKinds;
       lastKinds = read.alarms().stream().map(AgentAlarm::kind).collect(Collectors.toSet());
       boolean isConfirmed =
@@ -121,7 +121,7 @@ final class RepositoryLoop {
       }
       // Expired pins are deleted here. That must not happen in a protected copy, which has its own
       // retention, or in a watched folder, which the agent only reads.
-      if (place.settings().agent().copy().isEmpty() && watch.isEmpty()) {
+      if (context.settings().agent().copy().isEmpty() && watch.isEmpty()) {
         pins.update(open, this::wake);
       }
       boolean _ = failing.succeeded();
@@ -132,13 +132,13 @@ final class RepositoryLoop {
         return watch.get().every();
       }
       Duration period =
-          lastKinds.isEmpty() && place.setup().captures()
+          lastKinds.isEmpty() && context.setup().captures()
               ? Collections.max(
                   List.of(
                       Collections.min(List.of(schedule.witness(), LONGEST_PAUSE)),
                       schedule.every()))
               : schedule.every();
-      return place.untilNextRound(period, System.nanoTime());
+      return context.untilNextRound(period, System.nanoTime());
     } catch (IOException | RuntimeException failure) {
       failing.failed(failure);
       return schedule.every();
@@ -149,7 +149,7 @@ final class RepositoryLoop {
   Coverage coverage() {
     return coverage.with(
         failing
-            .findLasting(place.settings().schedule().every())
+            .findLasting(context.settings().schedule().every())
             .map(
                 failure ->
                     AgentAlarm.of(

@@ -30,11 +30,12 @@ import java.util.Optional;
 ///
 /// The details of a failure may name keys. So they go only to the log, and the stored record has a
 /// summary.
-record ScheduledDrill(Place place, AgentSettings.Drill settings, OpenRepository repository) {
+record ScheduledDrill(
+    LoopContext context, AgentSettings.Drill settings, OpenRepository repository) {
   DrillRecord run() {
-    Instant time = place.now();
+    Instant time = context.now();
     long start = System.nanoTime();
-    DrillTrial trial = new DrillTrial(place, settings);
+    DrillTrial trial = new DrillTrial(context, settings);
     long revision = 0;
     Duration age = Duration.ZERO;
     Duration restoring = Duration.ZERO;
@@ -48,7 +49,7 @@ record ScheduledDrill(Place place, AgentSettings.Drill settings, OpenRepository 
               .newest()
               .map(point -> Duration.between(point.time(), time))
               .orElse(Duration.ZERO);
-      try (Scratch scratch = new Scratch(DrillTrial.folderOf(place))) {
+      try (Scratch scratch = new Scratch(DrillTrial.folderOf(context))) {
         BuiltPoint point = buildNewest(catalog, PointRequest.Shape.AS_IT_WAS, scratch);
         revision = point.revision();
         Duration building = Duration.ofNanos(System.nanoTime() - start);
@@ -56,7 +57,7 @@ record ScheduledDrill(Place place, AgentSettings.Drill settings, OpenRepository 
             trial.run(
                 new DrillPlan.Source.Point(
                     point.db(),
-                    SavedKeys.of(catalog, place.clusterSetup().cluster().apiServerKeys())),
+                    SavedKeys.of(catalog, context.clusterSetup().cluster().apiServerKeys())),
                 point.file(),
                 revision);
         keyLack =
@@ -65,7 +66,9 @@ record ScheduledDrill(Place place, AgentSettings.Drill settings, OpenRepository 
                 .flatMap(secrets -> secrets.findLack().or(secrets::findOutdated))
                 .map(Finding::message);
         restoring = building.plus(DrillTrial.timeToServe(report));
-        point.losses().forEach(text -> place.log().accept(Advice.of("drill: missing: ").and(text)));
+        point
+            .losses()
+            .forEach(text -> context.log().accept(Advice.of("drill: missing: ").and(text)));
         failure =
             trial
                 .findFailure(report)
@@ -74,11 +77,11 @@ record ScheduledDrill(Place place, AgentSettings.Drill settings, OpenRepository 
                         Optional.of("the newest point is known to lack something")
                             .filter(_ -> !point.isComplete()));
         if (failure.isEmpty()) {
-          failure = findExcess(catalog, point, scratch);
+          failure = findQuotaExcess(catalog, point, scratch);
         }
       }
     } catch (IOException | RuntimeException broken) {
-      place.log().accept("drill: " + AgentAlarm.describe(broken));
+      context.log().accept("drill: " + AgentAlarm.describe(broken));
       failure =
           Optional.of(
               revision == 0
@@ -101,7 +104,7 @@ record ScheduledDrill(Place place, AgentSettings.Drill settings, OpenRepository 
   ///
   /// The drilled point has old revisions, which a recovery leaves out. So a point that seems too
   /// large is built again without them and measured again.
-  private Optional<String> findExcess(Catalog catalog, BuiltPoint drilled, Scratch scratch)
+  private Optional<String> findQuotaExcess(Catalog catalog, BuiltPoint drilled, Scratch scratch)
       throws IOException {
     QuotaCheck quota = QuotaCheck.of(catalog);
     if (!quota.isExceededBy(drilled.contents().status().sizeBytes())) {

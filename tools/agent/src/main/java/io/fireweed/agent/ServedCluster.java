@@ -35,7 +35,7 @@ final class ServedCluster {
   private static final Duration OPENING_PAUSE = Duration.ofSeconds(30);
 
   private final String name;
-  private final ClusterMetadata around;
+  private final AgentServices services;
   private final List<AlarmWatch> alarmWatches;
   private final CertificateWatch certificates;
   private volatile Optional<ClusterSetup> setup = Optional.empty();
@@ -49,12 +49,12 @@ final class ServedCluster {
   /// What all clusters of an agent share.
   ///
   /// @param drillTurn lets only one drill of this process run at a time
-  record ClusterMetadata(
+  record AgentServices(
       Agent.Host host,
       List<Destination> destinations,
       Semaphore drillTurn,
       Overlay overlay,
-      Audience audience) {}
+      EventListener listener) {}
 
   /// Adds to a cluster's status what concerns the whole agent, such as an alarm about its settings.
   interface Overlay {
@@ -63,17 +63,17 @@ final class ServedCluster {
   }
 
   /// Receives the events of all clusters.
-  interface Audience {
+  interface EventListener {
     /// @param event an event whose hint has its placeholders filled in
     /// @param status supplies the cluster's status in the first repository
-    void hear(Event event, Supplier<Coverage> status);
+    void onEvent(Event event, Supplier<Coverage> status);
   }
 
-  ServedCluster(String name, ClusterMetadata around) {
+  ServedCluster(String name, AgentServices services) {
     this.name = name;
-    this.around = around;
-    this.certificates = new CertificateWatch(text -> log(around.destinations().getFirst(), text));
-    this.alarmWatches = around.destinations().stream().map(_ -> new AlarmWatch()).toList();
+    this.services = services;
+    this.certificates = new CertificateWatch(text -> log(services.destinations().getFirst(), text));
+    this.alarmWatches = services.destinations().stream().map(_ -> new AlarmWatch()).toList();
   }
 
   String name() {
@@ -97,8 +97,8 @@ final class ServedCluster {
   }
 
   private void renew(Setup shared, Settings.Cluster cluster) {
-    SharedWatch watch = new SharedWatch(around.host().clock(), this::watchEnded);
-    setup = Optional.of(new ClusterSetup(shared, cluster, watch, around.host()));
+    SharedWatch watch = new SharedWatch(services.host().clock(), this::watchEnded);
+    setup = Optional.of(new ClusterSetup(shared, cluster, watch, services.host()));
     loops.forEach(ClusterLoops::renew);
     maintenance.ifPresent(MaintenanceLoop::wake);
     loops.forEach(ClusterLoops::startDrills);
@@ -133,10 +133,12 @@ final class ServedCluster {
     }
     List<ClusterLoops> opened = new ArrayList<>();
     try {
-      for (Destination destination : around.destinations()) {
+      for (Destination destination : services.destinations()) {
         opened.add(
             new ClusterLoops(
-                placeIn(destination), around.drillTurn(), event -> announce(destination, event)));
+                contextFor(destination),
+                services.drillTurn(),
+                event -> announce(destination, event)));
       }
     } catch (IOException | RuntimeException failure) {
       for (ClusterLoops unused : opened) {
@@ -144,10 +146,10 @@ final class ServedCluster {
       }
       throw failure;
     }
-    maintenance = Optional.of(new MaintenanceLoop(opened.getFirst().place(), this::stepNow));
+    maintenance = Optional.of(new MaintenanceLoop(opened.getFirst().context(), this::stepNow));
     diagnosis =
         Optional.of(
-            new DiagnosisLoop(opened.getFirst().place(), () -> undiagnosed(opened.getFirst())));
+            new DiagnosisLoop(opened.getFirst().context(), () -> undiagnosed(opened.getFirst())));
     loops = List.copyOf(opened);
   }
 
@@ -160,7 +162,7 @@ final class ServedCluster {
     try {
       open();
       openingAlarms = List.of();
-      around.host().log().accept(name, "the cluster is added");
+      services.host().log().accept(name, "the cluster is added");
       startCapture();
       start();
     } catch (Fault | IOException failure) {
@@ -170,27 +172,27 @@ final class ServedCluster {
     }
   }
 
-  private Place placeIn(Destination destination) {
-    return new Place(
+  private LoopContext contextFor(Destination destination) {
+    return new LoopContext(
         name,
         destination,
         BackupJob.workspace(
             ThisMachine.workDir(setup.orElseThrow().shared().settings()),
             name,
-            around.host().machine(),
+            services.host().machine(),
             destination.shown()),
         () -> setup.orElseThrow(),
-        around.host(),
+        services.host(),
         text -> log(destination, text));
   }
 
   private void log(Destination destination, Advice text) {
-    String lead = around.destinations().size() > 1 ? destination.shown() + ": " : "";
-    around.host().log().accept(name, lead + advice(destination, text));
+    String lead = services.destinations().size() > 1 ? destination.shown() + ": " : "";
+    services.host().log().accept(name, lead + advice(destination, text));
   }
 
   private String advice(Destination destination, Advice text) {
-    return around.host().advice().of(name, destination.location(), text);
+    return services.host().advice().of(name, destination.location(), text);
   }
 
   void startCapture() {
@@ -214,7 +216,7 @@ final class ServedCluster {
   }
 
   private void watchEnded(String why) {
-    around.host().log().accept(name, "note: " + why);
+    services.host().log().accept(name, "note: " + why);
     stepNow();
     // Maintenance finds out whether the watch ended because its member is being defragmented.
     maintenance.ifPresent(MaintenanceLoop::wake);
@@ -230,7 +232,7 @@ final class ServedCluster {
                 certificates.look(
                     present.shared().settings().forCluster(name),
                     present.cluster(),
-                    around.host().clock().instant()));
+                    services.host().clock().instant()));
   }
 
   Map<Path, Instant> certificateEnds() {
@@ -242,8 +244,8 @@ final class ServedCluster {
   }
 
   /// Creates the work directory again if it was deleted, and makes the loops start afresh in it.
-  void regainWorkDirectory() {
-    if (loops.stream().filter(ClusterLoops::regainsWorkDirectory).count() > 0) {
+  void recreateWorkDirectoryIfGone() {
+    if (loops.stream().filter(ClusterLoops::recreateWorkDirectoryIfGone).count() > 0) {
       renew(setup.orElseThrow().shared());
     }
   }
@@ -269,7 +271,7 @@ final class ServedCluster {
   }
 
   private List<Coverage> unknown() {
-    return around.destinations().stream()
+    return services.destinations().stream()
         .map(destination -> RepositoryFacts.nothing(name, destination.shown()))
         .toList();
   }
@@ -283,7 +285,7 @@ final class ServedCluster {
     return maintenance
         .orElseThrow()
         .into(
-            around
+            services
                 .overlay()
                 .over(certificates.into(withCurrentWarnings(one)), listedNanos)
                 .with(fileAlarms));
@@ -313,10 +315,10 @@ final class ServedCluster {
   /// Announces the alarms and warnings that have begun or ended.
   Review review() {
     List<Coverage> coverages = coverages();
-    Instant now = around.host().clock().instant();
+    Instant now = services.host().clock().instant();
     boolean isInformed = !loops.isEmpty();
     for (int i = 0; i < coverages.size(); i++) {
-      Destination destination = around.destinations().get(i);
+      Destination destination = services.destinations().get(i);
       isInformed = isInformed && loops.get(i).isInformed(coverages.get(i));
       alarmWatches.get(i).changes(coverages.get(i), now).forEach(e -> announce(destination, e));
     }
@@ -334,13 +336,13 @@ final class ServedCluster {
   /// stay open for whoever receives the webhook.
   void announceRemoval() {
     List<Coverage> none = unknown();
-    Instant now = around.host().clock().instant();
+    Instant now = services.host().clock().instant();
     for (int i = 0; i < none.size(); i++) {
-      Destination destination = around.destinations().get(i);
+      Destination destination = services.destinations().get(i);
       alarmWatches.get(i).endAll(none.get(i), now).forEach(event -> announce(destination, event));
     }
     announceWarnings(none, now);
-    around
+    services
         .host()
         .log()
         .accept(name, "the cluster is removed, because its file is gone; its backups stay");
@@ -350,15 +352,15 @@ final class ServedCluster {
     alarmWatches
         .getFirst()
         .warningChanges(coverages, now)
-        .forEach(event -> announce(around.destinations().getFirst(), event));
+        .forEach(event -> announce(services.destinations().getFirst(), event));
   }
 
   private void announce(Destination destination, Event event) {
     log(destination, event.printed());
 
-    around
-        .audience()
-        .hear(
+    services
+        .listener()
+        .onEvent(
             new Event(
                 event.change(),
                 event.kind(),

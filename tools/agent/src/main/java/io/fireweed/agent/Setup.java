@@ -86,10 +86,10 @@ final class Setup {
   /// @param persistence which calls wait for minutes for a failing store, instead of giving up in
   ///     seconds
   OpenRepository open(String location, String cluster, Persistence persistence) throws IOException {
-    String place =
+    String folder =
         settings.agent().watch().isPresent() ? Locations.withoutPattern(location) : location;
     return new OpenRepository(
-        new Repository(Stores.open(place, settings.environment(), persistence), settings.keys()),
+        new Repository(Stores.open(folder, settings.environment(), persistence), settings.keys()),
         Optional.of(cluster));
   }
 

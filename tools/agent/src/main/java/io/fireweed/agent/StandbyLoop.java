@@ -31,10 +31,10 @@ final class StandbyLoop {
 
   /// The standby is rebuilt only after this many failures in a row. A single failure may come from
   /// a listing that was made while an agent replaced its ticks with a segment.
-  private static final int TRIES = 5;
+  private static final int FAILURES_BEFORE_REBUILD = 5;
 
   /// The pause between two builds, unless `backup.every` is shorter.
-  private static final Duration REST = Duration.ofSeconds(30);
+  private static final Duration BUILD_PAUSE = Duration.ofSeconds(30);
 
   /// The loop may fail without an alarm for this time plus `backup.every` and `standby.every`.
   private static final Duration PATIENCE = Duration.ofMinutes(1);
@@ -43,7 +43,7 @@ final class StandbyLoop {
   /// minutes.
   private static final int STALL_FACTOR = 10;
 
-  private final Place place;
+  private final LoopContext context;
   private final Path dir;
   private final Worker worker = new Worker("standby", this::round, this::release);
   private final FailureTracker failing;
@@ -54,10 +54,10 @@ final class StandbyLoop {
   private volatile Optional<Coverage.Mark> reached = Optional.empty();
   private volatile long reachedNanos = System.nanoTime();
 
-  StandbyLoop(Place place, Path dir) {
-    this.place = place;
+  StandbyLoop(LoopContext context, Path dir) {
+    this.context = context;
     this.dir = dir;
-    this.failing = new FailureTracker(place.log(), "keeping the standby");
+    this.failing = new FailureTracker(context.log(), "keeping the standby");
   }
 
   void start() {
@@ -83,12 +83,12 @@ final class StandbyLoop {
   /// {@return the coverage with the standby's revision, and with its alarm if it has one}
   Coverage into(Coverage coverage) {
     Duration patience =
-        place
+        context
             .settings()
             .schedule()
             .every()
             .plus(PATIENCE)
-            .plus(place.settings().agent().standbyEvery());
+            .plus(context.settings().agent().standbyEvery());
     return coverage
         .withStandby(reached)
         .with(
@@ -120,19 +120,18 @@ final class StandbyLoop {
 
   private Duration round() {
     long began = System.nanoTime();
-    Instant asked = place.now();
+    Instant asked = context.now();
     try {
       if (standby.isEmpty()) {
-        standby = Optional.of(new Standby(new StandbyFolder(dir, place.cluster())));
+        standby = Optional.of(new Standby(new StandbyFolder(dir, context.cluster())));
       }
-      Catalog catalog = Catalog.readRecent(repository(), place.cluster() + "/").requireAny();
-      // The pause is at least as long as the listing, so that at most half the time goes into
-      // listing.
+      Catalog catalog = Catalog.readRecent(repository(), context.cluster() + "/").requireAny();
+      // Pause at least as long as the listing took, so that listing takes at most half the time.
       Duration listing = since(began);
       Optional<Standby.State> usable =
           follow(standby.get(), catalog).filter(Standby.State::isUsable);
       usable.ifPresent(state -> reached = Optional.of(new Coverage.Mark(state.revision(), asked)));
-      Duration round = usable.isPresent() ? place.settings().agent().standbyEvery() : RETRY;
+      Duration round = usable.isPresent() ? context.settings().agent().standbyEvery() : RETRY;
       return Collections.max(List.of(round.minus(since(began)), listing));
     } catch (IOException | RuntimeException failure) {
       if (!worker.isStopping()) {
@@ -145,19 +144,19 @@ final class StandbyLoop {
   /// Advances the standby to the newest point, or rebuilds it. Returns nothing if that has to wait
   /// for a later round.
   private Optional<Standby.State> follow(Standby kept, Catalog catalog) throws IOException {
-    Duration rest = Collections.min(List.of(place.settings().schedule().every(), REST));
+    Duration rest = Collections.min(List.of(context.settings().schedule().every(), BUILD_PAUSE));
     boolean mayBuild = builtNanos.stream().allMatch(at -> since(at).compareTo(rest) > 0);
     if (kept.isBuilt()) {
       try {
         return Optional.of(succeeded(kept.advance(catalog)));
-      } catch (CorruptException | NotFoundException | RefusedException odd) {
-        if (kept.isBuilt() && ++failureCount < TRIES) {
+      } catch (CorruptException | NotFoundException | RefusedException failure) {
+        if (kept.isBuilt() && ++failureCount < FAILURES_BEFORE_REBUILD) {
           return Optional.empty();
         }
         if (kept.isBuilt() && !mayBuild) {
-          throw odd;
+          throw failure;
         }
-        place.log().accept("note: the standby is built again: " + FailureText.of(odd));
+        context.log().accept("note: the standby is built again: " + FailureText.of(failure));
       }
     }
     if (!mayBuild) {
@@ -165,7 +164,7 @@ final class StandbyLoop {
     }
     try {
       Standby.State state = kept.build(catalog);
-      place.log().accept("the standby in " + dir + " is at revision " + state.revision());
+      context.log().accept("the standby in " + dir + " is at revision " + state.revision());
       return Optional.of(succeeded(state));
     } finally {
       builtNanos = OptionalLong.of(System.nanoTime());
@@ -188,10 +187,10 @@ final class StandbyLoop {
   /// {@return the repository} It stays open between rounds, because bases are read in the
   /// background.
   private Repository repository() throws IOException {
-    Setup setup = place.setup();
+    Setup setup = context.setup();
     if (open.filter(last -> last.getKey() == setup).isEmpty()) {
       closeRepository();
-      open = Optional.of(Map.entry(setup, place.open(Persistence.NONE)));
+      open = Optional.of(Map.entry(setup, context.open(Persistence.NONE)));
     }
     return open.orElseThrow().getValue().repository();
   }

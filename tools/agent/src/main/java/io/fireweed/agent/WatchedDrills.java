@@ -44,13 +44,13 @@ import java.util.function.BooleanSupplier;
 /// drill has failed or has found another cluster, each new file is drilled, and the same file is
 /// drilled again every hour.
 final class WatchedDrills {
-  private static final Duration AGAIN = Duration.ofHours(1);
+  private static final Duration RETRY_PAUSE = Duration.ofHours(1);
 
   /// The longest time for which a damaged file is watched for changes before it counts as finished.
   /// The program that writes it may stall for a while.
   private static final Duration LONGEST_QUIET = Duration.ofMinutes(1);
 
-  private final Place place;
+  private final LoopContext context;
   private final Semaphore turn;
   private final FailureTracker recording;
   private final BooleanSupplier isStopping;
@@ -62,8 +62,9 @@ final class WatchedDrills {
   private boolean isStored;
 
   /// @param turn is shared by all drills of this process, so that only one runs at a time
-  WatchedDrills(Place place, Semaphore turn, FailureTracker recording, BooleanSupplier isStopping) {
-    this.place = place;
+  WatchedDrills(
+      LoopContext context, Semaphore turn, FailureTracker recording, BooleanSupplier isStopping) {
+    this.context = context;
     this.turn = turn;
     this.recording = recording;
     this.isStopping = isStopping;
@@ -72,13 +73,13 @@ final class WatchedDrills {
   /// Runs a drill if one is due, and returns whether there is a new result.
   boolean look(WatchSettings watch, AgentSettings.Drill settings) {
     if (last.isEmpty() || isStored) {
-      last = WatchState.find(place.workspace());
+      last = WatchState.find(context.workspace());
     }
     try (OpenRepository open =
-        place.open(new Persistence(Persistence.Scope.EVERYTHING, place.log()))) {
+        context.open(new Persistence(Persistence.Scope.EVERYTHING, context.log()))) {
       ObjectStore store = open.repository().store();
-      Instant now = place.now();
-      SnapshotFolder folder = LocationSearch.list(store, place.location(), now);
+      Instant now = context.now();
+      SnapshotFolder folder = LocationSearch.list(store, context.location(), now);
       Optional<FollowedCluster> known = last.flatMap(WatchState::followed);
       if (!isDue(newestSeries(folder, known), settings.every(), now)) {
         return false;
@@ -90,8 +91,8 @@ final class WatchedDrills {
             drill(
                 reader(folder, open, watch, damage),
                 damage,
-                known.map(cluster -> doubting(cluster, folder, watch, now)),
-                new DrillTrial(place, settings));
+                known.map(cluster -> forgetOthersIfStopped(cluster, folder, watch, now)),
+                new DrillTrial(context, settings));
         result.ifPresent(this::store);
         return result.isPresent();
       } finally {
@@ -112,7 +113,7 @@ final class WatchedDrills {
 
   /// {@return the cluster, without its list of foreign file names if its snapshots have stopped}
   /// The snapshots may have continued under a name that was wrongly taken for another cluster's.
-  private static FollowedCluster doubting(
+  private static FollowedCluster forgetOthersIfStopped(
       FollowedCluster cluster, SnapshotFolder folder, WatchSettings watch, Instant now) {
     return cluster.newestIn(folder).findTooOld(watch.maxAge(), now).isPresent()
         ? cluster.forgettingOthers()
@@ -130,7 +131,7 @@ final class WatchedDrills {
         series.findFlaw().isPresent()
             || series.hasShrunk()
             || state.followed().filter(cluster -> cluster.knows(series)).isEmpty();
-    Duration pause = hasFailed ? Collections.min(List.of(AGAIN, every)) : every;
+    Duration pause = hasFailed ? Collections.min(List.of(RETRY_PAUSE, every)) : every;
     return (isNew && (hasFailed || isSuspect))
         || Duration.between(state.drill().time(), now).abs().compareTo(pause) >= 0;
   }
@@ -141,7 +142,7 @@ final class WatchedDrills {
   /// @param damage the list to which `reader` adds the damage that it finds
   private Optional<WatchState> drill(
       FolderReader reader, List<String> damage, Optional<FollowedCluster> known, DrillTrial trial) {
-    Instant time = place.now();
+    Instant time = context.now();
     long start = System.nanoTime();
     long revision = 0;
     Duration restoring = Duration.ZERO;
@@ -158,7 +159,9 @@ final class WatchedDrills {
         if (damage.isEmpty()) {
           file = fetched.taken().listed();
           String name = file.shownName();
-          place.log().accept("drill: " + name + ", the newest snapshot, of " + file.describeTime());
+          context
+              .log()
+              .accept("drill: " + name + ", the newest snapshot, of " + file.describeTime());
           revision = fetched.revision();
           Duration fetching = Duration.ofNanos(System.nanoTime() - start);
           DrillReport report =
@@ -179,7 +182,7 @@ final class WatchedDrills {
       return Optional.empty();
     }
     if (failure.isPresent() && hasChanged(reader, file)) {
-      place
+      context
           .log()
           .accept("note: " + file.shownName() + " has changed during its drill, which is repeated");
       return Optional.empty();
@@ -228,7 +231,7 @@ final class WatchedDrills {
                         || !(step.result() instanceof StepResult.Skipped))
             .toList();
     if (steps.size() < report.steps().size()) {
-      place
+      context
           .log()
           .accept(
               "note: the snapshot has authentication on; set cluster.user to have its keys read through the member too");
@@ -246,7 +249,7 @@ final class WatchedDrills {
   private void store(WatchState state) {
     last = Optional.of(state);
     try {
-      state.store(place.workspace());
+      state.store(context.workspace());
       isStored = true;
       boolean _ = recording.succeeded();
     } catch (Fault | IOException failure) {
@@ -266,7 +269,7 @@ final class WatchedDrills {
         new FolderReader.Listener() {
           @Override
           public void note(String text) {
-            place.log().accept("note: " + text);
+            context.log().accept("note: " + text);
           }
 
           @Override
@@ -278,9 +281,9 @@ final class WatchedDrills {
         folder,
         open.repository().store(),
         open.repository().keys(),
-        () -> new Scratch(DrillTrial.folderOf(place), Advice.of(DrillTrial.ROOM_HINT)),
+        () -> new Scratch(DrillTrial.folderOf(context), Advice.of(DrillTrial.ROOM_HINT)),
         listener,
         Collections.min(List.of(LONGEST_QUIET, watch.every())),
-        place.host().clock());
+        context.host().clock());
   }
 }

@@ -26,16 +26,16 @@ record WorkDirectoryWait(
   static final Duration PAUSE = Duration.ofSeconds(10);
 
   /// An action that needs the work directory, and that can be repeated after a failure.
-  interface Opening {
+  interface Action {
     void run() throws IOException;
   }
 
   /// Repeats the action until it succeeds. Returns false if the agent was stopped first.
-  boolean repeat(Opening opening, Duration pause) throws IOException {
+  boolean repeat(Action action, Duration pause) throws IOException {
     AlarmWatch watch = new AlarmWatch();
     try {
       do {
-        List<AgentAlarm> alarms = attempt(opening);
+        List<AgentAlarm> alarms = attempt(action);
         watch.changes(subject.with(alarms), clock.instant()).forEach(events);
         if (alarms.isEmpty()) {
           return true;
@@ -47,9 +47,9 @@ record WorkDirectoryWait(
     return false;
   }
 
-  private static List<AgentAlarm> attempt(Opening opening) throws IOException {
+  private static List<AgentAlarm> attempt(Action action) throws IOException {
     try {
-      opening.run();
+      action.run();
       return List.of();
     } catch (Fault failure) {
       if (!failure.code().equals(Optional.of(Code.WORK_DIR_UNUSABLE))) {

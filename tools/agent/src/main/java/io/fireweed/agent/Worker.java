@@ -6,7 +6,7 @@ import java.util.concurrent.TimeUnit;
 
 /// A thread that runs one round after another, and pauses between them unless it is woken.
 final class Worker {
-  private final Semaphore calls = new Semaphore(0);
+  private final Semaphore wakeUps = new Semaphore(0);
   private final Thread thread;
   private volatile boolean isStopping;
 
@@ -33,8 +33,8 @@ final class Worker {
   private void loop(Round round) {
     try {
       while (!isStopping) {
-        if (calls.tryAcquire(round.run().toNanos(), TimeUnit.NANOSECONDS)) {
-          calls.drainPermits();
+        if (wakeUps.tryAcquire(round.run().toNanos(), TimeUnit.NANOSECONDS)) {
+          wakeUps.drainPermits();
         }
       }
     } catch (InterruptedException e) {
@@ -57,7 +57,7 @@ final class Worker {
 
   /// Ends the present pause. During a round, it cancels the pause that follows.
   void wake() {
-    calls.release();
+    wakeUps.release();
   }
 
   /// Makes the thread end after the present round.

@@ -20,8 +20,8 @@
 /// `behind`. The agent hands that status to `agent.monitor`.
 ///
 /// [Setup] is one reading of the configuration, and [ClusterSetup] adds one cluster's settings.
-/// [Reloading] and [FolderWatch] notice that files have changed, and [FileContents] shows which
-/// clusters a change concerns.
+/// [ConfigurationWatch] and [FolderWatch] notice that files have changed, and [FileContents] shows
+/// which clusters a change concerns.
 ///
 /// [PageProcess] keeps `fireweed ui` running. In a pod, the agent begins with a
 /// [WorkDirectoryWait].

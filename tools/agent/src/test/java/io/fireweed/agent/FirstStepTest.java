@@ -33,7 +33,7 @@ class FirstStepTest {
   void aStepThatMovesIsNotBehindForAQuarterOfAnHour() {
     for (int minute = 1; minute < 15; minute++) {
       assertThat(isBehindAfter(60)).isFalse();
-      step.moved();
+      step.noteProgress();
     }
     assertThat(isBehindAfter(60)).isTrue();
   }
@@ -83,7 +83,7 @@ class FirstStepTest {
   void laterStepsAreNoExcuse() {
     step.ended();
     assertThat(isBehindAfter(14)).isFalse();
-    step.moved();
+    step.noteProgress();
     step.ended();
     assertThat(isBehindAfter(7)).isTrue();
   }

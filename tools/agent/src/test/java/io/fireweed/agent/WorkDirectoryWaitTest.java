@@ -37,7 +37,7 @@ class WorkDirectoryWaitTest {
   void anUnusableDirectoryIsPostedOnceAndResolvedWhenItIsRepaired() throws IOException {
     Path obstacle = Files.createFile(volume.resolve("agent"));
     AtomicInteger attempts = new AtomicInteger();
-    WorkDirectoryWait.Opening repairedLater =
+    WorkDirectoryWait.Action repairedLater =
         () -> {
           if (attempts.incrementAndGet() == 3) {
             Files.delete(obstacle);

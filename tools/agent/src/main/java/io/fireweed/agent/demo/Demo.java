@@ -53,8 +53,7 @@ public final class Demo implements Closeable {
         etcd: '%s'
       """
             .formatted(String.join(", ", cluster.endpoints()), etcd.toString().replace("'", "''")));
-    // The user's environment is ignored, so that it cannot point the demo at a real store or
-    // cluster.
+    // The user's environment is ignored, because it could point the demo at a real store.
     Settings settings = KubeadmSettings.read(file, Map.of());
     String machine = settings.machineId().orElseThrow();
     MachineBackup backup =

@@ -52,7 +52,7 @@ final class Story {
   void play(BackupJob job, Progress progress) throws IOException {
     InstantSource clock = () -> now;
     Workloads workloads = new Workloads(client, clock);
-    found(workloads);
+    createCluster(workloads);
     Instant start = now;
     try (CaptureSession backups = new CaptureSession(job, clock, Progress.NONE)) {
       for (int scene = 0; scene < SCENES; scene++) {
@@ -71,7 +71,7 @@ final class Story {
     }
   }
 
-  private void found(Workloads workloads) {
+  private void createCluster(Workloads workloads) {
     Stream.concat(Stream.of("kube-node-lease"), APPLICATIONS.stream().map(Application::namespace))
         .distinct()
         .forEach(workloads::namespace);

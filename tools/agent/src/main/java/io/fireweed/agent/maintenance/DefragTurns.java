@@ -43,7 +43,7 @@ final class DefragTurns {
 
   /// An attempt that is older than the rest plus this margin needs no further rest, even if the
   /// clock of its machine is somewhat wrong.
-  private static final Duration LONG_AGO = Duration.ofMinutes(10);
+  private static final Duration CLOCK_MARGIN = Duration.ofMinutes(10);
 
   private final ObjectStore store;
   private final String folder;
@@ -112,7 +112,8 @@ final class DefragTurns {
   boolean isResting(long member, Duration rest, Instant now) {
     long nowNanos = nanoTime.getAsLong();
     return attempts.stream()
-        .filter(one -> one.member() != member && one.time().plus(rest).plus(LONG_AGO).isAfter(now))
+        .filter(
+            one -> one.member() != member && one.time().plus(rest).plus(CLOCK_MARGIN).isAfter(now))
         .anyMatch(
             one ->
                 nowNanos - attemptsSeenNanos.getOrDefault(one.name(), nowNanos) < rest.toNanos());
@@ -154,7 +155,7 @@ final class DefragTurns {
   }
 
   /// Deletes the claims, if all of them are abandoned.
-  void sweep() throws IOException {
+  void deleteAbandonedClaims() throws IOException {
     if (!isTaken()) {
       for (String name : seenNanos.keySet()) {
         store.delete(name);
@@ -169,7 +170,7 @@ final class DefragTurns {
   }
 
   /// {@return a claim that is not written yet}
-  Claim draft(long member) {
+  Claim newClaim(long member) {
     return new Claim(
         folder + "defrag-" + Long.toHexString(member) + "-" + HistoryRecord.newId(),
         nanoTime.getAsLong());

@@ -74,7 +74,7 @@ final class Defragmenter {
     if (next.isEmpty()) {
       if (turns.mayHaveClaims()) {
         turns.refresh();
-        turns.sweep();
+        turns.deleteAbandonedClaims();
       }
       if (failed.isPresent()) {
         throw failed.get().refusal();
@@ -170,8 +170,8 @@ final class Defragmenter {
   /// Takes the turn, and moves the leadership away from the member. The members are checked again
   /// after the claim is written, because until then another defragmentation could begin unnoticed.
   private DefragTurns.Claim takeTurn(ClusterState cluster, MemberState member) throws IOException {
-    turns.sweep();
-    DefragTurns.Claim claim = turns.draft(member.id());
+    turns.deleteAbandonedClaims();
+    DefragTurns.Claim claim = turns.newClaim(member.id());
     try {
       turns.take(claim);
       requireRested(member);

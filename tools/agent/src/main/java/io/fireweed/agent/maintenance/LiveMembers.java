@@ -40,7 +40,7 @@ final class LiveMembers implements MemberCalls, AutoCloseable {
   private static final Duration WORK_LIMIT = Duration.ofMinutes(10);
 
   /// How long the quotas are cached. Before etcd 3.6, reading a quota means fetching all metrics.
-  private static final Duration QUOTA_MEMORY = Duration.ofMinutes(10);
+  private static final Duration QUOTA_CACHE_TIME = Duration.ofMinutes(10);
 
   private final ClientOptions options;
   private final OtherQuotas otherQuotas;
@@ -105,7 +105,7 @@ final class LiveMembers implements MemberCalls, AutoCloseable {
             .stream()
             .map(EtcdAlarm::type)
             .collect(Collectors.toSet());
-    if (!alarms.isEmpty() || System.nanoTime() - quotasNanos > QUOTA_MEMORY.toNanos()) {
+    if (!alarms.isEmpty() || System.nanoTime() - quotasNanos > QUOTA_CACHE_TIME.toNanos()) {
       quotas.clear();
       quotasNanos = System.nanoTime();
     }

@@ -32,7 +32,7 @@ record Preconditions(MachineBackup backup, Repository first, InstantSource clock
   @Override
   public boolean runs(ClusterState cluster, ClusterState.MemberState member) throws IOException {
     return backup.settings().memberDir().isPresent()
-        && new DiskDirectories(new LocalDisk(), place())
+        && new DiskDirectories(new LocalDisk(), dataDirectory())
             .findIdentity()
             .filter(own -> own.clusterId() == cluster.clusterId() && own.nodeId() == member.id())
             .isPresent();
@@ -43,14 +43,14 @@ record Preconditions(MachineBackup backup, Repository first, InstantSource clock
       throws IOException {
     long usedBytes = member.sizes().inUse();
     Room.require(
-        place().snapDir(),
+        dataDirectory().snapDir(),
         usedBytes + usedBytes / 5,
         "a second copy of the db",
         "free space on that disk, or enlarge it");
     requireNoRecovery();
     Catalog catalog = read(first);
     Folder _ = requireCurrent(catalog, cluster);
-    requireShared(catalog, cluster);
+    requireSharedRepository(catalog, cluster);
     // A member that is sending a snapshot would stay paused until the transfer has ended.
     if (new SnapshotTurn(first.store(), backup.cluster().name(), "", member.sizes().size(), clock)
         .isTaken()) {
@@ -104,7 +104,7 @@ record Preconditions(MachineBackup backup, Repository first, InstantSource clock
 
   /// Refuses unless every voter's machine backs up into this repository. An agent that uses another
   /// repository would not see this agent's claim.
-  private static void requireShared(Catalog catalog, ClusterState cluster) {
+  private static void requireSharedRepository(Catalog catalog, ClusterState cluster) {
     List<Head> heads =
         catalog.folders().stream()
             .flatMap(folder -> folder.head().stream())
@@ -134,7 +134,7 @@ record Preconditions(MachineBackup backup, Repository first, InstantSource clock
         || head.notes(Head.MEMBER).contains(name);
   }
 
-  private MemberDir place() {
+  private MemberDir dataDirectory() {
     return backup.settings().memberDir().orElseThrow();
   }
 }

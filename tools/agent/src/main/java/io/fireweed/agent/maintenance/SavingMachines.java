@@ -44,7 +44,7 @@ final class SavingMachines {
       folder
           .head()
           .filter(head -> head.clusterId() == cluster.clusterId())
-          .filter(head -> counts(repository.where(folder.headPath()), head, cluster, now))
+          .filter(head -> isStillSaving(repository.where(folder.headPath()), head, cluster, now))
           .ifPresent(
               head ->
                   saved.add(
@@ -60,7 +60,7 @@ final class SavingMachines {
     heads.clear();
   }
 
-  private boolean counts(String where, Head head, ClusterState cluster, Instant now) {
+  private boolean isStillSaving(String where, Head head, ClusterState cluster, Instant now) {
     Seen seen = heads.get(where);
     if (seen == null || !seen.written().equals(head.written())) {
       seen = new Seen(head.written(), nanoTime.getAsLong());

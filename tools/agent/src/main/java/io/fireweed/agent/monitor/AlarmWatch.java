@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 public final class AlarmWatch {
   /// The end of `behind` is announced only when the alarm has been absent for this long. An agent
   /// that barely keeps up ends the alarm with each upload, and raises it again seconds later.
-  private static final Duration CAUGHT_UP = Duration.ofMinutes(1);
+  private static final Duration BEHIND_END_DELAY = Duration.ofMinutes(1);
 
   /// `copy_source` stays raised until it is acknowledged, so it is announced again when the source
   /// loses more files. This pause keeps an ongoing deletion from being announced twice a minute.
@@ -53,7 +53,7 @@ public final class AlarmWatch {
       if (kind == AgentAlarm.Kind.BEHIND) {
         if (alarm != null) {
           lastBehind = now;
-        } else if (Duration.between(lastBehind, now).abs().compareTo(CAUGHT_UP) < 0) {
+        } else if (Duration.between(lastBehind, now).abs().compareTo(BEHIND_END_DELAY) < 0) {
           continue;
         }
       }

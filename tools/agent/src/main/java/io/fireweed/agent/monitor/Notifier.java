@@ -33,7 +33,7 @@ public final class Notifier implements AutoCloseable {
   /// An event is given up after about an hour, because the webhook may fail only for this event.
   private static final int MAX_TRIES = 60;
 
-  private static final Duration LAST_CHANCE = Duration.ofSeconds(2);
+  private static final Duration CLOSE_LIMIT = Duration.ofSeconds(2);
 
   private final String machine;
   private final Supplier<Settings> settings;
@@ -133,7 +133,7 @@ public final class Notifier implements AutoCloseable {
   public void close() {
     posting.shutdown();
     try {
-      boolean _ = posting.awaitTermination(LAST_CHANCE.toMillis(), TimeUnit.MILLISECONDS);
+      boolean _ = posting.awaitTermination(CLOSE_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

@@ -30,7 +30,7 @@ import java.util.Optional;
 /// Answers the requests that read the key changes of a period: its writes and deletions, and the
 /// versions of a key. It caches its last readings, and is not thread-safe.
 final class ActivityViews {
-  private static final int MAX_KEPT = 4;
+  private static final int MAX_CACHED = 4;
   private static final int MAX_DELETIONS = 100;
 
   /// A cached reading that lacks the newest revisions is still used for this many times as long as
@@ -39,15 +39,15 @@ final class ActivityViews {
 
   /// A cached reading with warnings expires after this time, or later if it was slow to read,
   /// because the damage may have been repaired.
-  private static final Duration DOUBT = Duration.ofMinutes(1);
+  private static final Duration LIFE_WITH_WARNINGS = Duration.ofMinutes(1);
 
   /// How far before a moment the versions of a key are searched, unless the request asks for all.
-  private static final Duration VERSIONS = Duration.ofHours(24);
+  private static final Duration VERSIONS_PERIOD = Duration.ofHours(24);
 
   private final ScratchFolders folders;
   private final Values values;
   private final Discoveries discoveries;
-  private final Deque<Kept> kept = new ArrayDeque<>();
+  private final Deque<CachedReading> cache = new ArrayDeque<>();
 
   record ActivityView(
       long from,
@@ -74,12 +74,12 @@ final class ActivityViews {
 
   /// A cached reading.
   ///
-  /// @param lane the ids of the cluster and of the generation
+  /// @param generation the ids of the cluster and of the generation
   /// @param revision the generation's last revision when it was read
   /// @param fresh the request's parameter `fresh`, which the page changes to get the newest
   ///     revisions
-  private record Kept(
-      List<String> lane,
+  private record CachedReading(
+      List<String> generation,
       Instant from,
       long revision,
       Optional<String> fresh,
@@ -93,7 +93,7 @@ final class ActivityViews {
               || (reading.isToEnd() && now.generation().lastRevision() == revision);
       return !from.isAfter(start)
           && (reading.warnings().isEmpty()
-              || ageNanos < Math.max(DOUBT.toNanos(), COST_FACTOR * tookNanos))
+              || ageNanos < Math.max(LIFE_WITH_WARNINGS.toNanos(), COST_FACTOR * tookNanos))
           && (isWhole
               || (reading.isToEnd()
                   && asked.equals(fresh)
@@ -110,51 +110,55 @@ final class ActivityViews {
 
   ActivityView activity(Listing listing, Query query, Progress progress) throws IOException {
     Outline outline = listing.requireReadable();
-    GenerationOutline lane = outline.require(query.find("history"));
+    GenerationOutline generation = outline.require(query.find("history"));
     TimeBuckets buckets = TimelineView.buckets(outline, query);
     Instant from = Instant.ofEpochMilli(buckets.fromMillis());
     Instant to = Instant.ofEpochMilli(buckets.toMillis());
-    List<String> name = List.of(listing.id(), lane.id());
-    Kept found =
-        kept.reversed().stream()
+    List<String> name = List.of(listing.id(), generation.id());
+    CachedReading found =
+        cache.reversed().stream()
             .filter(
-                one -> one.lane().equals(name) && one.serves(lane, from, to, query.find("fresh")))
+                one ->
+                    one.generation().equals(name)
+                        && one.serves(generation, from, to, query.find("fresh")))
             .findFirst()
             .orElse(null);
     if (found == null) {
       long began = System.nanoTime();
       Reading read =
-          new Periods(outline, Listing.findNeeded(lane), folders, progress).read(from, to);
+          new Periods(outline, Listing.findHistoryToName(generation), folders, progress)
+              .read(from, to);
       read.gaps().stream()
-          .filter(gap -> gap.kind() == Gap.Kind.LOST && !outline.lacks(lane, gap.span().first()))
+          .filter(
+              gap -> gap.kind() == Gap.Kind.LOST && !outline.lacks(generation, gap.span().first()))
           .findFirst()
           .ifPresent(gap -> discoveries.note(listing, gap.span().first()));
       found =
-          new Kept(
+          new CachedReading(
               name,
               from,
-              lane.generation().lastRevision(),
+              generation.generation().lastRevision(),
               query.find("fresh"),
               read,
               System.nanoTime(),
               System.nanoTime() - began);
-      kept.addLast(found);
-      if (kept.size() > MAX_KEPT) {
-        kept.removeFirst();
+      cache.addLast(found);
+      if (cache.size() > MAX_CACHED) {
+        cache.removeFirst();
       }
     }
     Reading reading = found.reading();
-    Suggestions suggestions = listing.suggestions(lane);
+    Suggestions suggestions = listing.suggestions(generation);
     List<Deletion> within =
         reading.deletions().stream()
             .filter(
                 deletion ->
-                    !timeOf(deletion, lane).isBefore(from)
+                    !timeOf(deletion, generation).isBefore(from)
                         && !deletion
                             .seen()
                             .findEarliest()
                             .filter(_ -> !deletion.seen().isExact())
-                            .orElse(timeOf(deletion, lane))
+                            .orElse(timeOf(deletion, generation))
                             .isAfter(to))
             .toList();
     List<DeletionView> shown =
@@ -162,7 +166,7 @@ final class ActivityViews {
             .sorted(Reading.WEIGHT.reversed())
             .limit(MAX_DELETIONS)
             .sorted(Comparator.comparingLong(Deletion::before).reversed())
-            .map(deletion -> view(deletion, lane, suggestions))
+            .map(deletion -> view(deletion, generation, suggestions))
             .toList();
     List<String> warnings = new ArrayList<>(reading.warnings());
     if (reading.droppedCount() > 0) {
@@ -174,8 +178,8 @@ final class ActivityViews {
     return new ActivityView(
         buckets.fromMillis(),
         buckets.toMillis(),
-        lane.generation().lastRevision() == found.revision() && reading.isToEnd()
-            ? lane.last()
+        generation.generation().lastRevision() == found.revision() && reading.isToEnd()
+            ? generation.last()
             : reading.until(),
         reading.activity().counts(Activity.Kind.WRITE, buckets),
         reading.activity().counts(Activity.Kind.DELETE, buckets),
@@ -184,15 +188,15 @@ final class ActivityViews {
         warnings);
   }
 
-  private static Instant timeOf(Deletion deletion, GenerationOutline lane) {
-    return deletion.seen().findTime().orElseGet(() -> lane.timeOf(deletion.lastRevision()));
+  private static Instant timeOf(Deletion deletion, GenerationOutline generation) {
+    return deletion.seen().findTime().orElseGet(() -> generation.timeOf(deletion.lastRevision()));
   }
 
   private static DeletionView view(
-      Deletion deletion, GenerationOutline lane, Suggestions suggestions) {
+      Deletion deletion, GenerationOutline generation, Suggestions suggestions) {
     return new DeletionView(
         DeletionWords.subject(deletion),
-        timeOf(deletion, lane),
+        timeOf(deletion, generation),
         deletion.seen().findEarliest().filter(_ -> !deletion.seen().isExact()),
         deletion.keyCount(),
         deletion.terminatingCount(),
@@ -206,7 +210,7 @@ final class ActivityViews {
 
   Versions versions(Listing listing, Query query, Progress progress) throws IOException {
     Outline outline = listing.requireReadable();
-    Optional<String> history = Listing.findNeeded(outline.require(query.findHistory("at")));
+    Optional<String> history = Listing.findHistoryToName(outline.require(query.findHistory("at")));
     ResolvedPoint at =
         ResolvedPoint.of(
             outline.catalog(),
@@ -218,7 +222,7 @@ final class ActivityViews {
             ? Instant.EPOCH
             : outline
                 .findTime(at.generation(), at.revision())
-                .map(time -> time.minus(VERSIONS))
+                .map(time -> time.minus(VERSIONS_PERIOD))
                 .orElse(Instant.EPOCH);
     return new Periods(outline, history, folders, progress)
         .versions(query.key(), at.revision(), from, values);

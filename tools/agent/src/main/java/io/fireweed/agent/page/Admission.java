@@ -69,7 +69,7 @@ final class Admission {
       // The cookie is not enough: a browser also sends it for a site on another port of this host.
       boolean isOurs =
           head.header("sec-fetch-site").map(Set.of("same-origin", "none")::contains).orElse(true);
-      return isOurs && offered(head).anyMatch(this::isToken)
+      return isOurs && presentedTokens(head).anyMatch(this::isToken)
           ? Optional.empty()
           : Optional.of(
               Failure.plain(
@@ -104,7 +104,7 @@ final class Admission {
     return COOKIE + (port.find() ? port.group(1) : Integer.toString(address.port()));
   }
 
-  private Stream<String> offered(HttpHead head) {
+  private Stream<String> presentedTokens(HttpHead head) {
     return Stream.concat(
         head
             .header("authorization")
@@ -123,7 +123,7 @@ final class Admission {
         given.getBytes(StandardCharsets.UTF_8), token.getBytes(StandardCharsets.UTF_8));
   }
 
-  static HttpAnswer guarded(HttpAnswer answer) {
+  static HttpAnswer withSecurityHeaders(HttpAnswer answer) {
     HttpAnswer all = answer;
     for (Map.Entry<String, String> header : HEADERS.entrySet()) {
       all = all.with(header.getKey(), header.getValue());

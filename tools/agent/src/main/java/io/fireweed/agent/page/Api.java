@@ -69,7 +69,7 @@ final class Api implements Closeable {
     Record of(Listing listing, Query query, Progress progress) throws IOException;
   }
 
-  private record Route(Executor lane, View view) {}
+  private record Route(Executor executor, View view) {}
 
   Api(List<Shelf> shelves, Page.Options options) {
     this.options = options;
@@ -95,12 +95,12 @@ final class Api implements Closeable {
       reply.accept(Failure.plain(404, "no such question", "load the page again").answer());
       return;
     }
-    if (route.get().lane().equals(dbs)) {
+    if (route.get().executor().equals(dbs)) {
       askedNanos = System.nanoTime();
     }
     jobs.ask(
         List.of(name, query),
-        route.get().lane(),
+        route.get().executor(),
         progress -> answer(name, route.get().view(), query, progress),
         reply);
   }
@@ -245,8 +245,8 @@ final class Api implements Closeable {
     all.forEach(ExecutorService::shutdown);
     long deadline = System.nanoTime() + END_LIMIT.toNanos();
     try {
-      for (ExecutorService lane : all) {
-        boolean _ = lane.awaitTermination(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
+      for (ExecutorService executor : all) {
+        boolean _ = executor.awaitTermination(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -138,8 +138,8 @@ record ClusterView(
     }
   }
 
-  /// @param met the alarms about damage that the page has found while reading objects
-  static ClusterView of(Listing listing, List<AgentAlarm> met, Instant now) {
+  /// @param discovered the alarms about damage that the page has found while reading objects
+  static ClusterView of(Listing listing, List<AgentAlarm> discovered, Instant now) {
     List<AlarmLine> alarms = new ArrayList<>();
     listing
         .failure()
@@ -152,7 +152,7 @@ record ClusterView(
                         failure.error(),
                         failure.hint(),
                         failure.command())));
-    List<AgentAlarm> more = new ArrayList<>(met);
+    List<AgentAlarm> more = new ArrayList<>(discovered);
     Optional<Coverage> told = Optional.empty();
     try {
       told = listing.voice().agent().findCoverage();

@@ -32,11 +32,11 @@ record Failure(int status, String error, String hint, Optional<String> command, 
       Pattern.compile("(?m)(.*): ((?:fireweed|etcdctl|journalctl|kubectl|systemctl) .*)$");
 
   /// Carries a [Failure] up to the code that answers the request.
-  static final class Told extends RuntimeException {
+  static final class Thrown extends RuntimeException {
     private static final long serialVersionUID = 1;
     private final transient Failure failure;
 
-    Told(Failure failure) {
+    Thrown(Failure failure) {
       super(failure.error());
       this.failure = failure;
     }
@@ -65,7 +65,7 @@ record Failure(int status, String error, String hint, Optional<String> command, 
 
   static Failure of(Throwable cause, Function<Advice, String> advice) {
     return switch (cause) {
-      case Told told -> told.failure;
+      case Thrown thrown -> thrown.failure;
       case UncheckedIOException wrapped -> of(Objects.requireNonNull(wrapped.getCause()), advice);
       case Fault fault -> {
         Step next = Step.of(fault.hint().orElse(Advice.NONE), advice);

@@ -16,7 +16,7 @@ import java.util.function.Consumer;
 /// otherwise gets the progress so far. Repeating the request finds the same job. A job is cancelled
 /// when nobody has asked for it for a while.
 final class Jobs {
-  private static final Duration HOLD = Duration.ofMillis(700);
+  private static final Duration ANSWER_WAIT = Duration.ofMillis(700);
   private static final Duration ABANDONED = Duration.ofSeconds(10);
 
   private static final int MAX_JOBS = 64;
@@ -58,9 +58,9 @@ final class Jobs {
   }
 
   /// @param question identifies the job: equal questions share one job
-  /// @param lane runs the work
-  void ask(Object question, Executor lane, Work work, Consumer<HttpAnswer> reply) {
-    Optional<Job> found = findOrBegin(question, lane, work);
+  /// @param executor runs the work
+  void ask(Object question, Executor executor, Work work, Consumer<HttpAnswer> reply) {
+    Optional<Job> found = findOrBegin(question, executor, work);
     if (found.isEmpty()) {
       reply.accept(
           Failure.plain(
@@ -74,7 +74,7 @@ final class Jobs {
     CompletableFuture<Void> _ =
         job.result
             .thenApply(Optional::of)
-            .completeOnTimeout(Optional.empty(), HOLD.toMillis(), TimeUnit.MILLISECONDS)
+            .completeOnTimeout(Optional.empty(), ANSWER_WAIT.toMillis(), TimeUnit.MILLISECONDS)
             .thenAccept(
                 answer -> {
                   answer.ifPresent(_ -> forget(question, job));
@@ -85,7 +85,7 @@ final class Jobs {
                 });
   }
 
-  private synchronized Optional<Job> findOrBegin(Object question, Executor lane, Work work) {
+  private synchronized Optional<Job> findOrBegin(Object question, Executor executor, Work work) {
     jobs.values().removeIf(Job::isAbandoned);
     Job known = jobs.get(question);
     if (known != null) {
@@ -97,7 +97,7 @@ final class Jobs {
     }
     Job job = new Job();
     jobs.put(question, job);
-    lane.execute(() -> job.result.complete(work.run(job)));
+    executor.execute(() -> job.result.complete(work.run(job)));
     return Optional.of(job);
   }
 

@@ -123,7 +123,7 @@ record Listing(
   }
 
   Found require() {
-    return found.orElseThrow(() -> new Failure.Told(failure.orElseThrow()));
+    return found.orElseThrow(() -> new Failure.Thrown(failure.orElseThrow()));
   }
 
   /// {@return whether the backups are unencrypted, or the page has the key to decrypt them}
@@ -138,21 +138,22 @@ record Listing(
   /// {@return the outline, for a request that reads keys and therefore must be able to decrypt}
   Outline requireReadable() {
     if (!isReadable()) {
-      throw new Failure.Told(Failure.NO_KEY);
+      throw new Failure.Thrown(Failure.NO_KEY);
     }
     return require().outline();
   }
 
   /// {@return the id that selects a generation; nothing for the current generation, which is the
   /// default}
-  static Optional<String> findNeeded(GenerationOutline lane) {
-    return Optional.of(lane.id()).filter(_ -> lane.state() != GenerationOutline.State.CURRENT);
+  static Optional<String> findHistoryToName(GenerationOutline generation) {
+    return Optional.of(generation.id())
+        .filter(_ -> generation.state() != GenerationOutline.State.CURRENT);
   }
 
-  Suggestions suggestions(GenerationOutline lane) {
+  Suggestions suggestions(GenerationOutline generation) {
     return new Suggestions(
-        findNeeded(lane).map(voice.words()::inHistory).orElse(voice.words()),
-        lane.state(),
+        findHistoryToName(generation).map(voice.words()::inHistory).orElse(voice.words()),
+        generation.state(),
         require().members());
   }
 }

@@ -78,7 +78,8 @@ record MomentViews(Visits visits, Values values, Discoveries discoveries) {
   /// An opened moment, with the generation that its commands and later requests must refer to.
   ///
   /// @param at the text that names the moment in later requests
-  private record Opened(Visit visit, GenerationOutline lane, String at, List<String> remarks) {}
+  private record Opened(
+      Visit visit, GenerationOutline generation, String at, List<String> remarks) {}
 
   /// @param history the history in which to look for the moment
   private Opened open(
@@ -87,28 +88,30 @@ record MomentViews(Visits visits, Values values, Discoveries discoveries) {
     Outline outline = listing.requireReadable();
     GenerationOutline asked = outline.require(history);
     Visit visit =
-        visits.open(outline, query.moment(parameter), Listing.findNeeded(asked), progress);
+        visits.open(outline, query.moment(parameter), Listing.findHistoryToName(asked), progress);
     if (visit.revision() < visit.listedRevision()) {
       discoveries.note(listing, visit.revision() + 1);
     }
-    GenerationOutline lane = outline.outlineOf(asked, visit.generation(), visit.revision());
+    GenerationOutline generation = outline.outlineOf(asked, visit.generation(), visit.revision());
     List<String> remarks = new ArrayList<>(visit.remarks());
-    switch (lane.state()) {
+    switch (generation.state()) {
       case CURRENT -> {}
       case REPLACED ->
           remarks.addFirst(
-              "this moment is of history " + lane.id() + ", which another cluster has replaced");
+              "this moment is of history "
+                  + generation.id()
+                  + ", which another cluster has replaced");
       case CONFLICT ->
           remarks.addFirst(
               "histories contradict each other, and this moment is of "
-                  + lane.id()
+                  + generation.id()
                   + "; the timeline shows the others");
     }
-    boolean isUsual = lane.equals(outline.require(query.find("history")));
+    boolean isUsual = generation.equals(outline.require(query.find("history")));
     return new Opened(
         visit,
-        lane,
-        isUsual ? "rev:" + visit.revision() : Query.spell(visit.revision(), lane.id()),
+        generation,
+        isUsual ? "rev:" + visit.revision() : Query.momentText(visit.revision(), generation.id()),
         remarks);
   }
 
@@ -131,7 +134,7 @@ record MomentViews(Visits visits, Values values, Discoveries discoveries) {
         new Roots(
             Place.keys().id(),
             Optional.of(new Place.Objects().id()).filter(_ -> visit.tree().hasObjects())),
-        listing.suggestions(opened.lane()).ofMoment(visit.revision()));
+        listing.suggestions(opened.generation()).ofMoment(visit.revision()));
   }
 
   FolderView keys(Listing listing, Query query, Progress progress) throws IOException {
@@ -159,7 +162,7 @@ record MomentViews(Visits visits, Values values, Discoveries discoveries) {
         page.next().map(Printable::text),
         size.keys() == 0
             ? List.of()
-            : listing.suggestions(opened.lane()).ofPlace(place, visit.revision()));
+            : listing.suggestions(opened.generation()).ofPlace(place, visit.revision()));
   }
 
   ValueView value(Listing listing, Query query, Progress progress) throws IOException {
@@ -187,7 +190,7 @@ record MomentViews(Visits visits, Values values, Discoveries discoveries) {
         Optional.of(row.lease()).filter(lease -> lease != 0).map(Long::toHexString),
         shown.forms(),
         shown.notes(),
-        listing.suggestions(opened.lane()).ofKey(key, visit.revision()));
+        listing.suggestions(opened.generation()).ofKey(key, visit.revision()));
   }
 
   DiffView diff(Listing listing, Query query, Progress progress) throws IOException {
@@ -217,6 +220,6 @@ record MomentViews(Visits visits, Values values, Discoveries discoveries) {
         Stream.concat(opened.remarks().stream(), other.remarks().stream()).distinct().toList(),
         from.tree().size(place).keys() == 0
             ? List.of()
-            : listing.suggestions(opened.lane()).ofPlace(place, from.revision()));
+            : listing.suggestions(opened.generation()).ofPlace(place, from.revision()));
   }
 }

@@ -102,7 +102,7 @@ public final class Page implements Closeable {
     Admission admission = new Admission(token, hosts, address);
     port.serveMonitoring(
         (head, reply) -> {
-          Consumer<HttpAnswer> send = answer -> reply.send(Admission.guarded(answer));
+          Consumer<HttpAnswer> send = answer -> reply.send(Admission.withSecurityHeaders(answer));
           admission.intercept(head).ifPresentOrElse(send, () -> route(head, send));
           return HttpBody.ignored();
         });

@@ -35,7 +35,7 @@ record Query(Map<String, List<String>> parameters, InstantSource clock) {
         .findFirst()
         .orElseThrow(
             () ->
-                new Failure.Told(
+                new Failure.Thrown(
                     Failure.plain(
                         404,
                         "cluster must be one of "
@@ -56,7 +56,7 @@ record Query(Map<String, List<String>> parameters, InstantSource clock) {
 
   /// {@return a text that names a revision together with its history} The parameter `history` of a
   /// later request does not change its meaning.
-  static String spell(long revision, String history) {
+  static String momentText(long revision, String history) {
     return "rev:" + revision + IN + history;
   }
 
@@ -64,7 +64,7 @@ record Query(Map<String, List<String>> parameters, InstantSource clock) {
     return Moment.parse(find(name).orElse("latest").split(IN, 2)[0], clock.instant())
         .orElseThrow(
             () ->
-                new Failure.Told(
+                new Failure.Thrown(
                     Failure.plain(
                         400,
                         "cannot read a time or revision from " + shown(name),
@@ -123,8 +123,8 @@ record Query(Map<String, List<String>> parameters, InstantSource clock) {
         .orElse(usual);
   }
 
-  private Failure.Told mistake(String name, String expected) {
-    return new Failure.Told(
+  private Failure.Thrown mistake(String name, String expected) {
+    return new Failure.Thrown(
         Failure.plain(
             400, name + " must be " + expected + ", not " + shown(name), "check the address"));
   }

@@ -42,7 +42,7 @@ record RecoveryView(List<PlanView> plans, List<Suggestions.Command> commands) {
 
   static RecoveryView of(Listing listing, Instant now) throws IOException {
     if (listing.isUnknown()) {
-      throw new Failure.Told(listing.failure().orElseThrow());
+      throw new Failure.Thrown(listing.failure().orElseThrow());
     }
     List<PlanView> plans = new ArrayList<>();
     List<Plan> all = new Plans(listing.shelf().repository().repository(), listing.name()).all();

@@ -46,7 +46,7 @@ record UsageView(
   static UsageView of(Listing listing, Query query, ScratchFolders folders, Progress progress)
       throws IOException {
     Outline outline = listing.requireReadable();
-    GenerationOutline lane = outline.require(query.find("history"));
+    GenerationOutline generation = outline.require(query.find("history"));
     Duration span = query.span(UsageQuestion.USUAL_SPAN);
     UsageQuestion question =
         new UsageQuestion(
@@ -55,10 +55,10 @@ record UsageView(
             (byte) '/',
             UsageQuestion.MAX_DEPTH,
             UsageQuestion.USUAL_LIMIT);
-    TimeBuckets buckets = buckets(outline, lane, span);
+    TimeBuckets buckets = buckets(outline, generation, span);
     long[] written = new long[buckets.count()];
     Usage usage =
-        new Periods(outline, Listing.findNeeded(lane), folders, progress)
+        new Periods(outline, Listing.findHistoryToName(generation), folders, progress)
             .usage(
                 span,
                 question,
@@ -78,8 +78,8 @@ record UsageView(
   }
 
   /// The chart leaves out the time before the first backup.
-  private static TimeBuckets buckets(Outline outline, GenerationOutline lane, Duration span) {
-    long to = Math.max(MIN_CHART_MILLIS, lane.last().toEpochMilli());
+  private static TimeBuckets buckets(Outline outline, GenerationOutline generation, Duration span) {
+    long to = Math.max(MIN_CHART_MILLIS, generation.last().toEpochMilli());
     long first =
         outline.generations().stream().mapToLong(one -> one.first().toEpochMilli()).min().orElse(0);
     long from = Math.max(first, to - span.toMillis());

@@ -25,11 +25,11 @@ import java.util.function.Consumer;
 public record AgentCalls(MachineBackup backup, String location) {
   /// Asks the agent to make a backup. If no agent does, this process makes the backup itself.
   ///
-  /// @param waits receives notes for the user, such as what the backup is waiting for
+  /// @param notes receives notes for the user, such as what the backup is waiting for
   public BackupReport backUp(
-      BackupJob.Scope scope, Progress progress, Consumer<String> waits, InstantSource clock)
+      BackupJob.Scope scope, Progress progress, Consumer<String> notes, InstantSource clock)
       throws IOException {
-    try (ObjectStore store = backup.open(location, waits)) {
+    try (ObjectStore store = backup.open(location, notes)) {
       BackupJob job = backup.job(location, store, scope);
       Optional<Label> answer =
           mailbox(job.repository())
@@ -45,7 +45,7 @@ public record AgentCalls(MachineBackup backup, String location) {
       if (Answers.hasOtherEndpoints(answer.orElseThrow(), job.cluster().client())) {
         requireSameCluster(job);
       }
-      waits.accept("note: the agent of this machine has made this backup");
+      notes.accept("note: the agent of this machine has made this backup");
       return report.get();
     }
   }

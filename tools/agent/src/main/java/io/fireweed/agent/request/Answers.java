@@ -63,8 +63,10 @@ public final class Answers {
             .withAll("endpoint", texts(client.endpoints(), Endpoint::toString))
             .with("history", report.history())
             .with("revision", report.revision())
-            .withAll("object", texts(listed(report), object -> object.name().text()))
-            .withAll("size", texts(listed(report), object -> Long.toString(object.sizeBytes())))
+            .withAll("object", texts(withoutNewerKinds(report), object -> object.name().text()))
+            .withAll(
+                "size",
+                texts(withoutNewerKinds(report), object -> Long.toString(object.sizeBytes())))
             .withAll("note", report.notes().stream().map(Advice::text).toList())
             .withAll("code", texts(report.problems(), problem -> problem.code().word()))
             .withAll("problem", texts(report.problems(), Finding::message))
@@ -314,7 +316,7 @@ public final class Answers {
 
   /// {@return the stored objects without the newer kinds} The command may be of an earlier release,
   /// which fails on a name that it cannot parse.
-  private static List<StoredObject> listed(BackupReport report) {
+  private static List<StoredObject> withoutNewerKinds(BackupReport report) {
     return report.stored().stream()
         .filter(
             object ->

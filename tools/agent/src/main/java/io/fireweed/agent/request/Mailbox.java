@@ -47,7 +47,7 @@ import java.util.function.Consumer;
 /// and because the directory's permissions already say who may ask.
 public final class Mailbox {
   private static final String ANSWER = ".answer";
-  private static final Duration LOOK = Duration.ofMillis(50);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
   private static final Duration LOCK_PATIENCE = Duration.ofSeconds(2);
   private static final Duration STATUS_LIMIT = Duration.ofSeconds(20);
 
@@ -91,7 +91,7 @@ public final class Mailbox {
     Path name = folder.resolve("lock");
     DiskFile lock = disk.exists(name) ? disk.openWrite(name) : disk.create(name);
     // Try for a while, because a command holds the lock briefly to see whether an agent runs.
-    for (Retry retry = Retry.every(LOOK).within(LOCK_PATIENCE);
+    for (Retry retry = Retry.every(POLL_INTERVAL).within(LOCK_PATIENCE);
         !tryLock(lock, LockMode.EXCLUSIVE); ) {
       if (!retry.again()) {
         lock.close();
@@ -205,7 +205,7 @@ public final class Mailbox {
       throw WorkDiskErrors.explained(workspace, failure);
     }
     try {
-      for (Retry retry = Retry.every(LOOK).within(STATUS_LIMIT);
+      for (Retry retry = Retry.every(POLL_INTERVAL).within(STATUS_LIMIT);
           !disk.exists(answer);
           Waiting.pause(retry.nextPause())) {
         if (!findAgent().equals(agent) && !disk.exists(answer)) {

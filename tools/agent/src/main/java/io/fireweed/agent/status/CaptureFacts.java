@@ -38,7 +38,7 @@ public record CaptureFacts(
                     one.untilNanos().map(_ -> new Coverage.Mark(one.revision(), now.minus(age))));
     Optional<Coverage.Mark> stored = own.or(listed::stored);
     // The agent's newest revision counts as restorable only if the listing found no gap before it.
-    boolean isWhole = listed.stored().equals(listed.complete());
+    boolean hasNoGap = listed.stored().equals(listed.complete());
     Optional<Head> head = standing.flatMap(ContinuousCapture.Standing::head);
     Optional<Coverage.Mark> proven =
         Stream.concat(listed.proven().stream(), head.stream().flatMap(CaptureFacts::proven))
@@ -61,7 +61,7 @@ public record CaptureFacts(
         listed.cluster(),
         listed.repository(),
         stored,
-        isWhole ? stored : listed.complete(),
+        hasNoGap ? stored : listed.complete(),
         proven,
         listed.unbrokenSince(),
         Stream.concat(listed.base().stream(), head.map(one -> one.base().timeOrEpoch()).stream())

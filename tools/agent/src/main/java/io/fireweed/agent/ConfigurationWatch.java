@@ -17,13 +17,13 @@ import java.util.SequencedSet;
 import java.util.stream.Stream;
 
 /// Notices when the configuration, or a file that it names, has changed. It is not thread-safe.
-final class Reloading {
+final class ConfigurationWatch {
   private final Path file;
   private final Map<String, String> environment;
   private final FileWatch watch = new FileWatch();
   private List<Path> named = List.of();
 
-  Reloading(Path file, Map<String, String> environment) {
+  ConfigurationWatch(Path file, Map<String, String> environment) {
     this.file = file;
     this.environment = environment;
   }

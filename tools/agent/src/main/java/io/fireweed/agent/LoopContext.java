@@ -15,7 +15,7 @@ import java.util.function.Supplier;
 /// @param workspace the part of the work directory that belongs to this cluster and repository
 /// @param setups supplies the newest reading of the cluster's settings
 /// @param log receives the lines about this cluster and repository
-record Place(
+record LoopContext(
     String cluster,
     Destination destination,
     Path workspace,
