@@ -34,6 +34,7 @@ final class DrillLoop {
   private final RepositoryLoop repositoryLoop;
   private final Semaphore turn;
   private final Worker worker = new Worker("drills", this::round, () -> {});
+  private final FailureTracker scheduling;
   private final FailureTracker recording;
   private final WatchedDrills watched;
   private boolean hasWaited;
@@ -47,6 +48,7 @@ final class DrillLoop {
     this.context = context;
     this.repositoryLoop = repositoryLoop;
     this.turn = turn;
+    this.scheduling = new FailureTracker(context.log(), "scheduling a drill");
     this.recording = new FailureTracker(context.log(), "recording a drill");
     this.watched = new WatchedDrills(context, turn, recording, worker::isStopping);
   }
@@ -87,20 +89,42 @@ final class DrillLoop {
         .toList();
   }
 
-  private Duration round() {
+  /// Runs a drill if one is due, and returns the pause before the next round.
+  Duration round() {
     Optional<AgentSettings.Drill> wanted = context.settings().agent().drill();
     if (wanted.isEmpty() || !context.setup().canRead()) {
       return LONGEST_PAUSE;
     }
     Optional<WatchSettings> watch = context.settings().agent().watch();
-    if (watch.isPresent()) {
-      if (watched.look(watch.get(), wanted.get())) {
+    Duration soon =
+        Collections.min(
+            List.of(watch.map(WatchSettings::every).orElse(SHORT_PAUSE), wanted.get().every()));
+    try {
+      Duration pause = soon;
+      if (watch.isEmpty()) {
+        pause = drillRepositoryIfDue(wanted.get(), soon);
+      } else if (watched.look(watch.get(), wanted.get())) {
         repositoryLoop.wake();
       }
-      return Collections.min(List.of(watch.get().every(), wanted.get().every()));
+      boolean _ = scheduling.succeeded();
+      return pause;
+    } catch (InterruptedException stopped) {
+      Thread.currentThread().interrupt();
+    } catch (IOException | RuntimeException failure) {
+      // This raises no alarm, because RepositoryLoop does if the repository cannot be read.
+      if (!worker.isStopping()) {
+        scheduling.failed(failure);
+      }
     }
-    Duration every = wanted.get().every();
-    Duration soon = Collections.min(List.of(SHORT_PAUSE, every));
+    return soon;
+  }
+
+  /// {@return the pause before the next round}
+  ///
+  /// @param soon the pause while the repository has nothing to drill yet
+  private Duration drillRepositoryIfDue(AgentSettings.Drill settings, Duration soon)
+      throws IOException, InterruptedException {
+    Duration every = settings.every();
     // A random delay keeps agents that start together from all drilling: one is first, and the
     // others find its record.
     Duration jitter =
@@ -142,7 +166,7 @@ final class DrillLoop {
       DrillRecord record;
       try {
         lastAttempt = context.now();
-        record = new ScheduledDrill(context, wanted.get(), open).run();
+        record = new ScheduledDrill(context, settings, open).run();
       } finally {
         turn.release();
       }
@@ -150,12 +174,7 @@ final class DrillLoop {
         store(drills, record);
       }
       return Duration.ZERO;
-    } catch (InterruptedException stopped) {
-      Thread.currentThread().interrupt();
-    } catch (IOException | RuntimeException unread) {
-      // RepositoryLoop reports a repository that cannot be read.
     }
-    return soon;
   }
 
   /// {@return whether the first backup of a history may still be under way} A backup stores its

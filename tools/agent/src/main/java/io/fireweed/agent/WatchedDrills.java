@@ -71,7 +71,8 @@ final class WatchedDrills {
   }
 
   /// Runs a drill if one is due, and returns whether there is a new result.
-  boolean look(WatchSettings watch, AgentSettings.Drill settings) {
+  boolean look(WatchSettings watch, AgentSettings.Drill settings)
+      throws IOException, InterruptedException {
     if (last.isEmpty() || isStored) {
       last = WatchState.find(context.workspace());
     }
@@ -80,6 +81,10 @@ final class WatchedDrills {
       ObjectStore store = open.repository().store();
       Instant now = context.now();
       SnapshotFolder folder = LocationSearch.list(store, context.location(), now);
+      if (folder.series().isEmpty()) {
+        // RepositoryLoop raises the alarm about a folder without snapshots.
+        return false;
+      }
       Optional<FollowedCluster> known = last.flatMap(WatchState::followed);
       if (!isDue(newestSeries(folder, known), settings.every(), now)) {
         return false;
@@ -98,12 +103,6 @@ final class WatchedDrills {
       } finally {
         turn.release();
       }
-    } catch (InterruptedException stopped) {
-      Thread.currentThread().interrupt();
-      return false;
-    } catch (IOException | RuntimeException unread) {
-      // RepositoryLoop reports a folder that cannot be read, or that has no newest snapshot.
-      return false;
     }
   }
 
