@@ -59,7 +59,13 @@ final class WatchedDrills {
   /// disk does not cause one drill after another.
   private Optional<WatchState> last = Optional.empty();
 
-  private boolean isStored;
+  private boolean hasUnstoredResult;
+
+  /// Whether the stored state had a conflict when it was last read. See [#wasAccepted].
+  private boolean hadConflict;
+
+  /// Whether a result was dropped in favour of an acceptance, which makes another drill due.
+  private boolean mustRepeat;
 
   /// @param turn is shared by all drills of this process, so that only one runs at a time
   WatchedDrills(
@@ -73,9 +79,7 @@ final class WatchedDrills {
   /// Runs a drill if one is due, and returns whether there is a new result.
   boolean look(WatchSettings watch, AgentSettings.Drill settings)
       throws IOException, InterruptedException {
-    if (last.isEmpty() || isStored) {
-      last = WatchState.find(context.workspace());
-    }
+    readState();
     try (OpenRepository open =
         context.open(new Persistence(Persistence.Scope.EVERYTHING, context.log()))) {
       ObjectStore store = open.repository().store();
@@ -98,12 +102,44 @@ final class WatchedDrills {
                 damage,
                 known.map(cluster -> forgetOthersIfStopped(cluster, folder, watch, now)),
                 new DrillTrial(context, settings));
+        if (result.isPresent() && wasAccepted()) {
+          context
+              .log()
+              .accept("note: the cluster was accepted during the drill, which is repeated");
+          dropResult();
+          return false;
+        }
         result.ifPresent(this::store);
         return result.isPresent();
       } finally {
         turn.release();
       }
     }
+  }
+
+  private void readState() {
+    if (hasUnstoredResult && wasAccepted()) {
+      dropResult();
+    }
+    if (!hasUnstoredResult) {
+      last = WatchState.find(context.workspace());
+      hadConflict = last.flatMap(WatchState::conflict).isPresent();
+    }
+  }
+
+  /// {@return whether `fireweed accept` has ended the stored conflict since the state was read} A
+  /// result from before that must not be stored. It compares the snapshot with the cluster that the
+  /// operator has given up, and would bring the conflict back.
+  private boolean wasAccepted() {
+    return hadConflict
+        && WatchState.find(context.workspace())
+            .filter(state -> state.conflict().isEmpty())
+            .isPresent();
+  }
+
+  private void dropResult() {
+    hasUnstoredResult = false;
+    mustRepeat = true;
   }
 
   private static Series newestSeries(SnapshotFolder folder, Optional<FollowedCluster> known) {
@@ -120,7 +156,7 @@ final class WatchedDrills {
   }
 
   private boolean isDue(Series series, Duration every, Instant now) {
-    if (last.isEmpty()) {
+    if (last.isEmpty() || mustRepeat) {
       return true;
     }
     WatchState state = last.get();
@@ -247,12 +283,13 @@ final class WatchedDrills {
 
   private void store(WatchState state) {
     last = Optional.of(state);
+    mustRepeat = false;
     try {
       state.store(context.workspace());
-      isStored = true;
+      hasUnstoredResult = false;
       boolean _ = recording.succeeded();
     } catch (Fault | IOException failure) {
-      isStored = false;
+      hasUnstoredResult = true;
       recording.failed(
           new UnavailableException(
               Code.WORK_DIR_UNUSABLE,
