@@ -10,6 +10,7 @@ import io.fireweed.store.Persistence;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /// Keeps the [DiagnosisWarning] up to date for a cluster that has a member on this machine.
@@ -17,6 +18,9 @@ import java.util.function.Supplier;
 /// When an alarm begins, the loop diagnoses the cluster at once, and then at growing intervals.
 /// Without an alarm it asks the members only every few minutes. It then warns only if two diagnoses
 /// in a row are the same, so that an ordinary restart causes no warning.
+///
+/// When an alarm ends, its diagnosis stays until the loop has checked it again, which it does at
+/// once. Otherwise a member that is still down would be announced as resolved.
 final class DiagnosisLoop {
   private static final Duration ROUND = Duration.ofSeconds(1);
   private static final Duration FIRST_PAUSE = Duration.ofSeconds(5);
@@ -27,16 +31,33 @@ final class DiagnosisLoop {
   private final Supplier<Coverage> status;
   private final Worker worker = new Worker("diagnosis", this::round, () -> {});
   private final FailureTracker failing;
+  private final Examiner examiner;
+  private final LongSupplier nanoTime;
   private Retry pace = Retry.doubling(FIRST_PAUSE, LONGEST_PAUSE);
-  private long dueNanos = System.nanoTime() + LONGEST_PAUSE.toNanos();
+  private long dueNanos;
   private boolean hadAlarm;
   private Optional<EtcdWarning> lastFound = Optional.empty();
-  private volatile Optional<EtcdWarning> besideAlarm = Optional.empty();
-  private volatile Optional<EtcdWarning> lasting = Optional.empty();
+  private volatile Optional<EtcdWarning> warning = Optional.empty();
+
+  /// Whether the warning was raised or confirmed without an alarm, and so does not depend on one.
+  private boolean standsAlone;
+
+  /// Finds out what is wrong with the cluster.
+  interface Examiner {
+    Optional<EtcdWarning> examine(boolean hasAlarm) throws IOException;
+  }
 
   /// @param context the cluster in its first repository
   /// @param status supplies the cluster's status in that repository, and must be thread-safe
   DiagnosisLoop(LoopContext context, Supplier<Coverage> status) {
+    this(context, status, hasAlarm -> examine(context, hasAlarm), System::nanoTime);
+  }
+
+  DiagnosisLoop(
+      LoopContext context, Supplier<Coverage> status, Examiner examiner, LongSupplier nanoTime) {
+    this.examiner = examiner;
+    this.nanoTime = nanoTime;
+    this.dueNanos = nanoTime.getAsLong() + LONGEST_PAUSE.toNanos();
     this.context = context;
     this.status = status;
     this.failing = new FailureTracker(context.log(), "the diagnosis");
@@ -60,28 +81,29 @@ final class DiagnosisLoop {
   }
 
   Coverage into(Coverage coverage) {
-    Optional<EtcdWarning> ofAlarm = besideAlarm.filter(_ -> DiagnosisWarning.isCalledFor(coverage));
-    return DiagnosisWarning.into(coverage, ofAlarm.or(() -> lasting));
+    return DiagnosisWarning.into(coverage, warning);
   }
 
-  private Duration round() {
+  /// Diagnoses the cluster if that is due, and returns the pause before the next round.
+  Duration round() {
     try {
       boolean hasAlarm = DiagnosisWarning.isCalledFor(status.get());
       if (hasAlarm != hadAlarm) {
         hadAlarm = hasAlarm;
         pace = Retry.doubling(FIRST_PAUSE, LONGEST_PAUSE);
-        besideAlarm = Optional.empty();
-        lastFound = Optional.empty();
-        dueNanos = System.nanoTime();
+        dueNanos = nanoTime.getAsLong();
       }
-      if (System.nanoTime() - dueNanos >= 0) {
+      if (nanoTime.getAsLong() - dueNanos >= 0) {
         // Set in advance, so that a diagnosis that throws is not repeated every second.
-        dueNanos = System.nanoTime() + WHILE_WARNING.toNanos();
+        dueNanos = nanoTime.getAsLong() + WHILE_WARNING.toNanos();
         Duration pause = hasAlarm ? explainAlarm() : lookWithoutAlarm();
-        dueNanos = System.nanoTime() + pause.toNanos();
+        dueNanos = nanoTime.getAsLong() + pause.toNanos();
         boolean _ = failing.succeeded();
       }
     } catch (IOException | RuntimeException failure) {
+      if (!hadAlarm && !standsAlone) {
+        warning = Optional.empty();
+      }
       if (!worker.isStopping()) {
         failing.failed(failure);
       }
@@ -90,27 +112,30 @@ final class DiagnosisLoop {
   }
 
   private Duration explainAlarm() throws IOException {
-    besideAlarm = look(true);
-    lasting = Optional.empty();
+    lastFound = examiner.examine(true);
+    warning = lastFound;
+    standsAlone &= warning.isPresent();
     Duration pause = pace.nextPause();
-    return besideAlarm.isPresent() && pause.compareTo(WHILE_WARNING) > 0 ? WHILE_WARNING : pause;
+    return warning.isPresent() && pause.compareTo(WHILE_WARNING) > 0 ? WHILE_WARNING : pause;
   }
 
   private Duration lookWithoutAlarm() throws IOException {
-    Optional<EtcdWarning> found = look(false);
-    lasting = found.filter(one -> hasLasted(one, lastFound, lasting.isPresent()));
+    Optional<EtcdWarning> found = examiner.examine(false);
+    warning = found.filter(one -> hasLasted(one, lastFound, standsAlone));
+    standsAlone = warning.isPresent();
     lastFound = found;
-    return lasting.isPresent() ? WHILE_WARNING : LONGEST_PAUSE;
+    return standsAlone ? WHILE_WARNING : LONGEST_PAUSE;
   }
 
   /// {@return whether a diagnosis without an alarm deserves a warning} It must equal the diagnosis
   /// before it, because a rolling restart may have a different member down each time. A warning
-  /// that is already raised changes to the new diagnosis at once.
+  /// that stands without an alarm changes to the new diagnosis at once.
   static boolean hasLasted(EtcdWarning found, Optional<EtcdWarning> before, boolean isWarning) {
     return isWarning || before.map(EtcdWarning::text).equals(Optional.of(found.text()));
   }
 
-  private Optional<EtcdWarning> look(boolean hasAlarm) throws IOException {
+  private static Optional<EtcdWarning> examine(LoopContext context, boolean hasAlarm)
+      throws IOException {
     try (OpenRepository open = context.open(Persistence.NONE)) {
       Optional<Survey> survey =
           DiagnosisWarning.findSurvey(
