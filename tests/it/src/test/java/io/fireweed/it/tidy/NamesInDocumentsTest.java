@@ -144,6 +144,20 @@ class NamesInDocumentsTest {
         .containsExactlyInAnyOrderElementsOf(codes);
   }
 
+  /// The pages of troubleshooting and the internals have indexes of their own.
+  @Test
+  void theIndexOfTheManualLinksToEveryPage() {
+    List<String> pages =
+        ProjectFiles.withExtension("md").stream()
+            .map(ProjectFiles::name)
+            .filter(name -> name.matches("docs/(?!README|troubleshooting/|internals/).*"))
+            .toList();
+    assertThat(pages).isNotEmpty();
+    assertThat(all("\\]\\(([^)]+)\\)", text("docs/README.md")))
+        .map(link -> "docs/" + link)
+        .containsAll(pages);
+  }
+
   @Test
   void pagesThatSourcesAndPackagesNameExist() {
     assertThat(ProjectFiles.texts())

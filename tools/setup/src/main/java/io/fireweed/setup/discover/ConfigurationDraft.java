@@ -36,11 +36,7 @@ public record ConfigurationDraft(
       List.of(
           "/registry/leases/", "/registry/masterleases/", "/registry/events/", "compact_rev_key");
 
-  private static final String KEYS_ELSEWHERE =
-      """
-        # Fireweed 0.4.0 does not know this setting.
-        api-server-keys: elsewhere
-      """;
+  private static final String KEYS_ELSEWHERE = "  api-server-keys: elsewhere\n";
 
   /// How a lost cluster comes back.
   public enum Recovery {
@@ -108,7 +104,6 @@ public record ConfigurationDraft(
         """
         backup:
           # Writes to these keys are saved within 8 seconds, which spares most requests to the store.
-          # Fireweed 0.2.0 does not know this setting.
           may-wait: [%s]
         """
             .formatted(String.join(", ", mayWait));

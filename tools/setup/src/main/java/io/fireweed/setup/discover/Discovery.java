@@ -311,7 +311,6 @@ public final class Discovery {
   private static String memberYaml(MemberDir place) {
     return """
         # Without a name, start and stop, this section serves only maintenance.
-        # Fireweed 0.3.0 does not accept that.
         member:
         """
         + directoriesYaml(place);
