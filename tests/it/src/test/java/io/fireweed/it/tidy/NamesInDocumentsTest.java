@@ -135,7 +135,7 @@ class NamesInDocumentsTest {
     for (String page : pages) {
       assertThat(all("(?m)^### (.*)", page)).map(codes::indexOf).isSorted();
     }
-    assertThat(all("(?m)^### (.*)\n\n\\*May pass", whole))
+    assertThat(all("(?m)^### (.*)\n\n\\*Temporary", whole))
         .containsExactlyInAnyOrderElementsOf(
             Stream.of(Code.values()).filter(Code::canWaitingHelp).map(Code::word).toList());
     assertThat(
