@@ -45,7 +45,7 @@ class ObjectsIT {
       "/registry/(deviceclasses|resource(claim|claimtemplate|slice)s|volumeattributesclasses)/.*"
           + "\\.apiVersion: ours \".*/v1beta[12]\", theirs \".*/v1\"";
 
-  /// What the API server fills in when it reads. docs/reference/objects.md names all of this.
+  /// What the API server fills in when it reads. docs/internals/testing.md names all of this.
   private static final String ADDED_ON_READING =
       "/registry/(persistentvolumeclaims/.*\\.status\\.phase"
           + "|statefulsets/.*\\.volumeClaimTemplates\\[0]\\.(apiVersion|kind)): ours , theirs .*";
