@@ -13,6 +13,8 @@ import io.fireweed.archive.retention.Keep;
 import io.fireweed.archive.retention.Renewal;
 import io.fireweed.archive.retention.Retirement;
 import io.fireweed.archive.tick.OwnTicks;
+import io.fireweed.backup.check.attempt.ClusterObserver;
+import io.fireweed.backup.check.continuity.SameClusterCheck;
 import io.fireweed.backup.check.histories.ClusterBesideRestoreCheck;
 import io.fireweed.backup.check.histories.ConflictingHistories;
 import io.fireweed.backup.check.histories.OtherRepositoryAlarm;
@@ -74,7 +76,8 @@ import java.util.stream.Collectors;
 /// Carries out one backup run, which saves what has changed in the cluster since the previous run.
 ///
 /// 1. Connect: [LiveCluster] finds the members, and the run chooses one voter.
-/// 2. Check: [ObservedCluster] decides whether this is still the cluster that was saved.
+/// 2. Check: [ClusterObserver] reads the cluster, and [SameClusterCheck] lists the questions that
+///    decide whether it is still the cluster that was saved.
 /// 3. Save: [SaveAttempt] stores the new revisions, and a full snapshot if one is due.
 /// 4. Prove: [HashVerifier] has another member confirm the saved rows.
 ///
@@ -185,7 +188,7 @@ final class BackupRunner implements SlowStoreWork {
         LiveCluster cluster = connect();
         List<AnsweringMember> voters = run.voters(cluster);
         ObservedCluster observed =
-            new ObservedCluster(run, cluster, voters.get(attempt % voters.size()));
+            ClusterObserver.observe(run, cluster, voters.get(attempt % voters.size()));
         if (!new WatchSaver(run, observed).keepUp()) {
           return false;
         }
@@ -288,7 +291,7 @@ final class BackupRunner implements SlowStoreWork {
         AnsweringMember member = leastTriedVoter(cluster, tries);
         tries.merge(member.id(), 1, Integer::sum);
         hasUntried = cluster.voters().stream().anyMatch(one -> !tries.containsKey(one.id()));
-        ObservedCluster observed = new ObservedCluster(run, cluster, member);
+        ObservedCluster observed = ClusterObserver.observe(run, cluster, member);
         checkSaveAndProve(observed, earlier);
         recordOtherCluster(sameNameCheck.findUnrecorded(observed));
         return;
@@ -337,7 +340,7 @@ final class BackupRunner implements SlowStoreWork {
       // The members are checked even after a failure. Full snapshots may fail for weeks while
       // incremental backups succeed, and monitoring would then miss a split.
       try {
-        if (observed.continuesHead()) {
+        if (observed.decision().continuesHead()) {
           checkMembers(observed, earlier);
         }
       } catch (MemberFailure | Fault | IOException also) {
@@ -363,8 +366,9 @@ final class BackupRunner implements SlowStoreWork {
       Optional<Head> before = run.writer().findHead();
       run.writer().publish("");
       LiveCluster cluster = connect();
-      ObservedCluster observed = new ObservedCluster(run, cluster, run.voters(cluster).getFirst());
-      observed.beginNewHistory(cause.get());
+      ObservedCluster observed =
+          ClusterObserver.observe(run, cluster, run.voters(cluster).getFirst());
+      observed.decision().beginNewHistory(cause.get());
       checkSaveAndProve(observed, before);
     }
   }
@@ -388,9 +392,9 @@ final class BackupRunner implements SlowStoreWork {
   private void keepUp() {
     try {
       LiveCluster cluster = connect();
-      if (new WatchSaver(run, new ObservedCluster(run, cluster, run.voters(cluster).getFirst()))
-              .keepUp()
-          && !run.writer().isAwaitingBase()) {
+      ObservedCluster observed =
+          ClusterObserver.observe(run, cluster, run.voters(cluster).getFirst());
+      if (new WatchSaver(run, observed).keepUp() && !run.writer().isAwaitingBase()) {
         sweep(OwnTicks.Haste.AT_THE_NEXT_SWEEP);
       }
     } catch (MemberFailure | Fault | IOException failure) {

@@ -8,7 +8,8 @@
 /// | step | package | job |
 /// |---|---|---|
 /// | 1. Connect | `connect` | reaches the members and queries them |
-/// | 2. Check | `check.continuity` | compares the cluster with what was saved last |
+/// | 2. Check | `check.continuity` | lists the questions that tell one cluster from another |
+/// | | `check.attempt` | reads the cluster, and asks those questions about what was saved last |
 /// | | `check.histories` | compares the cluster with the other histories under its name |
 /// | | `check.split` | compares the members with each other |
 /// | 3. Save | `save` | decides which segments, bases and files to store |

@@ -1,10 +1,12 @@
 package io.fireweed.backup.save;
 
+import io.fireweed.backup.check.attempt.AttemptCheck;
 import io.fireweed.backup.prove.HashVerifier;
 import io.fireweed.backup.save.write.HistoryWriter;
 import io.fireweed.backup.save.write.SlowStoreWork;
 import io.fireweed.backup.state.agent.AgentState;
 import io.fireweed.backup.state.agent.SnapshotSlots;
+import io.fireweed.backup.state.run.HistoryDecision;
 import io.fireweed.backup.state.run.ObservedCluster;
 import io.fireweed.backup.state.run.RunState;
 import java.io.IOException;
@@ -18,6 +20,7 @@ public final class SaveAttempt {
   private final SnapshotSlots.User slots;
   private final HistoryWriter writer;
   private final ObservedCluster observed;
+  private final HistoryDecision decision;
   private final WatchSaver watchSaver;
   private final HashVerifier verifier;
   private final SnapshotSaver snapshotSaver;
@@ -27,6 +30,7 @@ public final class SaveAttempt {
     this.slots = run.findAgentState().map(AgentState::slots).orElseGet(SnapshotSlots.User::alone);
     this.writer = run.writer();
     this.observed = observed;
+    this.decision = observed.decision();
     this.watchSaver = new WatchSaver(run, observed);
     this.verifier = new HashVerifier(run, observed);
     this.snapshotSaver = new SnapshotSaver(run, observed, verifier, slow);
@@ -34,19 +38,19 @@ public final class SaveAttempt {
 
   public void carryOut() throws IOException {
     Optional<String> snapshotReason = checkSameCluster();
-    if (observed.continuesHead() && snapshotReason.isEmpty()) {
+    if (decision.continuesHead() && snapshotReason.isEmpty()) {
       snapshotReason = watchSaver.catchUp();
     }
-    if (observed.continuesHead() && verifier.isDue() && !writer.isUnbroken()) {
+    if (decision.continuesHead() && verifier.isDue() && !writer.isUnbroken()) {
       writer.change(
           head -> head.wantingBase("incremental backups since the last full snapshot are gone"));
     }
-    if (observed.continuesHead() && snapshotReason.isEmpty()) {
+    if (decision.continuesHead() && snapshotReason.isEmpty()) {
       proveAndTakeBaseIfDue();
     } else {
       takeSnapshot(snapshotReason);
     }
-    observed.joinWatch();
+    observed.watch().join(observed.now());
     verifier.fingerprint();
     observed.keepMetadata();
     writer.confirmHead();
@@ -55,12 +59,13 @@ public final class SaveAttempt {
   /// Checks that the cluster continues the saved history. Returns the reason if the check cannot be
   /// finished without a snapshot.
   private Optional<String> checkSameCluster() throws IOException {
-    observed.compareKeys();
-    if (!observed.continuesHead()) {
+    AttemptCheck check = new AttemptCheck(run, observed);
+    check.checkKeys();
+    if (!decision.continuesHead()) {
       return Optional.empty();
     }
-    Optional<String> reason = observed.findReasonToCompareSnapshot();
-    return reason.isPresent() ? reason : observed.findReasonToCheckRemovals();
+    Optional<String> reason = check.findReasonToCompareSnapshot();
+    return reason.isPresent() ? reason : check.findReasonToCheckRemovals();
   }
 
   private void proveAndTakeBaseIfDue() throws IOException {

@@ -10,7 +10,7 @@ import io.fireweed.archive.object.Position;
 import io.fireweed.archive.object.Witness;
 import io.fireweed.archive.rows.LastWrites;
 import io.fireweed.archive.rows.RowLedger;
-import io.fireweed.archive.rows.Users;
+import io.fireweed.backup.check.attempt.AttemptCheck;
 import io.fireweed.backup.check.continuity.Continuity;
 import io.fireweed.backup.check.continuity.HistoryEnds;
 import io.fireweed.backup.check.histories.ClusterBesideRestoreCheck;
@@ -35,13 +35,13 @@ import io.fireweed.backup.save.write.BaseFreshness;
 import io.fireweed.backup.save.write.HistoryWriter;
 import io.fireweed.backup.save.write.SlowStoreWork;
 import io.fireweed.backup.state.agent.SnapshotSlots;
+import io.fireweed.backup.state.run.HistoryDecision;
 import io.fireweed.backup.state.run.ObservedCluster;
 import io.fireweed.backup.state.run.RunState;
 import io.fireweed.backup.workdir.FailedBases;
 import io.fireweed.backup.workdir.KeptUsers;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.CorruptException;
-import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.Finding;
 import io.fireweed.format.fault.UnavailableException;
 import io.fireweed.host.Room;
@@ -79,6 +79,7 @@ final class SnapshotSaver {
   private final RunState run;
   private final HistoryWriter writer;
   private final ObservedCluster observed;
+  private final HistoryDecision decision;
   private final LinearizableRead now;
   private final HashVerifier verifier;
   private final SlowStoreWork slow;
@@ -87,6 +88,7 @@ final class SnapshotSaver {
     this.run = run;
     this.writer = run.writer();
     this.observed = observed;
+    this.decision = observed.decision();
     this.now = observed.now();
     this.verifier = verifier;
     this.slow = slow;
@@ -122,7 +124,7 @@ final class SnapshotSaver {
   ///
   /// @param snapshotReason why a watch was not enough to save the current revision
   void take(Optional<String> snapshotReason, SnapshotSlots.Held slot) throws IOException {
-    Optional<String> reason = observed.findNewHistoryCause().or(this::findBaseReason);
+    Optional<String> reason = decision.findNewHistoryCause().or(this::findBaseReason);
     if (!now.member().isSmall() && !run.wantsBase()) {
       new FailedBases(run.workspace()).requireRetryDue(now.asked());
     }
@@ -132,7 +134,7 @@ final class SnapshotSaver {
         observed.roomForSnapshot(),
         "a snapshot and its packed copy",
         "free some, or name another disk as backup.work-dir");
-    if (observed.continuesHead()) {
+    if (decision.continuesHead()) {
       run.tryBase(now.asked());
       writer.publish("");
     }
@@ -208,22 +210,17 @@ final class SnapshotSaver {
         observed.leases().learn(taken.metadata().leases());
         observed.takeLeases();
       }
-      if (observed.continuesHead() && lacksUsers(taken.users())) {
-        observed.recordLostUsers();
+      new AttemptCheck(run, observed).checkSnapshot(taken);
+      Optional<String> hole = decision.continuesHead() ? saveSegmentsFrom(taken) : Optional.empty();
+      if (hole.isEmpty() && decision.continuesHead()) {
+        observed.watch().join(now);
       }
-      if (observed.continuesHead()) {
-        observed.vanished().findUnknownTo(taken).ifPresent(observed::recordContradiction);
-      }
-      Optional<String> hole = observed.continuesHead() ? saveSegmentsFrom(taken) : Optional.empty();
-      if (hole.isEmpty() && observed.continuesHead()) {
-        observed.joinWatch();
-      }
-      reason = observed.findNewHistoryCause().or(() -> hole).or(() -> firstReason);
+      reason = decision.findNewHistoryCause().or(() -> hole).or(() -> firstReason);
       if (reason.isPresent()) {
-        saveBase(taken, early, hashCheck, hole.isEmpty() && observed.continuesHead());
+        saveBase(taken, early, hashCheck, hole.isEmpty() && decision.continuesHead());
         run.tookBase(
             downloaded.examination().requireSound().status(),
-            (!observed.continuesHead()
+            (!decision.continuesHead()
                     ? "a new history begins, because "
                     : "a new full snapshot, because ")
                 + reason.get());
@@ -266,16 +263,6 @@ final class SnapshotSaver {
     }
   }
 
-  private boolean lacksUsers(Users now) {
-    try {
-      return writer.savedUsers().areLostIn(now, writer.head());
-    } catch (Fault | IOException unread) {
-      // An unreadable old full snapshot must not keep a new snapshot from being saved.
-      run.noteSkipped("users and roles were not compared with the last full snapshot", unread);
-      return false;
-    }
-  }
-
   /// Reads the unsaved revisions from a snapshot, and stores them as segments.
   ///
   /// @return the cause of the gap, if the snapshot no longer has all of these revisions
@@ -284,7 +271,7 @@ final class SnapshotSaver {
     try {
       if (!hasSavedRows(taken)) {
         observed.revertObservation();
-        observed.recordDifferenceAt(saved);
+        decision.recordDifferenceAt(saved);
         return Optional.empty();
       }
       if (taken.compactRevision() > saved) {
@@ -299,7 +286,7 @@ final class SnapshotSaver {
                 now.answered(),
                 _ -> observed.metadata(),
                 taken::compactRevision,
-                observed.notes()));
+                observed.watch().notes()));
       }
       if (writer.head().revision() < taken.revision()) {
         writer.saveSegments(
@@ -310,21 +297,21 @@ final class SnapshotSaver {
                 Instant.EPOCH,
                 _ -> taken.metadata(),
                 taken::compactRevision,
-                observed.notes()));
+                observed.watch().notes()));
       }
       return Optional.empty();
     } catch (SnapshotNeeded needed) {
       Optional<String> broken = new GapCheck(run, observed, taken).findBreak();
       if (broken.isPresent()) {
         observed.revertObservation();
-        observed.beginNewHistory(broken.get());
+        decision.beginNewHistory(broken.get());
         return Optional.empty();
       }
       writer.saveHole(Math.max(writer.head().revision(), taken.compactRevision()), needed.reason());
       return Optional.of(needed.reason());
     } catch (HistoryWriter.TickMismatch mismatch) {
       observed.revertObservation();
-      observed.recordDifferenceAt(mismatch.revision);
+      decision.recordDifferenceAt(mismatch.revision);
       return Optional.empty();
     }
   }
@@ -359,7 +346,7 @@ final class SnapshotSaver {
     BaseUsers users =
         new BaseUsers(taken.authRevision(), now.member().status().getRaftAppliedIndex());
     Optional<HistoryRecord> begun =
-        observed.continuesHead() ? Optional.empty() : Optional.of(beginHistory(taken));
+        decision.continuesHead() ? Optional.empty() : Optional.of(beginHistory(taken));
     List<String> rivals =
         begun.map(ConflictingHistories::of).orElseGet(() -> writer.head().rivals());
     Position position = isLinked ? writer.head().position() : taken.start(run.keys());
@@ -414,9 +401,9 @@ final class SnapshotSaver {
     HistoryRecord record =
         relations.record(
             writer.findHead(),
-            observed.continuesParent(),
+            decision.continuesParent(),
             writer.findRemoved(),
-            observed.findNewHistoryCause().orElseThrow(),
+            decision.findNewHistoryCause().orElseThrow(),
             now.answered());
     run.began(record);
     new ClusterBesideRestoreCheck(run).begin(record);

@@ -6,6 +6,7 @@ import io.fireweed.archive.rows.ClusterMetadata;
 import io.fireweed.archive.rows.RowSource;
 import io.fireweed.archive.tick.TickStart;
 import io.fireweed.archive.tick.WatchBuffer;
+import io.fireweed.backup.check.attempt.AttemptCheck;
 import io.fireweed.backup.check.split.SplitCheck;
 import io.fireweed.backup.connect.AnsweringMember;
 import io.fireweed.backup.connect.LinearizableRead;
@@ -13,6 +14,7 @@ import io.fireweed.backup.connect.MemberFailure;
 import io.fireweed.backup.fetch.watch.SnapshotNeeded;
 import io.fireweed.backup.fetch.watch.WatchRows;
 import io.fireweed.backup.save.write.HistoryWriter;
+import io.fireweed.backup.state.run.HistoryDecision;
 import io.fireweed.backup.state.run.ObservedCluster;
 import io.fireweed.backup.state.run.RunState;
 import io.fireweed.backup.workdir.FailedBases;
@@ -31,6 +33,7 @@ public final class WatchSaver {
   private final RunState run;
   private final HistoryWriter writer;
   private final ObservedCluster observed;
+  private final HistoryDecision decision;
   private final LinearizableRead now;
 
   /// Whether the run may switch from the watch to a snapshot merely because a snapshot costs the
@@ -41,6 +44,7 @@ public final class WatchSaver {
     this.run = run;
     this.writer = run.writer();
     this.observed = observed;
+    this.decision = observed.decision();
     this.now = observed.now();
   }
 
@@ -51,7 +55,7 @@ public final class WatchSaver {
       return false;
     }
     Optional<String> snapshotReason = watch();
-    if (snapshotReason.isPresent() || !observed.continuesHead()) {
+    if (snapshotReason.isPresent() || !decision.continuesHead()) {
       return false;
     }
     SplitCheck.noteAddresses(run, observed);
@@ -61,9 +65,10 @@ public final class WatchSaver {
   }
 
   private boolean continuesHeadWithoutSnapshot() throws IOException {
-    return observed.continuesHead()
-        && !observed.hasOtherKeys()
-        && observed.findReasonToCompareSnapshot().isEmpty();
+    AttemptCheck check = new AttemptCheck(run, observed);
+    return decision.continuesHead()
+        && check.findOtherKeys().isEmpty()
+        && check.findReasonToCompareSnapshot().isEmpty();
   }
 
   /// Saves new revisions from a watch, as long as a watch is cheap for the member.
@@ -72,7 +77,7 @@ public final class WatchSaver {
   Optional<String> catchUp() throws IOException {
     boolean hasRoom = observed.hasRoomForSnapshot();
     mayPreferSnapshot = hasRoom && new FailedBases(run.workspace()).areFew();
-    if (!hasRoom && observed.findBuffer().isEmpty()) {
+    if (!hasRoom && observed.watch().findBuffer().isEmpty()) {
       observed
           .backlog()
           .findSnapshotReason(writer.head(), observed.leases())
@@ -88,7 +93,7 @@ public final class WatchSaver {
   private Optional<String> watch() throws IOException {
     long saved = writer.head().revision();
     try {
-      Optional<WatchBuffer> buffer = observed.findBuffer();
+      Optional<WatchBuffer> buffer = observed.watch().findBuffer();
       if (buffer.isPresent()) {
         saveFromBuffer(buffer.get());
         return Optional.empty();
@@ -118,7 +123,7 @@ public final class WatchSaver {
       return Optional.of(needed.reason());
     } catch (HistoryWriter.TickMismatch mismatch) {
       observed.revertObservation();
-      observed.recordDifferenceAt(mismatch.revision);
+      decision.recordDifferenceAt(mismatch.revision);
       return Optional.empty();
     }
   }
@@ -139,7 +144,7 @@ public final class WatchSaver {
       writer.saveSegments(
           ended.orElseThrow().buffer().reader(Duration.ZERO),
           new HistoryWriter.Goal(
-              now, revision, Instant.EPOCH, this::metadataWith, () -> 0, observed.notes()));
+              now, revision, Instant.EPOCH, this::metadataWith, () -> 0, observed.watch().notes()));
     } catch (WatchBuffer.Gone dropped) {
       // The ended watch's revisions are no longer buffered. A snapshot follows, and the revisions
       // that it has compacted are recorded as a gap.
@@ -181,7 +186,7 @@ public final class WatchSaver {
             ? Agreement.SAME
             : observed.continuity().compareLastRevision(writer.head(), watch);
     if (lastRevision == Agreement.DIFFERENT) {
-      observed.recordDifferenceAt(writer.head().revision());
+      decision.recordDifferenceAt(writer.head().revision());
       return;
     }
     noteObserved();
@@ -205,11 +210,11 @@ public final class WatchSaver {
               now.answered(),
               this::metadataWith,
               compactRevision,
-              observed.notes()));
+              observed.watch().notes()));
     }
     writer.change(head -> head.withFill(observed.backlog().fill()));
     observed.lastRow().keep(writer.head());
-    observed.joinWatch();
+    observed.watch().join(now);
   }
 
   private boolean isAdvertised() {

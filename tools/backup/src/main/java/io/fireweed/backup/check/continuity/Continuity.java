@@ -11,6 +11,7 @@ import io.fireweed.archive.object.Witness;
 import io.fireweed.archive.rows.Chain;
 import io.fireweed.archive.rows.RowLedger;
 import io.fireweed.archive.rows.RowSource;
+import io.fireweed.backup.check.continuity.SameClusterCheck.Question;
 import io.fireweed.backup.connect.AnsweringMember;
 import io.fireweed.backup.connect.LinearizableRead;
 import io.fireweed.backup.connect.LiveCluster;
@@ -26,8 +27,9 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/// Checks whether a running cluster is still the cluster whose last backup a head describes. The
-/// head must have been loaded before the linearizable read `now`.
+/// The comparisons of a running cluster with the last backup that a head describes. They answer the
+/// questions of [SameClusterCheck]. The head must have been loaded before the linearizable read
+/// `now`.
 ///
 /// A cluster contradicts a head in any of these cases:
 ///
@@ -46,7 +48,7 @@ public record Continuity(Keys keys, LinearizableRead now) {
 
   /// {@return why the cluster's id, revision, raft index or term shows that it is not the saved
   /// cluster} No rows are read.
-  public Optional<String> findContradiction(Head head) {
+  public Optional<String> findOtherCounters(Head head) {
     if (now.member().clusterId() != head.clusterId()) {
       return Optional.of(
           "the cluster id changed from "
@@ -189,18 +191,28 @@ public record Continuity(Keys keys, LinearizableRead now) {
   ///
   /// @param taken a snapshot of the cluster, which spares the member a watch of old revisions
   public Agreement compareWith(Head head, OpenedSnapshot taken) throws IOException {
-    if (findContradiction(head).isPresent()
-        || hashesDifferently(head)
-        || vanishedSince(head).findUnknownTo(taken).isPresent()) {
+    // Another machine may have saved revisions since the snapshot was taken.
+    boolean isInSnapshot = head.revision() <= taken.revision();
+    Optional<String> difference =
+        new SameClusterCheck()
+            .answer(Question.COUNTERS, () -> findOtherCounters(head))
+            .answer(Question.HASH, () -> hashesDifferently(head), Differences.atLastRevision(head))
+            .answer(
+                Question.RECENT_REVISIONS,
+                () -> isInSnapshot && new RecentRevisions(keys, head).differIn(taken),
+                Differences.inRecentRevisions(head))
+            .answer(
+                Question.LIVE_KEYS,
+                () -> isInSnapshot && taken.hasOtherLiveKeys(keys, head),
+                Differences.inLiveKeys(head))
+            .answer(Question.VANISHED_MEMBERS, () -> vanishedSince(head).findUnknownTo(taken))
+            .findDifference();
+    if (difference.isPresent()) {
       return Agreement.DIFFERENT;
     }
-    if (head.revision() > taken.revision()) {
-      return compareByWatch(head.position());
-    }
-    if (taken.hasOtherLiveKeys(keys, head) || new RecentRevisions(keys, head).differIn(taken)) {
-      return Agreement.DIFFERENT;
-    }
-    return taken.tip(keys, head.revision()).compareRows(head.position());
+    return isInSnapshot
+        ? taken.tip(keys, head.revision()).compareRows(head.position())
+        : compareByWatch(head.position());
   }
 
   /// Reads a saved revision again from a watch, and compares its rows. The result is unknown if the

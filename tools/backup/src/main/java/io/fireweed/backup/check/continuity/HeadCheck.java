@@ -9,6 +9,7 @@ import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.object.Position;
 import io.fireweed.archive.object.Witness;
 import io.fireweed.archive.rows.RowLedger;
+import io.fireweed.backup.check.continuity.SameClusterCheck.Question;
 import io.fireweed.backup.connect.AnsweringMember;
 import io.fireweed.backup.connect.AuthState;
 import io.fireweed.backup.connect.LinearizableRead;
@@ -24,11 +25,9 @@ import java.io.IOException;
 import java.util.Iterator;
 import java.util.Optional;
 
-/// Checks whether a running member belongs to the cluster that was backed up. It makes the same
-/// comparisons as a backup run, but saves nothing.
+/// Checks whether a running member belongs to the cluster that was backed up. It asks the
+/// questions of [SameClusterCheck] as a backup run does, but saves nothing.
 public final class HeadCheck {
-
-  static final String USERS_GONE = "changes of users or roles are gone";
 
   private HeadCheck() {}
 
@@ -51,19 +50,9 @@ public final class HeadCheck {
         status,
         now -> {
           Continuity continuity = new Continuity(keys, now);
-          Optional<String> byCounters = continuity.findContradiction(head);
-          if (byCounters.isEmpty() && lacksUsers(now.member(), head, keys)) {
-            return Optional.of(USERS_GONE);
-          }
-          if (byCounters.isPresent()) {
-            return byCounters;
-          }
-          if (continuity.hashesDifferently(head)
-              || compareIfWatchable(continuity, head.position()) == Agreement.DIFFERENT) {
-            return Optional.of("revision " + head.revision() + " reads differently");
-          }
-          return continuity.hasOtherRecentRevisions(head)
-              ? Optional.of("the revisions before " + head.revision() + " read differently")
+          Optional<String> difference = findDifferenceWithoutSnapshot(continuity, head);
+          return difference.isPresent()
+              ? difference
               : bySnapshot.findContradiction(continuity, head, users);
         });
   }
@@ -160,15 +149,38 @@ public final class HeadCheck {
     return ask(client, endpoint, status, now -> bySnapshot.survivorsOf(now, end));
   }
 
-  private interface Question<T> {
+  private static Optional<String> findDifferenceWithoutSnapshot(Continuity continuity, Head head)
+      throws IOException {
+    return new SameClusterCheck()
+        .answer(Question.COUNTERS, () -> continuity.findOtherCounters(head))
+        .answer(
+            Question.AUTH_REVISION,
+            () -> lacksUsers(continuity.now().member(), head, continuity.keys()),
+            Differences.USERS_GONE)
+        .answer(
+            Question.HASH,
+            () -> continuity.hashesDifferently(head),
+            Differences.atLastRevision(head))
+        .answer(
+            Question.LAST_REVISION,
+            () -> compareIfWatchable(continuity, head.position()) == Agreement.DIFFERENT,
+            Differences.atLastRevision(head))
+        .answer(
+            Question.RECENT_REVISIONS,
+            () -> continuity.hasOtherRecentRevisions(head),
+            Differences.inRecentRevisions(head))
+        .findDifference();
+  }
+
+  private interface Comparison<T> {
     T of(LinearizableRead now) throws IOException;
   }
 
   private static <T> T ask(
-      EtcdClient client, Endpoint endpoint, StatusResponse status, Question<T> question)
+      EtcdClient client, Endpoint endpoint, StatusResponse status, Comparison<T> comparison)
       throws IOException {
     try {
-      return question.of(
+      return comparison.of(
           LinearizableRead.takeUndated(new AnsweringMember(client, endpoint, status)));
     } catch (MemberFailure failure) {
       throw failure.fault();

@@ -6,6 +6,7 @@ import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.point.replay.Scratch;
 import io.fireweed.archive.rows.Users;
+import io.fireweed.backup.check.continuity.SameClusterCheck.Question;
 import io.fireweed.backup.connect.AnsweringMember;
 import io.fireweed.backup.connect.AuthState;
 import io.fireweed.backup.connect.LinearizableRead;
@@ -39,14 +40,14 @@ public final class SnapshotCheck {
   private static final Duration SMALL_LIMIT = Duration.ofMinutes(2);
   private static final Duration LARGE_LIMIT = Duration.ofMinutes(30);
 
-  private final Map<Question, Optional<String>> answers = new ConcurrentHashMap<>();
-  private final Map<Question, SurvivingRowCheck.Finding> survivors = new ConcurrentHashMap<>();
+  private final Map<CacheKey, Optional<String>> answers = new ConcurrentHashMap<>();
+  private final Map<CacheKey, SurvivingRowCheck.Finding> survivors = new ConcurrentHashMap<>();
   private final Set<String> unchecked = new ConcurrentSkipListSet<>();
 
   /// The key under which a comparison is cached. It includes the raft term, because a member that
   /// is restarted on an old copy holds an election and must be compared again.
-  private record Question(Endpoint endpoint, long term, List<ObjectName> end) {
-    Question(LinearizableRead now, List<ObjectName> end) {
+  private record CacheKey(Endpoint endpoint, long term, List<ObjectName> end) {
+    CacheKey(LinearizableRead now, List<ObjectName> end) {
       this(now.member().endpoint(), now.status().getRaftTerm(), end);
     }
   }
@@ -70,11 +71,11 @@ public final class SnapshotCheck {
         && !(vanished.areAny() && hasRoom(now))) {
       return Optional.empty();
     }
-    Question question = new Question(now, List.of(head.base(), head.newest()));
-    Optional<String> answer = answers.get(question);
+    CacheKey key = new CacheKey(now, List.of(head.base(), head.newest()));
+    Optional<String> answer = answers.get(key);
     if (answer == null) {
       answer = compare(continuity, head, saved, vanished);
-      answers.put(question, answer);
+      answers.put(key, answer);
     }
     return answer;
   }
@@ -112,11 +113,11 @@ public final class SnapshotCheck {
 
   /// {@return how the member's cluster compares with backups whose last revision it has compacted}
   SurvivingRowCheck.Finding survivorsOf(LinearizableRead now, CompactedEnd end) throws IOException {
-    Question question = new Question(now, end.lastObjects());
-    SurvivingRowCheck.Finding found = survivors.get(question);
+    CacheKey key = new CacheKey(now, end.lastObjects());
+    SurvivingRowCheck.Finding found = survivors.get(key);
     if (found == null) {
       found = compare(now, end);
-      survivors.put(question, found);
+      survivors.put(key, found);
     }
     return found;
   }
@@ -157,18 +158,22 @@ public final class SnapshotCheck {
             .flatMap(_ -> AuthState.findListsFor(head, member));
     return bySnapshot(
         continuity.now(),
-        (taken, _) -> {
-          if (lacksUsers(taken.users(), head, saved)
-              || lists
-                  .filter(now -> hasOtherLists(head, now, taken.users(), continuity.keys()))
-                  .isPresent()) {
-            return Optional.of(HeadCheck.USERS_GONE);
-          }
-          if (taken.hasOtherLiveKeys(continuity.keys(), head)) {
-            return Optional.of("it has other keys or values at revision " + head.revision());
-          }
-          return vanished.findUnknownTo(taken);
-        },
+        (taken, _) ->
+            new SameClusterCheck()
+                .answer(
+                    Question.SAVED_USERS,
+                    () ->
+                        lacksUsers(taken.users(), head, saved)
+                            || (lists.isPresent()
+                                && hasOtherLists(
+                                    head, lists.get(), taken.users(), continuity.keys())),
+                    Differences.USERS_GONE)
+                .answer(
+                    Question.LIVE_KEYS,
+                    () -> taken.hasOtherLiveKeys(continuity.keys(), head),
+                    Differences.inLiveKeys(head))
+                .answer(Question.VANISHED_MEMBERS, () -> vanished.findUnknownTo(taken))
+                .findDifference(),
         Optional.of("the db of " + member + " is damaged, and cannot be compared"));
   }
 

@@ -50,21 +50,28 @@ public final class LeaseTtls {
   private final NavigableMap<Long, Long> granted = new ConcurrentSkipListMap<>();
   private final Set<Long> asked = ConcurrentHashMap.newKeySet();
 
+  private LeaseTtls(AnsweringMember member, AnsweringMember leader) {
+    this.member = member;
+    this.leader = leader;
+  }
+
   /// Lists the cluster's current leases.
   ///
   /// @param known the granted TTLs in seconds by lease id, as the previous run knew them
-  LeaseTtls(LiveCluster cluster, LinearizableRead now, Map<Long, Long> known) {
-    this.member = now.member();
-    this.leader =
+  public static LeaseTtls list(LiveCluster cluster, LinearizableRead now, Map<Long, Long> known) {
+    AnsweringMember member = now.member();
+    AnsweringMember leader =
         cluster.voters().stream()
             .filter(one -> one.id() == now.status().getLeader())
             .findFirst()
             .orElse(member);
+    LeaseTtls leases = new LeaseTtls(member, leader);
     member
         .ask(Rpc.LEASE_LIST, LeaseLeasesRequest.getDefaultInstance())
         .getLeasesList()
-        .forEach(lease -> listed.add(lease.getID()));
-    learn(known);
+        .forEach(lease -> leases.listed.add(lease.getID()));
+    leases.learn(known);
+    return leases;
   }
 
   /// Accepts the TTLs of current leases from a snapshot or an earlier run, so that the member need

@@ -126,7 +126,7 @@ public final class RunState {
   }
 
   /// Counts one more reading of the cluster's state in this run, and returns its number.
-  int countObservation() {
+  public int countObservation() {
     return ++observationCount;
   }
 
