@@ -18,7 +18,7 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/// Reads the body of a segment, and holds it to its label: surroundings, rows, links.
+/// Reads the body of a segment, and compares its cluster metadata, rows and links with its label.
 public final class SegmentReader {
   private final OpenObject object;
   private final DataInputStream in;
@@ -57,7 +57,7 @@ public final class SegmentReader {
     return ClusterMetadata.decode(metadata, object.where());
   }
 
-  /// {@return the compact revision of the surroundings, without decoding their leases}
+  /// {@return the compact revision in the cluster metadata, without decoding the leases}
   public long compactRevision() {
     return ClusterMetadata.compactRevisionIn(metadata, object.where());
   }

@@ -42,14 +42,14 @@ public final class TickWriter {
     this.scratch = scratch;
   }
 
-  /// {@return where segments and ticks end, from an anchor on}
+  /// {@return where segments and ticks end, counting from the given start}
   public Position reached(TickStart tickStart) {
     return from(tickStart).position();
   }
 
-  /// Stores all that the journal has now.
+  /// Stores all that the watch buffer has now.
   ///
-  /// @throws Journal.Gone if it has dropped some of that
+  /// @throws WatchBuffer.Gone if it has dropped some of that
   public void write(TickStart tickStart) throws IOException {
     long goal = tickStart.buffer().newest();
     for (Place at = from(tickStart); at.position().revision() < goal; at = place.orElseThrow()) {

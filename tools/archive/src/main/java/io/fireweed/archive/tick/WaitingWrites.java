@@ -30,9 +30,9 @@ public final class WaitingWrites {
     return tickCount < 2 ? Optional.empty() : Optional.of(tick.multipliedBy(tickCount));
   }
 
-  /// {@return whether everything that a journal has after a revision may wait}
+  /// {@return whether everything that a watch buffer has after a revision may wait}
   ///
-  /// @throws Journal.Gone if it has dropped some of that
+  /// @throws WatchBuffer.Gone if it has dropped some of that
   public boolean areAllAfter(long stored, WatchBuffer buffer) throws IOException {
     Scan current =
         scan.filter(last -> last.buffer.equals(buffer) && last.after <= stored)

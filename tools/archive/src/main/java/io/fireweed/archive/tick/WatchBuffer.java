@@ -167,7 +167,7 @@ public final class WatchBuffer {
     return new Reader(patience);
   }
 
-  /// The journal cannot give a revision.
+  /// Thrown when the buffer cannot give a revision.
   public static final class Gone extends IOException {
     private static final long serialVersionUID = 1;
 

@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// An agent's watch of a [ModelCluster], with the product's own journal and writer of ticks.
+/// An agent's watch of a [ModelCluster], with the product's own watch buffer and writer of ticks.
 final class ModelWatch {
   final ModelCluster cluster;
   private final ModelSite site;

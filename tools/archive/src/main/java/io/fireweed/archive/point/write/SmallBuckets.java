@@ -19,7 +19,7 @@ import java.util.TreeMap;
 ///
 /// | bucket | from |
 /// |---|---|
-/// | `lease`, `alarm`, `members` | the surroundings |
+/// | `lease`, `alarm`, `members` | the cluster metadata |
 /// | `meta` | the base, with the new compact revision |
 /// | the others | the base |
 public final class SmallBuckets {
