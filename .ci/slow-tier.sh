@@ -179,11 +179,12 @@ run_part() {
 run_side_by_side() {
   state=$(printf '%s\n' "$built_code" "$part" "$@" | cksum)
   unfinished=$unfinished_parts/${state%% *}
+  scenario_path=$(printf '%s/target/test-classes:' "$root/tests/it" "$root/cli" "$root/tools/backup")
   # shellcheck disable=SC2086
   (cd tests/it && exec "$jdk/bin/java" $shared_jvm -Dslow=true -Dfireweed.root="$root" \
     -Dfireweed.jar="$class_path" -Dfireweed.archive="$archive" \
     -Dfireweed.flags="$(printf '%s ' $flags)" "$@" \
-    -cp "$root/tests/it/target/test-classes:$root/cli/target/test-classes:$(cat target/class-path)" \
+    -cp "$scenario_path$(cat target/class-path)" \
     io.fireweed.it.runner.DataPart "$unfinished" $scenarios)
   # A stray System.exit(0) must not pass for the end, so the JVM ends with 80, as that of the gate.
   [ $? -eq 80 ] || : >.fireweed/check.failed

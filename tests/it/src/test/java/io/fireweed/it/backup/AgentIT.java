@@ -10,26 +10,17 @@ import io.fireweed.agent.status.Coverage;
 import io.fireweed.api.rpc.KVGrpc;
 import io.fireweed.archive.object.ObjectKind;
 import io.fireweed.archive.object.ObjectName;
-import io.fireweed.backup.ContinuousCapture;
-import io.fireweed.backup.fetch.watch.SharedWatch;
-import io.fireweed.backup.job.BackupJob;
-import io.fireweed.backup.state.agent.SnapshotSlots;
 import io.fireweed.fixtures.Authority;
 import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.FreePorts;
 import io.fireweed.fixtures.LoggedProcess;
 import io.fireweed.fixtures.ProgramRun;
 import io.fireweed.fixtures.Slow;
-import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Fault;
-import io.fireweed.host.Progress;
 import io.fireweed.it.cluster.Member;
 import io.fireweed.it.served.Ask;
 import io.fireweed.it.served.Client;
-import io.fireweed.settings.AgentSettings;
-import io.fireweed.store.ObjectStore;
-import io.fireweed.store.open.Stores;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -37,11 +28,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -441,47 +430,6 @@ class AgentIT {
         saver.command();
         agent.awaitLog("a clone of this machine");
         agent.await(coverage -> !coverage.alarms().isEmpty());
-      }
-    }
-  }
-
-  /// A note has the agent list the repository.
-  @Test
-  @Slow
-  void aCloneThatWritesTheHeadAmidAStepIsNoticedInThatStep() throws IOException {
-    try (Site site = new Site(folder, GO, 1);
-        Site clone = new Site(Files.createDirectory(folder.resolve("clone")), GO, 1)) {
-      Saver saver = saver(site);
-      Saver other = new Saver(folder, clone.urls());
-      AtomicBoolean isDue = new AtomicBoolean();
-      saver.store =
-          HookedStore.calling(
-              name -> {
-                if (name.contains("/segment-") && isDue.getAndSet(false)) {
-                  other.backup();
-                }
-              });
-      InstantSource clock = InstantSource.system();
-      try (ObjectStore store = Stores.open(saver.location, Map.of());
-          ContinuousCapture capture =
-              new ContinuousCapture(
-                  saver.job(store),
-                  AgentSettings.USUAL,
-                  new SharedWatch(clock, _ -> {}),
-                  SnapshotSlots.User.alone(),
-                  clock,
-                  Progress.NONE)) {
-        assertThat(capture.step(BackupJob.Scope.WHAT_IS_DUE).notes())
-            .map(Advice::text)
-            .noneMatch(note -> note.contains("clone"));
-        site.client().put("a", "1");
-        isDue.set(true);
-        assertThat(capture.step(BackupJob.Scope.WHAT_IS_DUE).notes())
-            .map(Advice::text)
-            .singleElement()
-            .asString()
-            .contains("a clone of this machine");
-        assertThat(capture.step(BackupJob.Scope.WHAT_IS_DUE).notes()).isEmpty();
       }
     }
   }

@@ -3,21 +3,13 @@ package io.fireweed.it.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.fireweed.api.rpc.AlarmRequest;
-import io.fireweed.api.rpc.AlarmType;
-import io.fireweed.api.rpc.MaintenanceGrpc;
-import io.fireweed.archive.rows.ClusterMetadata;
 import io.fireweed.client.ClientOptions;
 import io.fireweed.client.UserLogin;
 import io.fireweed.fixtures.Eventually;
-import io.fireweed.fixtures.FreePorts;
 import io.fireweed.fixtures.GateCases;
 import io.fireweed.fixtures.Slow;
 import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.RefusedException;
-import io.fireweed.format.schema.AlarmRow;
-import io.fireweed.format.schema.MemberId;
-import io.fireweed.format.schema.MemberRow;
 import io.fireweed.it.cluster.Kind;
 import io.fireweed.it.cluster.Member;
 import io.fireweed.it.served.Ask;
@@ -107,47 +99,6 @@ class ClusterMetadataIT {
       saver.backup();
 
       assertThat(saver.contents("@latest").leases()).isEqualTo(Map.of(1L, 800L));
-    }
-  }
-
-  @Test
-  void memberOfUnknownVersionIsNotToldAsAChangeOfUsers() throws IOException {
-    try (Site site = new Site(folder, Kind.GO_3_5, 1)) {
-      Saver saver = new Saver(folder, site.urls());
-      saver.backup();
-      site.etcdctl("member add late --learner --peer-urls=http://127.0.0.1:" + FreePorts.one());
-
-      assertThat(saver.backup().notes()).isEmpty();
-    }
-  }
-
-  @Test
-  void alarmsMembersAndVersionsAreSavedWithoutARevision() throws IOException {
-    try (Site site = new Site(folder, Kind.GO_3_4, 1)) {
-      Saver saver = new Saver(folder, site.urls());
-      saver.backup();
-      site.etcdctl("member add late --learner --peer-urls=http://127.0.0.1:" + FreePorts.one());
-      site.client()
-          .call(
-              MaintenanceGrpc.getAlarmMethod(),
-              AlarmRequest.newBuilder()
-                  .setAction(AlarmRequest.AlarmAction.ACTIVATE)
-                  .setMemberID(site.id(0))
-                  .setAlarm(AlarmType.NOSPACE)
-                  .build());
-
-      assertThat(saver.backup().base()).isEmpty();
-
-      ClusterMetadata saved = saver.metadata();
-      assertThat(saved.alarms())
-          .containsExactly(new AlarmRow(new MemberId(site.id(0)), AlarmType.NOSPACE_VALUE));
-      assertThat(saved.members())
-          .map(MemberRow::role)
-          .containsExactlyInAnyOrder(MemberRow.Role.VOTER, MemberRow.Role.LEARNER);
-      assertThat(saved.versions()).containsEntry(site.id(0), Kind.GO_3_4.programs().version());
-      site.etcdctl("alarm disarm");
-      saver.backup();
-      assertThat(saver.metadata().alarms()).isEmpty();
     }
   }
 

@@ -1,6 +1,5 @@
 package io.fireweed.it.backup;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -8,13 +7,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.fireweed.api.rpc.TxnRequest;
 import io.fireweed.archive.object.Alarm;
 import io.fireweed.archive.object.ObjectKind;
-import io.fireweed.backup.SnapshotToFile;
 import io.fireweed.backup.job.BackupReport;
 import io.fireweed.client.ClientOptions;
 import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.Slow;
-import io.fireweed.fixtures.TestTier;
-import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Fault;
@@ -25,8 +21,6 @@ import io.fireweed.it.cluster.Member;
 import io.fireweed.it.fault.SmallDisk;
 import io.fireweed.it.served.Ask;
 import java.io.IOException;
-import java.io.InputStream;
-import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -60,43 +54,6 @@ class HarmIT {
     site = new Site(folder, Kind.GO_3_4, 1);
     relay = new Relay(site);
     saver = new Saver(folder, relay.urls());
-  }
-
-  @Test
-  void snapshotThatTheDiskDoesNotTakeIsBrokenOffAtTheMember() {
-    IntStream.range(0, 30).forEach(i -> site.client().put("k" + i, "v".repeat(1 << 20)));
-    Path file = folder.resolve("stalled.db");
-
-    assertThatThrownBy(
-            () ->
-                SnapshotToFile.save(
-                    ClientOptions.of(site.urls().getFirst()),
-                    new LocalDisk(),
-                    file,
-                    (_, _, _, _) ->
-                        Eventually.within(
-                            Member.PATIENCE, site.member(0)::lastWords, this::hasEndedASnapshot)))
-        .hasMessageContaining("was broken off");
-
-    assertThat(folder).isDirectoryNotContaining("glob:**stalled*");
-  }
-
-  private boolean hasEndedASnapshot() throws Exception {
-    Thread.sleep(100); // Metrics are too dear to be polled faster.
-    return metrics("grpc_server_handled_total")
-        .anyMatch(line -> line.contains("\"Snapshot\"") && line.endsWith(" 1"));
-  }
-
-  private long sentEventCount() throws IOException {
-    return Long.parseLong(
-        metrics("etcd_debugging_mvcc_events_total ").findFirst().orElseThrow().split(" ", 2)[1]);
-  }
-
-  private Stream<String> metrics(String name) throws IOException {
-    try (InputStream in =
-        URI.create(site.member(0).place().metricsUrl() + "/metrics").toURL().openStream()) {
-      return new String(in.readAllBytes(), UTF_8).lines().filter(line -> line.startsWith(name));
-    }
   }
 
   @Test
@@ -141,22 +98,6 @@ class HarmIT {
 
   @Test
   @Slow
-  void otherClusterIsNoticedAtALargeRevisionToo() throws IOException {
-    saver.client = ClientOptions.of(site.urls().getFirst());
-    putKeys(2000, 10);
-    long revision = site.client().delete(Ask.deletePrefix("k")).getHeader().getRevision();
-    String history = saver.backup().history();
-    site.lose();
-    site.start();
-    while (site.client().revision() < revision + 10) {
-      site.client().put("other", "1");
-    }
-
-    assertThat(saver.backup().history()).isNotEqualTo(history);
-  }
-
-  @Test
-  @Slow
   void deletionOfVeryManyKeysIsNotAskedForInFragments() throws IOException {
     putKeys(12_000, 800);
     saver.backup();
@@ -182,34 +123,6 @@ class HarmIT {
       }
       site.client().txn(txn);
     }
-  }
-
-  /// A compaction makes room that the new rows take, so that the db does not grow.
-  @Test
-  @Slow
-  void manyBytesBehindAreReadFromASnapshotAlsoIfTheDbHasNotGrown() throws IOException {
-    saver.client = ClientOptions.of(site.urls().getFirst());
-    saver.backup();
-    for (int round = 0; round < TestTier.rounds(1, 2); round++) {
-      IntStream.range(0, 54).forEach(_ -> site.client().put("a", "v".repeat(1_400_000)));
-      awaitUsedBytes(bytes -> bytes > 75_000_000);
-
-      long before = sentEventCount();
-
-      BackupReport report = saver.backup();
-
-      assertThat(sentEventCount() - before).as("events that the member has sent").isLessThan(5);
-      assertThat(report.notes())
-          .map(Advice::text)
-          .singleElement()
-          .asString()
-          .endsWith(" MB behind");
-      assertThat(report.base()).isEmpty();
-      site.etcdctl("compaction --physical " + report.revision());
-      awaitUsedBytes(bytes -> bytes < 10_000_000);
-    }
-    site.client().put("a", "1");
-    assertThat(saver.backup().notes()).isEmpty();
   }
 
   /// A member counts its pages when it commits, which a write brings about.

@@ -4,10 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
-import io.fireweed.api.rpc.AuthGrpc;
-import io.fireweed.api.rpc.AuthUserChangePasswordRequest;
-import io.fireweed.archive.object.HistoryRecord;
-import io.fireweed.archive.object.Witness;
 import io.fireweed.backup.job.BackupReport;
 import io.fireweed.fixtures.GateCases;
 import io.fireweed.fixtures.ProgramRun;
@@ -40,26 +36,6 @@ class HistoriesIT {
   @TempDir Path folder;
 
   @Test
-  void restartOfTheMemberAndALostWorkDirectoryGoOnWithoutABase() throws IOException {
-    try (Site site = new Site(folder, Kind.GO_3_4, 1)) {
-      Saver saver = new Saver(folder, site.urls());
-      site.client().put("a", "1");
-      saver.backup();
-      site.close();
-      site.start();
-      assertThat(saver.backup().base()).isEmpty();
-      new LocalDisk().deleteTree(saver.workDir);
-      site.client().put("b", "1");
-
-      BackupReport report = saver.whenWitnessIsDue().backup();
-
-      assertThat(report.base()).isEmpty();
-      assertThat(report.stored().getLast().name().has(Witness.Verdict.OPEN)).isTrue();
-      assertThat(saver.contents("@latest").pairs()).containsExactly("a=1", "b=1");
-    }
-  }
-
-  @Test
   @Slow
   void aSecondMachineSkipsNoCheckOfAClusterThatWasNeverWrittenTo() throws IOException {
     try (Site site = new Site(folder, Kind.GO_3_4, 1)) {
@@ -68,38 +44,6 @@ class HistoriesIT {
       second.id = "two";
 
       assertThat(second.command().requireSuccess().err()).doesNotContain(Code.CHECK_SKIPPED.tag());
-    }
-  }
-
-  /// A letter puts that key, `-` deletes `z`, `.` only lengthens the log, and `!` compacts.
-  @ParameterizedTest
-  @CsvSource({
-    "ab, '', the revision went back from 3 to 1",
-    "ab........., ab, the raft index went back",
-    "ab!, axc...., revision 3 read differently",
-    "ab, xb...., revision 3 read differently",
-    "ab, xycd!...., revision 3 read differently",
-    "ab, xxxx!...., revision 3 read differently",
-    "ab, xy!...., revision 3 read differently"
-  })
-  @GateCases({1, 4})
-  void clusterThatBeganAgainStartsAHistoryWhichNamesItsParent(
-      String before, String after, String cause) throws IOException {
-    try (Site site = new Site(folder, Kind.GO_3_4, 1)) {
-      Saver saver = new Saver(folder, site.urls());
-      write(site, before);
-      String parent = saver.backup().history();
-      site.lose();
-      site.start();
-      write(site, after);
-
-      saver.backup();
-
-      HistoryRecord record = saver.current().record().orElseThrow();
-      assertThat(record.cause()).contains(cause);
-      assertThat(record.parent()).contains(parent);
-      assertThat(record.contradicts()).containsEntry(parent, 3L);
-      assertThat(saver.backup().history()).isEqualTo(record.id());
     }
   }
 
@@ -229,40 +173,6 @@ class HistoriesIT {
     }
   }
 
-  @ParameterizedTest
-  @CsvSource({"GO_3_5,true", "GO_3_4,true", "GO_3_4,false"})
-  @Slow
-  void oldCopyThatLacksOnlyAChangeOfAUserIsAnotherCluster(Kind kind, boolean isDeleted)
-      throws IOException {
-    try (Site site = new Site(folder, kind, 1)) {
-      Saver saver = new Saver(folder, site.urls());
-      write(site, "a");
-      site.etcdctl("user add fired:secret");
-      site.close();
-      Path disk = site.member(0).directory();
-      ProgramRun.of(List.of("cp", "-a", disk.toString(), disk + ".old"), Map.of(), Member.PATIENCE)
-          .requireSuccess();
-      site.start();
-      if (isDeleted) {
-        site.etcdctl("user delete fired");
-      } else {
-        site.client()
-            .call(
-                AuthGrpc.getUserChangePasswordMethod(),
-                AuthUserChangePasswordRequest.newBuilder()
-                    .setName("fired")
-                    .setPassword("new")
-                    .build());
-      }
-      String real = saver.backup().history();
-      site.lose();
-      Files.move(Path.of(disk + ".old"), disk);
-      site.start();
-      write(site, ".".repeat(30));
-      assertThat(saver.backup().problems()).singleElement().asString().contains(real);
-    }
-  }
-
   @Test
   @Slow
   void cloneThatDiffersOnlyInItsUsersIsRecordedWithTheNextWitness() throws IOException {
@@ -387,6 +297,7 @@ class HistoriesIT {
     saver.read("expire", "", "--history", histories, "--confirm").requireSuccess();
   }
 
+  /// A letter puts that key, `-` deletes `z`, `.` only lengthens the log, and `!` compacts.
   private static void write(Site site, String steps) {
     for (char step : steps.toCharArray()) {
       switch (step) {

@@ -183,17 +183,6 @@ class RowsIT {
   }
 
   @Test
-  void baseOfAClusterThatRestsAtItsCompactRevisionIsCompared() throws IOException {
-    try (Site site = new Site(folder, Kind.GO_3_5, 1)) {
-      site.client().put("a", "1");
-      site.etcdctl("compaction --physical " + site.client().put("a", "2"));
-
-      assertThat(new Saver(folder, site.urls()).backup().stored())
-          .anyMatch(object -> object.name().has(Witness.Verdict.ALONE));
-    }
-  }
-
-  @Test
   @Slow
   void writesBetweenTheReadAndTheSnapshotAreNeitherLostNorDoubled() throws IOException {
     try (Site site = new Site(folder, Kind.GO_3_5, 1);

@@ -3,11 +3,15 @@ package io.fireweed.it.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.archive.object.ObjectKind;
+import io.fireweed.backup.job.BackupReport;
 import io.fireweed.fixtures.FreePorts;
 import io.fireweed.fixtures.ProgramRun;
 import io.fireweed.fixtures.Slow;
+import io.fireweed.format.schema.Revision;
+import io.fireweed.format.schema.RevisionKey;
 import io.fireweed.it.cluster.Kind;
 import io.fireweed.it.served.Ask;
+import io.fireweed.it.served.Client;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -19,6 +23,8 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// `fireweed save FILE|REPO`.
 class SaveIT {
@@ -88,6 +94,42 @@ class SaveIT {
       assertThat(run.err())
           .contains("TLS handshake did not end in time")
           .doesNotContain("Pipeline", "certificates");
+    }
+  }
+
+  /// The last of three members leads, and the first is asked first.
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  @Slow
+  void memberThatLostItsLastWriteIsNeitherANewHistoryNorNow(boolean wasSaved) throws IOException {
+    try (Site site = new Site(folder, Kind.GO_3_4, 3)) {
+      Saver saver = new Saver(folder, site.urls());
+      putAtLeader(site, "a");
+      putAtLeader(site, "b");
+      site.lead(2);
+      String history = saver.backup().history();
+      long last = wasSaved ? 3 : putAtLeader(site, "c");
+      site.change(0, rows -> rows.delete(RevisionKey.put(Revision.of(last)).encode()));
+      site.lead(2);
+
+      BackupReport report = saver.backup();
+
+      assertThat(report.history()).isEqualTo(history);
+      assertThat(report.revision()).isEqualTo(last);
+      assertThat(
+              saver
+                  .fireweed(
+                      "save", folder.resolve("one.db").toString(), "-c", saver.configuration())
+                  .out())
+          .contains("revision " + last);
+      assertThat(report.problems())
+          .anyMatch(problem -> problem.message().contains(site.member(0).place().clientAddress()));
+    }
+  }
+
+  private static long putAtLeader(Site site, String key) {
+    try (Client client = site.leader().connect()) {
+      return client.put(key, "good");
     }
   }
 }

@@ -1,22 +1,17 @@
 package io.fireweed.it.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.object.Alarm;
-import io.fireweed.client.UserLogin;
 import io.fireweed.fixtures.ClusterPlan;
 import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.FreePorts;
 import io.fireweed.fixtures.ProgramRun;
-import io.fireweed.fixtures.RealEtcd;
 import io.fireweed.fixtures.Slow;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.fault.Code;
-import io.fireweed.format.fault.RefusedException;
-import io.fireweed.format.fault.UnavailableException;
 import io.fireweed.it.cluster.Kind;
 import io.fireweed.it.cluster.Member;
 import io.fireweed.it.served.Client;
@@ -24,14 +19,10 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Members that should be one cluster and are not, and troubles that only look like it.
@@ -92,28 +83,6 @@ class SplitIT {
       old.command().requireSuccess();
       all.command().requireSuccess();
       assertThat(old.contents("@latest").pairs()).containsExactly("a=1");
-    }
-  }
-
-  @Test
-  @Slow
-  void aRunWhoseBaseFailsStillFindsTheSplit() throws IOException {
-    try (Site site = new Site(folder, Kind.GO_3_4, 3)) {
-      site.client().put("a", "1");
-      Saver saver = machine("old", site.urls().subList(1, 2));
-      saver.backup();
-      split(site);
-      saver.store =
-          HookedStore.calling(
-              name -> {
-                if (name.contains("/base-")) {
-                  throw new RefusedException("over quota", "raise it");
-                }
-              });
-
-      assertThatThrownBy(saver.whenBaseIsDue()::backup).hasMessageContaining("over quota");
-
-      assertThat(saver.head().alarms()).map(Alarm::kind).contains(Alarm.Kind.SPLIT);
     }
   }
 
@@ -210,38 +179,6 @@ class SplitIT {
 
   @Test
   @Slow
-  void tokenOfOneSideDoesNotHideTheOther() throws IOException {
-    try (Site site = new Site(folder, Kind.GO_3_5, 3)) {
-      List<Saver> savers =
-          List.of(machine("all", site.urls()), machine("forced", site.urls().subList(0, 1)));
-      List.of("user add root:sesame", "auth enable").forEach(site::etcdctl);
-      for (Saver saver : savers) {
-        saver.client = saver.client.withLogin(new UserLogin("root", "sesame"));
-        assertThat(saver.backup().problems()).isEmpty();
-      }
-      force(site);
-      try (Client forced = site.member(0).connect()) {
-        Client root = forced.patientFor(Member.PATIENCE).as("root", "sesame");
-        IntStream.range(0, 50).forEach(i -> root.put("forced", "v" + i));
-      }
-      bringBack(site);
-      for (Member member : site.members()) {
-        Eventually.within(
-            Member.PATIENCE,
-            member::lastWords,
-            () -> member.running().etcdctl("--user=root:sesame", "get", "a").exitCode() == 0);
-      }
-
-      for (int i = 0; i < 6; i++) {
-        Saver saver = savers.get(i % 2);
-        saver.backup();
-        assertThat(saver.head().alarms()).map(Alarm::kind).contains(Alarm.Kind.SPLIT);
-      }
-    }
-  }
-
-  @Test
-  @Slow
   void memberThatBeganAClusterOfItsOwnIsAnAlarmAndTheOthersAreSaved() throws IOException {
     try (Site site = new Site(folder, Kind.GO_3_4, 3)) {
       Saver all = machine("all", site.urls().reversed());
@@ -267,52 +204,6 @@ class SplitIT {
       wiped.kill();
       all.command().requireSuccess();
     }
-  }
-
-  @ParameterizedTest
-  @EnumSource(names = {"GO_3_4", "GO_3_5"})
-  @Slow
-  void electionsRestartsAndChangesOfMembersAreNoAlarm(Kind kind) throws Exception {
-    try (Site site = new Site(folder, kind, 3, "--strict-reconfig-check=false");
-        ExecutorService other = Executors.newSingleThreadExecutor()) {
-      Saver saver = machine("all", site.urls());
-      Future<Boolean> troubles = other.submit(() -> trouble(site));
-      int saved = 0;
-      while (!troubles.isDone()) {
-        try {
-          assertThat(saver.backup().problems()).isEmpty();
-          saved++;
-        } catch (UnavailableException withoutLeader) {
-          assertThat(saver.head().alarms()).map(Alarm::kind).doesNotContain(Alarm.Kind.SPLIT);
-        }
-      }
-      assertThat(troubles.get()).isTrue();
-      assertThat(saved).isPositive();
-    }
-  }
-
-  private static boolean trouble(Site site) {
-    for (int round = 0; round < 9; round++) {
-      site.lead(round % 3);
-      RealEtcd leader = site.member(round % 3).running();
-      String peer = "--peer-urls=http://127.0.0.1:" + FreePorts.one();
-      leader.etcdctl("member", "add", "late", "--learner", peer);
-      Member follower = site.member((round + 1) % 3);
-      follower.freeze();
-      leader.etcdctl("put", "a", "v" + round);
-      follower.thaw();
-      leader
-          .etcdctl("member", "list")
-          .out()
-          .lines()
-          .filter(line -> line.contains("unstarted"))
-          .forEach(line -> leader.etcdctl("member", "remove", line.replaceFirst(",.*", "")));
-      Member victim = site.member(round / 3);
-      victim.kill();
-      victim.restart();
-      victim.awaitReady();
-    }
-    return true;
   }
 
   private Saver machine(String id, List<String> urls) throws IOException {

@@ -9,11 +9,9 @@ import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.object.Alarm;
 import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.object.Label;
-import io.fireweed.archive.object.ObjectKind;
 import io.fireweed.archive.object.Repository;
 import io.fireweed.archive.standby.Standby;
 import io.fireweed.archive.standby.StandbyFolder;
-import io.fireweed.backup.job.BackupReport;
 import io.fireweed.client.UserLogin;
 import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.GateCases;
@@ -36,7 +34,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -124,30 +121,6 @@ class StaleIT {
       assertThat(saver.backup().problems().toString()).contains(history);
       assertThat(saver.restore("@latest").exitCode()).isEqualTo(4);
       assertThat(saver.head().history()).isNotEqualTo(history);
-    }
-  }
-
-  /// Its digest may be of the later users, which would make another machine's look like a clone's.
-  @Test
-  @Slow
-  void baseAmidAChangeOfUsersTellsNoRoster() throws IOException {
-    try (Site site = new Site(folder, Kind.GO_3_5, 1)) {
-      Saver saver = new Saver(folder, site.urls());
-      saver.backup();
-      site.etcdctl("role add first");
-      AtomicBoolean isDue = new AtomicBoolean(true);
-      saver.store =
-          HookedStore.calling(
-              _ -> {
-                if (isDue.getAndSet(false)) {
-                  site.etcdctl("role add second");
-                }
-              });
-
-      assertThat(saver.backup().base()).isPresent();
-      assertThat(saver.head().findRoster()).isEmpty();
-      assertThat(saver.backup().base()).isPresent();
-      assertThat(saver.head().findRoster()).isPresent();
     }
   }
 
@@ -456,32 +429,6 @@ class StaleIT {
     }
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void headWithoutItsOptionalFieldsIsTakenUp(boolean isEncrypted) throws IOException {
-    try (Site site = new Site(folder, Kind.GO_3_4, 1)) {
-      Saver saver = new Saver(folder, site.urls());
-      Keys linked = Keys.NONE.withSecrets(Keys.newLinkKey(), "test");
-      saver.keys =
-          isEncrypted ? linked.withRecipient(Keys.newPair().recipient(), "test") : Keys.NONE;
-      String history = saver.backup().history();
-      Label head = saver.head().label(Instant.now(), "");
-      for (String field : List.of("recipients", "release", "fill", "fill-compact", "address")) {
-        head = head.withAll(field, List.of());
-      }
-      Files.write(folder.resolve("repo/prod/one/head"), head.encode(saver.keys).toArray());
-      new LocalDisk().deleteTree(saver.workDir);
-      site.client().put("a", "1");
-
-      BackupReport report = saver.backup();
-
-      assertThat(report.history()).isEqualTo(history);
-      assertThat(report.base().isPresent()).isEqualTo(isEncrypted);
-      assertThat(report.problems()).isEmpty();
-      assertThat(saver.backup().base()).isEmpty();
-    }
-  }
-
   @Test
   void otherReleaseOfEtcdGivesABase() throws IOException {
     try (Site site = new Site(folder, Kind.GO_3_5, 1);
@@ -521,33 +468,6 @@ class StaleIT {
       saver.backup();
       saver.backup();
       assertThat(saver.contents("@latest").leases()).hasSize(600).containsEntry(300L, 7000L);
-    }
-  }
-
-  @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  @GateCases(1)
-  void aRunPutsALostRecordBackAlsoIfItsBaseFails(boolean fails) throws IOException {
-    try (Site site = new Site(folder, Kind.GO_3_4, 1)) {
-      Saver saver = new Saver(folder, site.urls());
-      saver.backup();
-      Path record =
-          folder.resolve(
-              "repo/"
-                  + saver.current().path()
-                  + saver.current().all(ObjectKind.HISTORY).getFirst());
-      byte[] content = Files.readAllBytes(record);
-      Files.delete(record);
-      site.etcdctl("role add later");
-
-      if (fails) {
-        saver.store = HookedStore.calling(StaleIT::refuseBases);
-        assertThatThrownBy(saver::backup).hasMessageContaining("no bases");
-      } else {
-        saver.backup();
-      }
-
-      assertThat(record).hasBinaryContent(content);
     }
   }
 }

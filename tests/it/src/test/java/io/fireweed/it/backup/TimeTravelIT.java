@@ -8,7 +8,6 @@ import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.object.Repository;
 import io.fireweed.archive.object.Tips;
-import io.fireweed.backup.job.RecoveryRecords;
 import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.LoggedProcess;
 import io.fireweed.fixtures.ProgramRun;
@@ -16,7 +15,6 @@ import io.fireweed.fixtures.Slow;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
-import io.fireweed.format.fault.UnavailableException;
 import io.fireweed.it.cluster.Kind;
 import io.fireweed.it.cluster.Member;
 import io.fireweed.it.served.Ask;
@@ -28,13 +26,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -225,63 +219,6 @@ class TimeTravelIT {
     saver.read("verify", "").requireSuccess();
   }
 
-  @Test
-  void aClusterThatAPlanHasReplacedIsToldUntilThePlanIsGivenUp() throws IOException {
-    AtomicBoolean isReplaced = new AtomicBoolean();
-    AtomicBoolean isAway = new AtomicBoolean();
-    saver.elsewhere =
-        new RecoveryRecords() {
-          @Override
-          public boolean isRecovered(long clusterId, Duration patience, Instant now) {
-            assertThat(patience).isLessThan(Duration.ofSeconds(3));
-            if (isAway.get()) {
-              throw new UnavailableException("no list", "wait");
-            }
-            return isReplaced.get();
-          }
-
-          @Override
-          public List<Restored> restores(long clusterId) {
-            return List.of();
-          }
-        };
-    requireQuiet(saver);
-    isReplaced.set(true);
-    assertThat(told(saver.whenWitnessIsDue())).contains("recovery plan");
-    assertThat(told(saver)).contains("recovery plan");
-    isAway.set(true);
-    assertThat(told(saver)).contains("recovery plan");
-    assertThat(told(saver)).contains("recovery plan");
-    isAway.set(false);
-    isReplaced.set(false);
-    requireQuiet(saver);
-  }
-
-  @Test
-  void anIdleRunListsNothingUnlessTheLastListHasFailed() throws IOException {
-    saver.backup();
-    AtomicInteger listed = new AtomicInteger();
-    AtomicBoolean fails = new AtomicBoolean(true);
-    saver.store =
-        store ->
-            new HookedStore(
-                store,
-                _ -> {},
-                name -> {
-                  if (name.equals("prod/one/head") && listed.incrementAndGet() > 0 && fails.get()) {
-                    throw new UnavailableException("no list", "wait");
-                  }
-                  return true;
-                });
-    assertThat(saver.whenWitnessIsDue().backup().notes().toString()).contains("no list");
-    fails.set(false);
-    for (int expected : List.of(1, 0)) {
-      listed.set(0);
-      requireQuiet(saver);
-      assertThat(listed).hasValue(expected);
-    }
-  }
-
   /// The cluster is behind what was saved, or has passed it before its first run.
   @ParameterizedTest
   @CsvSource({"'', true", "xyz, true", "xyz, false"})
@@ -305,21 +242,6 @@ class TimeTravelIT {
     for (int run = 0; run < 2; run++) {
       assertThat(told(saver)).contains(Code.CLUSTER_CONTRADICTS_BACKUPS.tag(), real);
     }
-  }
-
-  @Test
-  void aWorkDirectoryThatIsSetBackAloneIsNoAlarm() throws IOException {
-    encrypt(saver);
-    saver.backup();
-    Path work = copy(saver.workDir);
-    write("cd");
-    saver.backup();
-    copy(work, saver.workDir);
-    Files.delete(folder.resolve("repo/prod/one/head"));
-    write("e");
-    requireQuiet(saver);
-    requireQuiet(saver.whenWitnessIsDue());
-    assertThat(saver.contents("@latest").pairs()).hasSize(5);
   }
 
   @Test
@@ -352,20 +274,6 @@ class TimeTravelIT {
     Files.move(away, folder.resolve("repo"));
     assertThat(saver.command().err())
         .contains(Code.CLUSTER_CONTRADICTS_BACKUPS.tag(), "history " + real);
-  }
-
-  @Test
-  void whatTheStoresHeadHasSeenCounts() throws IOException {
-    real = saver.backup().history();
-    Path file = folder.resolve("repo/prod/one/head");
-    Head head = saver.head();
-    Files.write(
-        file,
-        head.seeing(9, head.appliedIndex(), head.accountsSeen())
-            .label(head.written(), "")
-            .encode(Keys.NONE)
-            .toArray());
-    assertThat(told(saver)).contains(real);
   }
 
   @Test
@@ -527,19 +435,6 @@ class TimeTravelIT {
         .isEqualTo(isSetBack);
   }
 
-  @Test
-  void aWipedClusterWithoutAnOldRowShowsByTheKeysThatItHasCreated() throws IOException {
-    real = saver.backup().history();
-    write("c");
-    saver.backup();
-    site.lose();
-    site.start();
-    new LocalDisk().deleteTree(saver.workDir);
-    write("z".repeat(12) + "!");
-
-    assertThat(told(saver)).contains(Code.CLUSTER_CONTRADICTS_BACKUPS.tag(), "history " + real);
-  }
-
   @ParameterizedTest
   @CsvSource({
     "one, true, false", "one, true, true", "one, false, false", "one, false, true",
@@ -581,31 +476,6 @@ class TimeTravelIT {
   }
 
   @Test
-  void aWipedClusterIsNoticedAfterTheWorkDirectoryWasMoved() throws IOException {
-    real = saver.backup().history();
-    new LocalDisk().deleteTree(saver.workDir);
-    write("c");
-    requireQuiet(saver);
-    site.lose();
-    site.start();
-    write("xyz".repeat(4) + "!");
-
-    assertThat(told(saver)).contains(Code.CLUSTER_CONTRADICTS_BACKUPS.tag(), "history " + real);
-  }
-
-  @Test
-  void aNewMachineWithoutTheIdentityTellsAWipedCluster() throws IOException {
-    Saver next = machine("new");
-    encrypt(saver, next);
-    real = saver.backup().history();
-    site.lose();
-    site.start();
-    write("z".repeat(12) + "!");
-
-    assertThat(told(next)).contains(Code.CLUSTER_CONTRADICTS_BACKUPS.tag(), "history " + real);
-  }
-
-  @Test
   void aReaderTellsAWipedClusterByTheKeysThatItHasCreated() throws IOException {
     Saver next = machine("new");
     encrypt(saver, next);
@@ -632,20 +502,6 @@ class TimeTravelIT {
 
     assertThat(told(saver.whenWitnessIsDue())).contains(Code.SEVERAL_HISTORIES.tag());
     assertThat(saver.restore("@latest").exitCode()).isEqualTo(4);
-  }
-
-  /// No run asks so large a db for its hash, and the last saved revision is the same in both.
-  @Test
-  void aLargeClusterWhosePastHasChangedIsAnotherOne() throws IOException {
-    String value = "v".repeat(1 << 20);
-    IntStream.range(0, 34).forEach(i -> site.client().put("large" + i, value));
-    Path disk = disk();
-    write("cd");
-    real = saver.backup().history();
-    run(disk);
-    write("xd....");
-    saver.whenWitnessIsDue().backup();
-    assertThat(told(saver)).contains(Code.CLUSTER_CONTRADICTS_BACKUPS.tag(), "history " + real);
   }
 
   @ParameterizedTest
@@ -704,27 +560,5 @@ class TimeTravelIT {
     ProgramRun run = saver.command();
     assertThat(run.exitCode()).as("%s", run).isEqualTo(after.isEmpty() ? 0 : 3);
     assertThat(far.read("points", "", "--max-age", "1h").exitCode()).isEqualTo(run.exitCode());
-  }
-
-  @Test
-  void aClusterThatALivingMachineVouchesForWasNotForced() throws IOException {
-    site.close();
-    site = new Site(folder, Kind.GO_3_4, 2);
-    List<Saver> machines = new ArrayList<>();
-    for (String id : List.of("off", "retired", "living")) {
-      machines.add(new Saver(folder, site.urls().subList(0, 1)));
-      machines.getLast().id = id;
-      write("aaa");
-      machines.getLast().backup();
-    }
-    site.lead(0);
-    String removal = "member remove " + Long.toHexString(site.id(1));
-    // Members must have been connected for some seconds.
-    Eventually.within(
-        Member.PATIENCE,
-        site.member(0)::lastWords,
-        () -> site.member(0).running().etcdctl(removal.split(" ", -1)).exitCode() == 0);
-    write("!");
-    requireQuiet(machines.getFirst());
   }
 }

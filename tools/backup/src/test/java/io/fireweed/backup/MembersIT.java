@@ -1,10 +1,11 @@
-package io.fireweed.it.backup;
+package io.fireweed.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fireweed.backup.job.BackupReport;
 import io.fireweed.client.ClientOptions;
+import io.fireweed.client.EtcdClient;
 import io.fireweed.fixtures.Slow;
 import io.fireweed.format.fault.Finding;
 import io.fireweed.format.fault.UnavailableException;
@@ -12,8 +13,6 @@ import io.fireweed.format.schema.KeyValue;
 import io.fireweed.format.schema.Revision;
 import io.fireweed.format.schema.RevisionKey;
 import io.fireweed.format.wire.Bytes;
-import io.fireweed.it.cluster.Kind;
-import io.fireweed.it.served.Client;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -22,31 +21,29 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /// Three members, of which the last leads and the first is asked first; some are not well.
 class MembersIT {
   @TempDir Path folder;
-  private Site site;
-  private Saver saver;
+  private EtcdSite site;
+  private BackupMachine saver;
 
   @BeforeEach
   void start() throws IOException {
-    site = new Site(folder, Kind.GO_3_4, 3);
-    saver = new Saver(folder, site.urls());
+    site = new EtcdSite(folder, "3.4", 3);
+    saver = new BackupMachine(folder, site.urls());
     put("a");
     put("b");
   }
 
   @AfterEach
   void end() {
-    Optional.ofNullable(site).ifPresent(Site::close);
+    Optional.ofNullable(site).ifPresent(EtcdSite::close);
   }
 
   private long put(String key) {
-    try (Client client = site.leader().connect()) {
-      return client.put(key, "good");
+    try (EtcdClient client = EtcdClient.open(site.options(site.leader()))) {
+      return client.put(Bytes.ofUtf8(key), Bytes.ofUtf8("good"));
     }
   }
 
@@ -68,8 +65,7 @@ class MembersIT {
 
   private void requireBlame(BackupReport report, int member) {
     assertThat(report.problems())
-        .anyMatch(
-            problem -> problem.message().contains(site.member(member).place().clientAddress()));
+        .anyMatch(problem -> problem.message().contains(site.member(member).clientAddress()));
   }
 
   @Test
@@ -78,7 +74,7 @@ class MembersIT {
     assertThat(backupWithLeader(0).isProven()).isTrue();
     assertThat(saver.head().baseMember()).isEqualTo(site.id(1));
 
-    site.member(1).freeze();
+    site.freeze(1);
     put("c");
     assertThat(saver.whenBaseIsDue().backup().isProven()).isTrue();
   }
@@ -103,7 +99,7 @@ class MembersIT {
 
     requireBlame(backupWithLeader(2), 0);
 
-    assertThat(saver.contents("@proven").pairs()).containsExactly("a=good", "b=good");
+    assertThat(saver.pairsAt("@proven")).containsExactly("a=good", "b=good");
     saver.client = ClientOptions.of(site.urls().get(1), site.urls().get(0));
     put("c");
     BackupReport next = saver.whenWitnessIsDue().backup();
@@ -123,7 +119,7 @@ class MembersIT {
         .asString()
         .endsWith(site.urls().getFirst() + " was damaged");
 
-    assertThat(saver.contents("@proven").pairs()).containsExactly("a=good", "b=good");
+    assertThat(saver.pairsAt("@proven")).containsExactly("a=good", "b=good");
   }
 
   @Test
@@ -137,11 +133,10 @@ class MembersIT {
 
     BackupReport report = backupWithLeader(2);
 
-    assertThat(saver.contents("@proven").pairs())
-        .containsExactly("a=good", "b=good", "c=good", "d=good");
+    assertThat(saver.pairsAt("@proven")).containsExactly("a=good", "b=good", "c=good", "d=good");
     requireBlame(report, 0);
     assertThat(report.history()).isEqualTo(history);
-    assertThat(saver.contents("@rev:4").pairs()).contains("c=good");
+    assertThat(saver.pairsAt("@rev:4")).contains("c=good");
   }
 
   @Test
@@ -154,25 +149,5 @@ class MembersIT {
     backupWithLeader(2);
 
     assertThat(backupWithLeader(0).history()).isEqualTo(history);
-  }
-
-  @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  @Slow
-  void memberThatLostItsLastWriteIsNeitherANewHistoryNorNow(boolean wasSaved) throws IOException {
-    String history = backupWithLeader(2).history();
-    long last = wasSaved ? 3 : put("c");
-    site.change(0, rows -> rows.delete(RevisionKey.put(Revision.of(last)).encode()));
-
-    BackupReport report = backupWithLeader(2);
-
-    assertThat(report.history()).isEqualTo(history);
-    assertThat(report.revision()).isEqualTo(last);
-    assertThat(
-            saver
-                .fireweed("save", folder.resolve("one.db").toString(), "-c", saver.configuration())
-                .out())
-        .contains("revision " + last);
-    requireBlame(report, 0);
   }
 }

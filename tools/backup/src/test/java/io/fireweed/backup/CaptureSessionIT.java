@@ -1,15 +1,13 @@
-package io.fireweed.it.backup;
+package io.fireweed.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.fireweed.backup.CaptureSession;
 import io.fireweed.backup.job.BackupReport;
 import io.fireweed.client.UserLogin;
 import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.UnavailableException;
 import io.fireweed.host.Progress;
-import io.fireweed.it.cluster.Kind;
 import io.fireweed.store.ObjectStore;
 import io.fireweed.store.open.Stores;
 import java.io.IOException;
@@ -32,17 +30,17 @@ class CaptureSessionIT {
 
   @Test
   void stepsShareTheirConnectionAndStillSeeEveryChange() throws IOException {
-    try (Site site = new Site(folder, Kind.GO_3_4, 1)) {
-      Saver saver = new Saver(folder, site.urls());
+    try (EtcdSite site = new EtcdSite(folder, "3.4", 1)) {
+      BackupMachine saver = new BackupMachine(folder, site.urls());
       saver.client = saver.client.withLogin(new UserLogin("root", "sesame"));
       site.etcdctl("user add root:sesame");
       try (ObjectStore store = Stores.open(saver.location, Map.of());
           CaptureSession session =
               new CaptureSession(saver.job(store), InstantSource.system(), Progress.NONE)) {
-        site.client().put("a", "0");
+        site.put("a", "0");
         assertThat(session.step().base()).isPresent();
         Set<String> connections = connections(site);
-        long revision = site.client().put("a", "1");
+        long revision = site.put("a", "1");
         BackupReport second = session.step();
         assertThat(second.revision()).isEqualTo(revision);
         assertThat(second.stored()).hasSize(1);
@@ -64,16 +62,16 @@ class CaptureSessionIT {
         site.close();
         assertThatThrownBy(session::step).isInstanceOf(UnavailableException.class);
         site.start();
-        site.client().put("b", "1");
+        site.put("b", "1");
         assertThat(session.step().base()).isEmpty();
       }
-      assertThat(saver.contents("@latest").pairs()).containsExactly("a=1", "b=1");
+      assertThat(saver.pairsAt("@latest")).containsExactly("a=1", "b=1");
     }
   }
 
   /// {@return the addresses from which this process talks to the member: the site's and the
   /// session's}
-  private static Set<String> connections(Site site) throws IOException {
+  private static Set<String> connections(EtcdSite site) throws IOException {
     String port = ":%04X".formatted(URI.create(site.urls().getFirst()).getPort());
     Set<String> sockets = new HashSet<>();
     try (DirectoryStream<Path> open = Files.newDirectoryStream(Path.of("/proc/self/fd"))) {

@@ -1,4 +1,4 @@
-package io.fireweed.it.backup;
+package io.fireweed.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -9,8 +9,6 @@ import io.fireweed.backup.job.BackupReport;
 import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.Slow;
 import io.fireweed.format.fault.UnavailableException;
-import io.fireweed.it.cluster.Kind;
-import io.fireweed.it.cluster.Member;
 import io.fireweed.settings.Settings;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -31,16 +29,16 @@ import org.junit.jupiter.api.io.TempDir;
 /// Bases that take long to reach the store, or never do.
 class SlowBaseIT {
   @TempDir Path folder;
-  @AutoClose private Site site;
-  private Saver saver;
+  @AutoClose private EtcdSite site;
+  private BackupMachine saver;
 
   /// Held while the test writes, so that no reading falls between its two revisions.
   private final Object gate = new Object();
 
   @BeforeEach
   void start() throws IOException {
-    site = new Site(folder, Kind.GO_3_4, 1);
-    saver = new Saver(folder, site.urls());
+    site = new EtcdSite(folder, "3.4", 1);
+    saver = new BackupMachine(folder, site.urls());
     saver.schedule =
         new Settings.Schedule(
             Duration.ofSeconds(1), saver.schedule.full(), saver.schedule.witness());
@@ -50,7 +48,7 @@ class SlowBaseIT {
             return Instant.now();
           }
         };
-    site.client().put("a", "1");
+    site.put("a", "1");
   }
 
   @Test
@@ -85,7 +83,7 @@ class SlowBaseIT {
   @Test
   @Slow
   void storeThatRefusesBasesCostsNoSnapshotInEveryRunAndKeepsNoFolders() throws IOException {
-    IntStream.range(0, 34).forEach(i -> site.client().put("k" + i, "v".repeat(1 << 20)));
+    IntStream.range(0, 34).forEach(i -> site.put("k" + i, "v".repeat(1 << 20)));
     site.etcdctl("defrag");
     saver.clock = InstantSource.fixed(Instant.now());
     for (int i = 0; i < 3; i++) {
@@ -125,10 +123,10 @@ class SlowBaseIT {
   /// The store is held until revision 4 is safe, and then the cluster forgets those before it.
   private void writeAndCompactAfter(Callable<Boolean> isSaved) {
     synchronized (gate) {
-      site.client().put("a", "2");
-      site.client().put("a", "3");
+      site.put("a", "2");
+      site.put("a", "3");
     }
-    Eventually.within(Member.PATIENCE, () -> "revision 4 is saved", isSaved::call);
+    Eventually.within(EtcdSite.PATIENCE, () -> "revision 4 is saved", isSaved::call);
     site.etcdctl("compact 4");
   }
 
@@ -141,13 +139,12 @@ class SlowBaseIT {
   }
 
   private void requireWholeWithoutAnotherBase() throws IOException {
-    site.client().put("b", "1");
+    site.put("b", "1");
     BackupReport next = saver.whenWitnessIsDue().backup();
     assertThat(next.base()).isEmpty();
     assertThat(next.stored().getLast().name().has(Witness.Verdict.ALONE)).as("compared").isTrue();
-    assertThat(saver.read("get", "@rev:3", "a", "--value-only").requireSuccess().out())
-        .isEqualTo("2");
-    saver.restore("@latest").requireSuccess();
-    saver.read("verify", "").requireSuccess();
+    assertThat(saver.pairsAt("@rev:3")).containsExactly("a=2");
+    assertThat(saver.pairsAt("@latest")).contains("a=3", "b=1");
+    saver.requireSoundRepository();
   }
 }
