@@ -133,7 +133,8 @@ final class ClusterSection {
         }
       }
     }
-    if (hasTls && endpoints.stream().noneMatch(endpoint -> endpoint.transport().isEncrypted())) {
+    if (cluster.find("tls").isPresent()
+        && endpoints.stream().noneMatch(endpoint -> endpoint.transport().isEncrypted())) {
       throw cluster.require("endpoints").invalid("'tls' is set, but no endpoint uses https://");
     }
     return endpoints;

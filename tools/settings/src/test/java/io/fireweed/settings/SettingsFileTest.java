@@ -60,6 +60,15 @@ class SettingsFileTest {
   }
 
   @Test
+  void onlyATlsSectionRulesOutPlainEndpoints() throws IOException {
+    String plain = LEAST.replace("h:1", "http://h:1");
+
+    assertThat(read(plain + "copy: {from: source}\n").clusters()).hasSize(1);
+    assertThatThrownBy(() -> read(plain + "  tls: {cacert: " + write("ca", "") + "}\n"))
+        .hasMessageContaining("'tls' is set, but no endpoint uses https://");
+  }
+
+  @Test
   void aMountedSecretOverridesTheVariablesOfTheProcess() throws IOException {
     Path secret = folder.resolve("secret");
     Path file = Files.writeString(folder.resolve("f"), LEAST.replace("prod", "${NAME}"));
