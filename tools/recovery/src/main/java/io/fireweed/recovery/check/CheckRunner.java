@@ -13,7 +13,7 @@ import java.util.function.Consumer;
 /// Runs one named safety check. A check refuses by throwing a `RefusedException`, which always
 /// reaches the caller.
 @FunctionalInterface
-interface CheckRunner {
+public interface CheckRunner {
   /// The strict runner ends the command whenever a safety check fails, even for unreadable
   /// evidence.
   CheckRunner STRICT = (_, check) -> check.run();
@@ -23,8 +23,20 @@ interface CheckRunner {
     void run() throws IOException;
   }
 
+  /// A check whose answer the command needs, such as whether it may go on.
+  @FunctionalInterface
+  interface Question<T> {
+    T answer() throws IOException;
+  }
+
   /// @param danger what the check looks for, in words that follow "could not check for"
   void run(String danger, Check check) throws IOException;
+
+  /// Runs a check and returns its answer. No runner skips such a check, because the command cannot
+  /// go on without the answer.
+  default <T> T ask(String danger, Question<T> question) throws IOException {
+    return question.answer();
+  }
 
   /// Skips each safety check whose evidence cannot be read, and remembers the check's name for a
   /// warning.

@@ -15,9 +15,11 @@ import io.fireweed.recovery.context.CommandContext;
 import io.fireweed.recovery.context.DbOperations;
 import io.fireweed.recovery.context.NodeOptions;
 import io.fireweed.recovery.directory.NearbyDirectories;
+import io.fireweed.recovery.evidence.DirectoryReader;
 import io.fireweed.recovery.evidence.EarlierReports;
 import io.fireweed.recovery.evidence.LeftoverDirectory;
 import io.fireweed.recovery.evidence.LocalBackups;
+import io.fireweed.recovery.evidence.NeighbourSearch;
 import io.fireweed.recovery.evidence.OldDirectory;
 import io.fireweed.recovery.evidence.RemoteBackups;
 import io.fireweed.recovery.evidence.RestartedMembers;
@@ -69,6 +71,7 @@ public final class MissingWrites {
   private final String memberName;
   private final Arrival arrival;
   private final OldDirectory old;
+  private final DirectoryReader reader;
 
   /// Whether this machine's disk report arrived before the restore point was chosen.
   public enum Arrival {
@@ -127,6 +130,7 @@ public final class MissingWrites {
     this.memberName = memberName;
     this.arrival = arrival;
     this.old = new OldDirectory(context, plan, memberName);
+    this.reader = old.reader();
   }
 
   /// Describes all writes that the restore point lacks, in this machine's directories and in any
@@ -193,7 +197,7 @@ public final class MissingWrites {
   /// A member whose machine took no part in the plan may have accepted them since.
   private Optional<Advice> findUnknownToPlan(MemberDir place) throws IOException {
     Optional<Long> cluster =
-        old.findCluster(Optional.of(place)).filter(plan.definition().oldClusters()::contains);
+        reader.findCluster(Optional.of(place)).filter(plan.definition().oldClusters()::contains);
     if (plan.definition().at().isEmpty()
         || cluster.isEmpty()
         || context.options().directory() == NodeOptions.Directory.IGNORE) {
@@ -209,7 +213,7 @@ public final class MissingWrites {
     long start = context.startOf(cluster.get());
     List<Peer> voters = context.directories().findVoters(place);
     Optional<Long> revision =
-        old.findRevision(place).filter(found -> found > known && found != start);
+        reader.findRevision(place).filter(found -> found > known && found != start);
     if (revision.isPresent()) {
       return Optional.of(
           describeLoss(
@@ -235,7 +239,7 @@ public final class MissingWrites {
       throws IOException {
     List<MemberDir> others = new ArrayList<>();
     if (old.isWanted()) {
-      for (MemberDir other : old.neighbours()) {
+      for (MemberDir other : new NeighbourSearch(old).neighbours()) {
         if (counts.test(other) && (place.isEmpty() || !isSame(place.get(), other))) {
           others.add(other);
         }
@@ -304,7 +308,7 @@ public final class MissingWrites {
 
   private Optional<Long> findRevisionBetween(MemberDir place, long after, long before)
       throws IOException {
-    return old.findRevision(place).filter(revision -> after < revision && revision < before);
+    return reader.findRevision(place).filter(revision -> after < revision && revision < before);
   }
 
   private static boolean isSame(MemberDir one, MemberDir other) throws IOException {
@@ -338,7 +342,7 @@ public final class MissingWrites {
   /// Returns the first recovery plan that has replaced a directory's cluster, or the current plan
   /// if no plan has.
   private Plan firstReplacingPlan(MemberDir place) throws IOException {
-    Optional<Long> cluster = old.findCluster(Optional.of(place));
+    Optional<Long> cluster = reader.findCluster(Optional.of(place));
     for (Plan earlier : context.plans().all()) {
       if (earlier.hasReplaced()
           && cluster.filter(earlier.definition().oldClusters()::contains).isPresent()) {
@@ -364,8 +368,9 @@ public final class MissingWrites {
             .filter(revision -> revision < then.get().startRevision())
             .max()
             .orElseThrow();
-    long start = context.startOf(old.findCluster(Optional.of(place)).orElse(0L));
-    return old.findRevision(place)
+    long start = context.startOf(reader.findCluster(Optional.of(place)).orElse(0L));
+    return reader
+        .findRevision(place)
         .filter(revision -> revision > reached && revision != start)
         .map(
             revision ->
@@ -379,7 +384,7 @@ public final class MissingWrites {
     if (arrival != Arrival.LATE || hasQuorumOfLogs()) {
       return Optional.empty();
     }
-    if (old.findRevision(place).isPresent()) {
+    if (reader.findRevision(place).isPresent()) {
       return Optional.empty();
     }
     return Optional.of(
@@ -389,7 +394,7 @@ public final class MissingWrites {
   /// Describes a directory's writes that an earlier restore of the newest backup has missed,
   /// because `fireweed restore` does not read the members' disks.
   private Optional<String> findBeyondRestore(MemberDir place) throws IOException {
-    long cluster = old.findCluster(Optional.of(place)).orElse(0L);
+    long cluster = reader.findCluster(Optional.of(place)).orElse(0L);
     Optional<RestoreRecord> restore =
         context.restores().bumpsFrom(cluster, recoveryPoint.candidate().revision()).stream()
             .filter(RestoreRecord::isOfNewestPoint)
@@ -414,7 +419,7 @@ public final class MissingWrites {
     }
     long bump = source.trace().traits().bumpRevision();
     if (bump == 0
-        || !old.findCluster(Optional.of(place)).equals(Optional.of(source.trace().cluster()))) {
+        || !reader.findCluster(Optional.of(place)).equals(Optional.of(source.trace().cluster()))) {
       return Optional.empty();
     }
     return findRevisionBetween(place, recoveryPoint.candidate().last().to(), bump)
@@ -458,7 +463,7 @@ public final class MissingWrites {
 
   private boolean isReportOf(MemberDir place, Report own) throws IOException {
     return !StoredSentences.isOfKeptDirectory(own)
-        && own.trace().cluster() == old.findCluster(Optional.of(place)).orElse(0L);
+        && own.trace().cluster() == reader.findCluster(Optional.of(place)).orElse(0L);
   }
 
   /// Returns whether a disk is behind the backups, and its report lists etcd users or roles. Such a

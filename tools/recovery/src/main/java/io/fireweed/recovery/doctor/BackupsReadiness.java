@@ -19,12 +19,12 @@ import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.FailureText;
 import io.fireweed.format.fault.Finding;
 import io.fireweed.host.Progress;
+import io.fireweed.recovery.check.RepositoryCheck;
 import io.fireweed.recovery.directory.DiskDirectories;
 import io.fireweed.recovery.doctor.Readiness.Part;
 import io.fireweed.recovery.doctor.Readiness.State;
 import io.fireweed.recovery.machine.Machine;
 import io.fireweed.recovery.machine.WorkFiles;
-import io.fireweed.recovery.node.NodeRecovery;
 import io.fireweed.recovery.node.OpenPhase;
 import io.fireweed.recovery.saved.Backups;
 import io.fireweed.recovery.saved.FormerAddresses;
@@ -99,7 +99,7 @@ record BackupsReadiness(Machine machine, OtherRepository other, Instant now, Che
     boolean isEncrypted = bases.stream().anyMatch(ObjectName::isEncrypted);
     Keys keys = catalog.repository().keys();
     if (isEncrypted && !keys.hasRecipient()) {
-      checks.add(Part.KEYS, State.FAILED, NodeRecovery.NO_RECIPIENTS);
+      checks.add(Part.KEYS, State.FAILED, RepositoryCheck.NO_RECIPIENTS);
     }
     long dbBytes = 0;
     if (isEncrypted && !keys.hasIdentity()) {

@@ -26,7 +26,7 @@ import java.util.Optional;
 /// the cluster is down, nothing else would show that the data directory is an old copy.
 ///
 /// A moved directory is compared until the backups have gone on for a week after its last write. In
-/// a recovery, [OldDirectory] also considers older directories of the cluster that is replaced.
+/// a recovery, [NeighbourSearch] also finds older directories of the cluster that is replaced.
 public record MovedAside(CommandContext context) {
   /// The suffix of the file in the work directory that holds the id of the member which `node join`
   /// has created.

@@ -17,6 +17,7 @@ import io.fireweed.format.fault.Finding;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.schema.ClusterId;
 import io.fireweed.format.text.ShellWord;
+import io.fireweed.format.wal.WalMetadata;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.recovery.context.CommandContext;
 import io.fireweed.recovery.probe.Network;
@@ -73,10 +74,8 @@ public record SuccessorSearch(BackupView backups, Plans plans) {
 
   /// Refuses to let this machine open a recovery plan by itself if there is a sign that the backups
   /// are outdated or belong to another cluster.
-  ///
-  /// @param own the cluster id in this machine's data directory, if the directory has survived
-  public void requireNone(Optional<Long> own, PlanDefinition definition, CommandContext context)
-      throws IOException {
+  public void requireNone(PlanDefinition definition, CommandContext context) throws IOException {
+    Optional<Long> own = findOwnCluster(context);
     Optional<String> history = context.options().history();
     Duration age = Duration.between(context.restores().lastBackup(), context.now());
     if (age.compareTo(GracePeriods.STALE_BACKUP) >= 0) {
@@ -120,6 +119,18 @@ public record SuccessorSearch(BackupView backups, Plans plans) {
         .stream()
         .findFirst()
         .map(lack -> new Finding(Code.NEWER_WRITES_ELSEWHERE, lack.message(), lack.advice()));
+  }
+
+  /// {@return the cluster id in this machine's data directory, if the directory has survived}
+  private static Optional<Long> findOwnCluster(CommandContext context) throws IOException {
+    // Installing etcd's package may have started an empty member once.
+    boolean isUnused =
+        context.directories().findRoster().filter(roster -> roster.revision() <= 1).isPresent();
+    return context
+        .directories()
+        .findWholeIdentity()
+        .map(WalMetadata::clusterId)
+        .filter(_ -> !isUnused);
   }
 
   private static void refuse(Optional<Sign> sign, Code code, Advice override) {

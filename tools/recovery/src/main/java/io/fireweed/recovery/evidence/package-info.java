@@ -12,6 +12,12 @@
 /// | Without backups, is this the cluster that the machine remembers? | [CachedClusterState] |
 /// | Has a newer cluster succeeded the backups? | [SuccessorSearch], [UnsavedClusters] |
 /// | Which directory does this machine contribute to a recovery? | [OldDirectory] |
+/// | Which cluster and revision does a directory have? | [DirectoryReader] |
+/// | May the cluster of that directory be recovered? | [OldDirectoryCheck] |
+/// | Does the member have more writes in another directory? | [NeighbourSearch], [NeighbourCheck] |
+/// | Has a running member lost its files? | [DeletedFiles] |
+/// | What does this machine report of its disk? | [DiskReporter] |
+/// | Does the disk have more than was reported? | [ReportedDirectoryCheck] |
 /// | Is a directory that was moved aside newer than the data directory? | [MovedAside] |
 /// | Which writes does only an old directory have? | [LeftoverDirectory], [PreRestoreDirectory] |
 /// | Do other backups have more than the restore point? | [LocalBackups], [RemoteBackups] |

@@ -27,6 +27,7 @@ import io.fireweed.recovery.context.DbOperations;
 import io.fireweed.recovery.context.NodeOptions;
 import io.fireweed.recovery.directory.Directories;
 import io.fireweed.recovery.evidence.OldDirectory;
+import io.fireweed.recovery.evidence.ReportedDirectoryCheck;
 import io.fireweed.recovery.evidence.V2Keys;
 import io.fireweed.recovery.fence.ForcedStart;
 import io.fireweed.recovery.kubeadm.Units;
@@ -84,7 +85,7 @@ final class BuildPhase {
   RecoveryOutcome followPlan(Plan plan, String nameInPlan) throws IOException {
     RecoveryPoint recoveryPoint = plan.findRecoveryPoint().orElseThrow();
     OldDirectory old = new OldDirectory(context, plan, nameInPlan);
-    old.requireAsReported();
+    new ReportedDirectoryCheck(old).requireAsReported();
     MissingWrites lacking =
         new MissingWrites(
             context, plan, recoveryPoint, nameInPlan, arrival(plan, recoveryPoint, nameInPlan));
@@ -168,7 +169,7 @@ final class BuildPhase {
     Optional<Long> own =
         findOwnId(
             part.clusterId(),
-            OpenPhase.votersOf(plan).stream()
+            OldMemberSearch.votersOf(plan).stream()
                 .filter(voter -> !voter.name().equals(part.nameInPlan()))
                 .map(Peer::id)
                 .toList());
@@ -213,7 +214,7 @@ final class BuildPhase {
             part.peerUrls().stream().map(PeerUrl::parse).toList(),
             new MemberId(id));
     MemberDir stage = stage(part.plan(), part.recoveryPoint(), part.cluster(), learner).place();
-    old.requireAsReported();
+    new ReportedDirectoryCheck(old).requireAsReported();
     install(stage, part.plan().id(), part.plan().id(), part.peerUrls());
   }
 
@@ -580,7 +581,7 @@ final class BuildPhase {
     dbOperations.recordRestore(plan, recoveryPoint, cluster.id());
     context.process().stop();
     context.refresh(plan);
-    new OldDirectory(context, plan, machine.name()).requireAsReported();
+    new ReportedDirectoryCheck(new OldDirectory(context, plan, machine.name())).requireAsReported();
     String build =
         directories
             .findNote()

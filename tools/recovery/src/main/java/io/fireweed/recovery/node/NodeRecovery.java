@@ -1,9 +1,7 @@
 package io.fireweed.recovery.node;
 
-import io.fireweed.archive.catalog.ClusterGenerations;
 import io.fireweed.archive.catalog.Moment;
 import io.fireweed.archive.compare.GracePeriods;
-import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.point.Shortcut;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.fault.Advice;
@@ -11,29 +9,16 @@ import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Finding;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.text.RawWords;
-import io.fireweed.format.wal.WalMetadata;
 import io.fireweed.recovery.certificates.PeerHandshakes;
-import io.fireweed.recovery.check.CloneBackups;
-import io.fireweed.recovery.check.ForgottenPlan;
-import io.fireweed.recovery.check.MachinePreflight;
-import io.fireweed.recovery.check.ServingCluster;
-import io.fireweed.recovery.check.StartCheck;
 import io.fireweed.recovery.context.CommandContext;
 import io.fireweed.recovery.context.NodeOptions;
 import io.fireweed.recovery.directory.Directories;
 import io.fireweed.recovery.directory.DiskDirectories;
-import io.fireweed.recovery.evidence.SuccessorSearch;
-import io.fireweed.recovery.fence.OldQuorum;
-import io.fireweed.recovery.fence.PossibleMembers;
-import io.fireweed.recovery.kubeadm.Certificates;
 import io.fireweed.recovery.machine.Machine;
 import io.fireweed.recovery.machine.Waiter;
-import io.fireweed.recovery.probe.ClientProbe;
+import io.fireweed.recovery.safety.OpeningChecks;
 import io.fireweed.recovery.saved.Backups;
-import io.fireweed.recovery.settings.IdentityCheck;
-import io.fireweed.recovery.settings.MovedMember;
 import io.fireweed.recovery.settings.PlanRole;
-import io.fireweed.restore.plan.Address;
 import io.fireweed.restore.plan.OpeningTurn;
 import io.fireweed.restore.plan.Peer;
 import io.fireweed.restore.plan.PendingRewind;
@@ -51,22 +36,17 @@ import java.util.List;
 import java.util.Optional;
 
 /// `fireweed node recover`, `restore` and `join`: finds or opens the plan, and goes through it.
+/// The lists of [OpeningChecks] guard each step until [ReportPhase] takes over.
 ///
 /// The point of the backups is built before anything is stopped. Its keys come from the stopped
 /// member's db if that has the hash of the last witness or checksum, and all else from the label of
 /// the base.
 public final class NodeRecovery {
-  public static final Finding NO_RECIPIENTS =
-      new Finding(
-          Code.KEYS_NEEDED,
-          "a recovery cannot save this disk's last writes: the repository is encrypted, and the configuration has no recipients",
-          Advice.of("add them from the recovery kit: ")
-              .run("sed -n 's/^#> //p' KIT >>CONFIGURATION"));
-
   private final CommandContext context;
   private final Machine machine;
   private final NodeOptions options;
   private final Plans plans;
+  private final OpeningChecks checks;
 
   public NodeRecovery(
       Disk disk,
@@ -116,6 +96,7 @@ public final class NodeRecovery {
     this.machine = context.machine();
     this.options = context.options();
     this.plans = context.plans();
+    this.checks = new OpeningChecks(context);
   }
 
   public RecoveryOutcome carryOut() throws IOException {
@@ -136,14 +117,7 @@ public final class NodeRecovery {
   }
 
   private RecoveryOutcome joinOrRecover() throws IOException {
-    MachinePreflight preflight = MachinePreflight.of(context);
-    preflight.requireStartable(context.waiter());
-    new IdentityCheck(context).requireReleaseOfRunningMember();
-    if (options.verb() == NodeOptions.Verb.JOIN) {
-      preflight.requireFitForPeers();
-    } else if (options.directory() != NodeOptions.Directory.IGNORE) {
-      new StartCheck(context).claimExtract();
-    }
+    checks.atTheStart();
     Optional<Plan> plan = findPlan();
     while (plan.isEmpty() && options.verb() == NodeOptions.Verb.JOIN) {
       Optional<RecoveryOutcome> joined = new JoinCommand(context).tryJoin();
@@ -168,19 +142,7 @@ public final class NodeRecovery {
     if (id.isPresent() && Files.isRegularFile(RawWords.path(id.get()))) {
       List<String> known = plans.all().stream().map(Plan::id).toList();
       id = Optional.of(plans.adopt(RawWords.path(id.get())));
-      String history = plans.require(id.get()).definition().history();
-      if (!known.contains(id.get())
-          && (options.access() == NodeOptions.Access.SHARED
-              || context.backups().catalog().folders().stream()
-                  .noneMatch(folder -> folder.id().equals(history)))) {
-        throw new RefusedException(
-            Code.PLAN_NOT_OPEN,
-            options.plan().orElseThrow()
-                + " is not a plan of the repository "
-                + context.backups().repository().store().location()
-                + Finding.UNTOUCHED,
-            Advice.of("see its plans with: ").run("fireweed recover status REPO"));
-      }
+      checks.afterReadingAPlanFile(id.get(), known);
     }
     Optional<Plan> interrupted = findInterrupted();
     if (interrupted.isPresent() && (id.isEmpty() || id.equals(interrupted.map(Plan::id)))) {
@@ -213,43 +175,20 @@ public final class NodeRecovery {
   }
 
   private Plan open() throws IOException {
-    if (options.access() == NodeOptions.Access.COPY) {
-      throw new RefusedException(
-          Code.PLAN_NOT_OPEN,
-          context.backups().repository().store().location()
-              + " has no open recovery plan, and none can be opened in a copy of the repository",
-          Advice.of("name its file with --plan; if the cluster runs again: ")
-              .run("fireweed node join --from DIR"));
-    }
     Optional<String> founder =
         options.verb() == NodeOptions.Verb.RESTORE
             ? machine.member().founder().or(() -> Optional.of(machine.name()))
             : Optional.empty();
-    requireRole(founder);
+    checks.ifNoPlanIsOpen(founder);
     PlanDefinition definition;
     try {
-      try (ClientProbe probe = context.probeClients(List.of(), ClientProbe.Wait.FOR_ALL)) {
-        new OldQuorum(context, probe, new ServingCluster(context)).requireNotAlive(List.of());
-      }
+      checks.beforeDrafting();
       definition =
           new OpenPhase(context.backups(), plans)
               .draft(
                   new Moment.Latest(), options.history(), Optional.empty(), founder, context.now())
               .definition();
-      requireWorthOpening(definition);
-      new CloneBackups(context).requireNone();
-      // Installing etcd's package may have started an empty member once.
-      boolean isUnused =
-          context.directories().findRoster().filter(roster -> roster.revision() <= 1).isPresent();
-      new SuccessorSearch(context)
-          .requireNone(
-              context
-                  .directories()
-                  .findWholeIdentity()
-                  .map(WalMetadata::clusterId)
-                  .filter(_ -> !isUnused),
-              definition,
-              context);
+      checks.beforeWritingThePlan(definition);
     } catch (RefusedException refusal) {
       // Faster machines may have begun meanwhile.
       plans.refresh();
@@ -257,86 +196,6 @@ public final class NodeRecovery {
     }
     return new OpeningTurn(plans, definition, machine.name(), machine.id())
         .open(context.waiter()::sleep);
-  }
-
-  private void requireRole(Optional<String> founder) {
-    if (options.verb() == NodeOptions.Verb.RESTORE
-        && !founder.equals(Optional.of(machine.name()))) {
-      throw new RefusedException(
-          Code.WRONG_MEMBERS,
-          "only the founder may run node restore, but "
-              + founder
-                  .map(name -> "this is " + machine.name() + " and the founder is " + name)
-                  .orElse("the open plan starts all members together"),
-          Advice.of("run here: ")
-              .run("fireweed node join")
-              .and(". For another founder, set member.founder, and end any open plan: ")
-              .run("fireweed recover cancel REPO"));
-    }
-  }
-
-  /// Makes the checks of later phases early, so that a refused command leaves no plan behind.
-  private void requireWorthOpening(PlanDefinition first) throws IOException {
-    PossibleMembers possibleMembers = new PossibleMembers(context, first);
-    PossibleMembers.PlanView drafted = new PossibleMembers.PlanView(first, first);
-    try (ClientProbe probe = possibleMembers.probe(drafted)) {
-      PlanDefinition definition =
-          possibleMembers
-              .findRoster(drafted, probe)
-              .map(roster -> first.withVoters(roster.voters()))
-              .orElse(first);
-      PossibleMembers.PlanView view = new PossibleMembers.PlanView(first, definition);
-      if (!possibleMembers.mayBeNew(definition, possibleMembers.silent(view, probe))) {
-        ReportPhase.requireNameInPlan(context, view);
-      }
-      options.decisions().requireFit(definition, first.names());
-      requireFitForPeers(definition);
-      new OldQuorum(context, probe, new ServingCluster(context))
-          .requireNotAlive(definition.oldVoters());
-      new MovedMember(context).requireHere(definition);
-    }
-  }
-
-  private void requireFitForPeers(PlanDefinition definition) throws IOException {
-    if (definition.members().size() > 1 && definition.findMember(machine.name()).isPresent()) {
-      MachinePreflight.of(context).requireFitForPeers();
-    }
-  }
-
-  private void requireHistory(PlanDefinition definition) throws IOException {
-    if (options.history().isPresent()
-        && definition.at().isEmpty()
-        && new ClusterGenerations(context.backups().catalog())
-            .choose(new Moment.Latest(), options.history()).folders().stream()
-                .noneMatch(folder -> folder.id().equals(definition.history()))) {
-      throw new RefusedException(
-          Code.PLAN_ALREADY_DECIDED,
-          "cannot use --history %s: the open plan %s restores history %s"
-              .formatted(options.history().orElseThrow(), definition.id(), definition.history()),
-          Advice.of("run the command without it; if the plan is wrong: ")
-              .run("fireweed recover cancel REPO")
-              .and(", then this command on each machine"));
-    }
-  }
-
-  /// A member that moves to this machine needs certificates for its address.
-  private void requireCertificates(PlanDefinition definition) throws IOException {
-    Optional<String> old = definition.findVoter(machine.name()).flatMap(NodeRecovery::findHost);
-    Optional<String> fresh =
-        definition
-            .findMember(machine.name())
-            .filter(context.network()::isLocal)
-            .flatMap(NodeRecovery::findHost);
-    if (machine.findKubeadm().isPresent()
-        && old.isPresent()
-        && fresh.isPresent()
-        && !old.equals(fresh)) {
-      new Certificates(machine.findKubeadm().get()).requireFor(old.get(), fresh.get());
-    }
-  }
-
-  private static Optional<String> findHost(Peer peer) {
-    return Address.all(peer.peerUrls()).stream().map(Address::host).findFirst();
   }
 
   /// An operator who has not named the plan may not know of it.
@@ -363,16 +222,7 @@ public final class NodeRecovery {
   }
 
   private RecoveryOutcome follow(Plan plan) throws IOException {
-    requireRole(plan.definition().founder());
-
-    requireHistory(plan.definition());
-    new ForgottenPlan(context, plan).requireNone();
-    requireCertificates(plan.definition());
-    requireFitForPeers(plan.definition());
-    Keys keys = context.backups().repository().keys();
-    if (keys.hasLinkKey() && !keys.hasRecipient()) {
-      throw new RefusedException(NO_RECIPIENTS);
-    }
+    checks.beforeFollowingThePlan(plan);
     context
         .waiter()
         .say(

@@ -20,7 +20,7 @@ enum PlansMutant {
           "if (false && before.isPresent()\n")),
   A_FURTHER_DIRECTORY_IS_PASSED_OVER(
       Edit.returning(
-          "evidence.OldDirectory",
+          "evidence.NeighbourCheck",
           "requireNotFurther(MemberDir other, long reached) throws IOException {",
           "")),
   A_JOIN_BELIEVES_THE_NAME(new Edit("node.JoinCommand", "check.requireOwn(own, members);", "")),
@@ -42,7 +42,7 @@ enum PlansMutant {
       new Edit("node.MemberWait", "boolean isChecked =", "boolean isChecked = false &&")),
   WHAT_A_JOIN_PUT_ASIDE_IS_FORGOTTEN(
       new Edit(
-          "evidence.OldDirectory",
+          "evidence.NeighbourSearch",
           "isSettled(MemberDir other) throws IOException {",
           "isSettled(MemberDir other) throws IOException { if (NearbyDirectories.findTag(other).equals(Optional.of(Directories.JOIN_TAG))) return true;")),
   ANY_CLUSTER_IS_WORTH_HEALING(

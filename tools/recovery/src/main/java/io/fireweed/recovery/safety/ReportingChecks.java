@@ -1,0 +1,239 @@
+package io.fireweed.recovery.safety;
+
+import io.fireweed.recovery.check.AbsentMachines;
+import io.fireweed.recovery.check.CheckRunner;
+import io.fireweed.recovery.check.CloneBackups;
+import io.fireweed.recovery.check.CurrentPlan;
+import io.fireweed.recovery.check.FenceWait;
+import io.fireweed.recovery.check.ForgottenPlan;
+import io.fireweed.recovery.check.PlanFit;
+import io.fireweed.recovery.check.RecoveryPointCheck;
+import io.fireweed.recovery.check.ReportWait;
+import io.fireweed.recovery.check.ReportsCheck;
+import io.fireweed.recovery.check.ReturnedCluster;
+import io.fireweed.recovery.context.CommandContext;
+import io.fireweed.recovery.directory.LinkTargets;
+import io.fireweed.recovery.evidence.DeletedFiles;
+import io.fireweed.recovery.evidence.DiskReporter;
+import io.fireweed.recovery.evidence.LocalBackups;
+import io.fireweed.recovery.evidence.NeighbourCheck;
+import io.fireweed.recovery.evidence.OldDirectory;
+import io.fireweed.recovery.evidence.OldDirectoryCheck;
+import io.fireweed.recovery.evidence.ReportedDirectoryCheck;
+import io.fireweed.recovery.evidence.RestartedMembers;
+import io.fireweed.recovery.evidence.SuccessorSearch;
+import io.fireweed.recovery.fence.PossibleMembers;
+import io.fireweed.recovery.fence.PossibleMembers.PlanView;
+import io.fireweed.recovery.probe.ClientProbe;
+import io.fireweed.recovery.saved.BackupView;
+import io.fireweed.recovery.settings.Mounts;
+import io.fireweed.recovery.settings.PlanRole;
+import io.fireweed.restore.compare.Lack;
+import io.fireweed.restore.plan.Plan;
+import io.fireweed.restore.plan.PlanDefinition;
+import io.fireweed.restore.plan.RecoveryPoint;
+import io.fireweed.restore.plan.Report;
+import io.fireweed.restore.plan.RivalLogs;
+import java.io.IOException;
+import java.util.Comparator;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// The checks from the moment at which this machine enters a recovery plan until the plan's restore
+/// point is fixed, in their order. The old member is stopped after [#beforeStoppingTheMember].
+public final class ReportingChecks {
+  private static final CheckRunner CHECKS = CheckRunner.STRICT;
+
+  /// The permission to stop the old member, with what the checks have found for the disk report.
+  ///
+  /// @param unsaved the furthest writes beyond the backups that this machine knows of, and that its
+  ///     disk may lack
+  public record Clearance(PlanRole role, OldDirectory old, Optional<Lack> unsaved) {}
+
+  private final CommandContext context;
+  private final CurrentPlan current;
+  private final Plan plan;
+  private final PossibleMembers possibleMembers;
+  private final FenceWait fence;
+
+  public ReportingChecks(
+      CommandContext context, CurrentPlan current, PossibleMembers possibleMembers) {
+    this.context = context;
+    this.current = current;
+    this.plan = current.plan();
+    this.possibleMembers = possibleMembers;
+    this.fence = new FenceWait(context, current, possibleMembers);
+  }
+
+  /// {@return this machine's role in the plan}
+  public PlanRole onEnteringThePlan() throws IOException {
+    PlanFit fit = new PlanFit(context);
+    CHECKS.run("a member that an earlier plan has left out", () -> fit.requireNotLeftOut(plan));
+    CHECKS.run("members added since the last backup", fence::awaitOwnName);
+    CHECKS.run("a member.name that the plan lacks", () -> fit.requireNameInPlan(PlanView.of(plan)));
+    CHECKS.run(
+        "wrong names of lost or absent machines",
+        () -> context.options().decisions().requireFit(plan));
+    CHECKS.run(
+        "a cluster restored since the plan was opened",
+        () -> new SuccessorSearch(context).requireNotOvertaken(plan, context.now()));
+    return CHECKS.ask("another machine's name or directories", current::role);
+  }
+
+  /// A machine that finds the point chosen makes no report, and goes on with
+  /// [#afterThePointIsFixed].
+  public void ifThePointIsAlreadyChosen() throws IOException {
+    ReturnedCluster returned = new ReturnedCluster(context, plan);
+    try (ClientProbe probe = returned.probe()) {
+      CHECKS.run("the old cluster serving again", () -> returned.requireNotServing(probe));
+      CHECKS.run(
+          "old members that have run since their reports",
+          () -> new RestartedMembers(context, plan).requireNone(probe));
+    }
+    CHECKS.run(
+        "another cluster serving instead", new ForgottenPlan(context, plan)::requireNoOtherServing);
+  }
+
+  /// A repeated command keeps its report, and goes on with [#whileWaitingForReports].
+  public void ifThisMachineHasReported(PlanRole role) throws IOException {
+    ReportedDirectoryCheck reported =
+        new ReportedDirectoryCheck(new OldDirectory(context, plan, role.name()));
+    CHECKS.run("writes since the report", reported::requireAsReported);
+    CHECKS.run("a directory that the report has missed", reported::requireNoneUnread);
+  }
+
+  /// Runs in the usual case, in which this machine has not reported and no point is chosen.
+  public void ifThisMachineMustReport() throws IOException {
+    if (plan.definition().at().isEmpty()) {
+      CHECKS.run("backups of a clone", new CloneBackups(context)::requireNone);
+    }
+  }
+
+  /// Waits until the old cluster cannot have a quorum. This is the fence.
+  ///
+  /// @return false if the point was fixed meanwhile
+  public boolean beforeUploadingTheSpool() throws IOException {
+    return CHECKS.ask("a possible quorum of the old cluster", fence::awaitNoQuorum);
+  }
+
+  /// @param saved the point that the backups alone give
+  /// @return nothing if the point was fixed meanwhile
+  public Optional<Clearance> beforeStoppingTheMember(BackupView.Saved saved) throws IOException {
+    boolean hasNewVoters = possibleMembers.recordSavedVoters(plan, saved);
+    if (hasNewVoters
+        && !CHECKS.ask("a possible quorum of newly found voters", fence::awaitNoQuorum)) {
+      return Optional.empty();
+    }
+    CHECKS.run(
+        "too little room for the new member",
+        () -> context.dbOperations().requireRoom(saved.dbBytes()));
+    CHECKS.run(
+        "locks that would return to former holders",
+        () -> context.dbOperations().warnOfStaleLocks(plan));
+    Optional<Lack> backedUp =
+        CHECKS.ask(
+            "later writes in the work directory or standby",
+            () -> new LocalBackups(context, plan).findForReport(saved));
+    OldDirectory old = new OldDirectory(context, plan, current.role().name());
+    CHECKS.run(
+        "a link to a missing directory",
+        () -> LinkTargets.requireLinked(context.machine().place()));
+    if (old.mustAskOperator()) {
+      CHECKS.run("a disk that is not mounted", () -> Mounts.requireMounted(context));
+    }
+    CHECKS.run(
+        "a data directory or log that was moved away",
+        () -> new NeighbourCheck(old).requireNoneElsewhere(saved.revision()));
+    CHECKS.run(
+        "a recovered cluster whose predecessor kept running",
+        new OldDirectoryCheck(old)::requireNotOutlived);
+    CHECKS.run(
+        "a directory of a cluster that was given up",
+        new OldDirectoryCheck(old)::requireNotGivenUp);
+    // Building the point may have taken minutes, in which members have come back.
+    if (context.directories().isInUse()
+        && !CHECKS.ask("a quorum that has come back", fence::awaitNoQuorum)) {
+      return Optional.empty();
+    }
+    PlanRole role = CHECKS.ask("another machine's name or directories", current::role);
+    Optional<Lack> inProcess =
+        CHECKS.ask(
+            "a member that runs on deleted files",
+            () -> new DeletedFiles(context, plan).findOnlyInProcess(role, saved));
+    Optional<Lack> unsaved =
+        Stream.concat(backedUp.stream(), inProcess.stream())
+            .max(Comparator.comparingLong(Lack::revision));
+    return Optional.of(new Clearance(role, old.as(role.name()), unsaved));
+  }
+
+  /// These checks need the member's last revision, which is certain only once it is stopped.
+  ///
+  /// @return the report of the usable directory with the most writes
+  public Report afterStoppingTheMember(
+      OldDirectory old, DiskReporter.Salvaged own, BackupView.Saved saved) throws IOException {
+    Report best =
+        CHECKS.ask(
+            "a newer directory nearby", () -> new DiskReporter(old).compareWithNeighbours(own));
+    long reported = best.whole().revision();
+    long reachedElsewhere = best.whole().equals(own.report().whole()) ? saved.revision() : reported;
+    CHECKS.run(
+        "later writes of an unknown cluster",
+        () ->
+            new OldDirectoryCheck(old).requireNoUnknownClusterAhead(own.place(), reachedElsewhere));
+    CHECKS.run(
+        "a newer db nearby",
+        () -> new NeighbourCheck(old).requireNoStray(Math.max(saved.revision(), reported)));
+    return best;
+  }
+
+  /// Runs again and again. A check that is not met yet pauses, and ends the round.
+  ///
+  /// @return whether this machine may choose the point now
+  public boolean whileWaitingForReports() throws IOException {
+    CHECKS.run("a copy of the repository", () -> ReportWait.requireNoCopy(context, plan));
+    ReportWait others = ReportWait.of(context, plan);
+    PlanDefinition counted = plan.definition();
+    return CHECKS.ask("machines that have not reported", others::hasAllReports)
+        && CHECKS.ask("clients that may still run", others::areAllClientsStopped)
+        && CHECKS.ask("a possible quorum of unreported members", fence::mayChoosePoint)
+        && CHECKS.ask(
+            "a plan that has changed meanwhile",
+            () -> !current.isPointChosen() && counted.equals(plan.definition()));
+  }
+
+  public void beforeChoosingThePoint() throws IOException {
+    ReportsCheck reports = new ReportsCheck(plan);
+    CHECKS.run("reports from former addresses", reports::requireFromLastAddresses);
+    CHECKS.run("voters that only a disk knows", reports::requireNoUncountedVoters);
+    CHECKS.run("first members that all work from copies", reports::requireFirstMember);
+    CHECKS.run(
+        "disks from before and after a restore by hand",
+        () -> RivalLogs.requireNone(plan.id(), plan.reports()));
+  }
+
+  public void beforeFixingThePoint(RecoveryPoint chosen) throws IOException {
+    RecoveryPointCheck point = new RecoveryPointCheck(context, current, chosen);
+    CHECKS.run(
+        "a cluster restored since the plan was opened",
+        () -> new SuccessorSearch(context).requireNotOvertaken(plan, context.now()));
+    CHECKS.run(
+        "a first backup that the plan did not know of",
+        new ForgottenPlan(context, plan)::requireNoFirstBackup);
+    CHECKS.run("writes that an earlier plan has undone", point::requireNotUndone);
+    long saved = context.backups().read(plan.definition()).revision();
+    CHECKS.run("backups beyond the point", () -> point.requireAllSaved(saved));
+    CHECKS.run("backups that the disk was not compared with", () -> point.requireCompared(saved));
+    CHECKS.run("backed-up writes that most logs lack", point::requireTicksOfTheLogs);
+  }
+
+  /// Runs on every machine, whoever has fixed the point.
+  ///
+  /// @return this machine's role, which may have changed because the point fixes the voters too
+  public PlanRole afterThePointIsFixed() throws IOException {
+    RecoveryPoint _ = CHECKS.ask("two different points", plan::confirmRecoveryPoint);
+    AbsentMachines absent = new AbsentMachines(context, plan);
+    CHECKS.run("disks and members that were left out", absent::warnOfLeftOut);
+    CHECKS.run("clients that nothing has stopped", absent::warnOfClients);
+    return CHECKS.ask("another machine's name or directories", current::role);
+  }
+}
