@@ -17,6 +17,7 @@ import java.util.stream.Stream;
 /// @param index its place among the entries, because a name may occur twice
 /// @param isDb whether it begins as a db does
 record ArchiveEntry(int index, String name, long sizeBytes, boolean isDb) {
+  static final int ENTRIES_MAX = 100_000;
   private static final int SECTOR_BYTES = 512;
 
   /// {@return the entry that an archive stands for} A snapshot comes before the db of a data

@@ -17,7 +17,6 @@ import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
 /// A tar has no index, so it is read twice: to its end to see what it holds, and then up to the db.
 /// No name in it ever becomes a path on this machine.
 final class TarArchive {
-  static final int ENTRIES_MAX = 100_000;
   private static final int GIB_MAX = 64;
   private static final long BYTES_MAX = (long) GIB_MAX << 30;
 
@@ -49,7 +48,7 @@ final class TarArchive {
         }
         return files;
       }
-      if (index == ENTRIES_MAX || entry.getRealSize() > BYTES_MAX - statedBytes) {
+      if (index == ArchiveEntry.ENTRIES_MAX || entry.getRealSize() > BYTES_MAX - statedBytes) {
         throw tooLarge(path);
       }
       statedBytes += entry.getRealSize();
@@ -84,7 +83,7 @@ final class TarArchive {
   private static UnsupportedException tooLarge(Path path) {
     return new UnsupportedException(
         "%s: this tar archive exceeds the limit of %d GiB, of %d files, or of 1 MiB for one header"
-            .formatted(path, GIB_MAX, ENTRIES_MAX),
+            .formatted(path, GIB_MAX, ArchiveEntry.ENTRIES_MAX),
         "if you trust it, unpack it and name its snapshot: " + Packing.TAR.unpacking(path));
   }
 

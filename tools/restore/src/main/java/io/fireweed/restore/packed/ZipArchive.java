@@ -1,5 +1,6 @@
 package io.fireweed.restore.packed;
 
+import io.fireweed.format.fault.UnsupportedException;
 import io.fireweed.format.text.RawWords;
 import java.io.FilterInputStream;
 import java.io.IOException;
@@ -22,6 +23,12 @@ final class ZipArchive {
   static PackedContent open(Path path) throws IOException {
     ZipFile zip = zipFile(path);
     try {
+      if (zip.size() > ArchiveEntry.ENTRIES_MAX) {
+        throw new UnsupportedException(
+            "%s: this zip archive exceeds the limit of %d files"
+                .formatted(path, ArchiveEntry.ENTRIES_MAX),
+            "if you trust it, unpack it and name its snapshot: " + Packing.ZIP.unpacking(path));
+      }
       List<? extends ZipEntry> files =
           zip.stream()
               .filter(entry -> !entry.isDirectory() && !entry.getName().startsWith("__MACOSX/"))
