@@ -95,6 +95,14 @@ final class CaptureAlarms {
         alarms);
   }
 
+  /// {@return the alarm for a missing repository, even if [#GRACE] is not over yet}
+  Optional<AgentAlarm> findMissingRepository() {
+    return stepping
+        .findLasting(Duration.ZERO)
+        .map(failure -> AgentAlarm.of(AgentAlarm.Kind.FAILING, failure, LOG_HINT))
+        .filter(alarm -> alarm.code() == Code.BACKUPS_NOT_FOUND);
+  }
+
   private static AgentAlarm storeAlarm(ContinuousCapture.Store store) {
     return new AgentAlarm(
         AgentAlarm.Kind.SPOOL,

@@ -2,6 +2,7 @@ package io.fireweed.agent;
 
 import io.fireweed.agent.request.Answers;
 import io.fireweed.agent.request.Mailbox;
+import io.fireweed.agent.status.AgentAlarm;
 import io.fireweed.agent.status.CaptureFacts;
 import io.fireweed.agent.status.Coverage;
 import io.fireweed.archive.object.Head;
@@ -231,7 +232,7 @@ final class CaptureLoop {
           .accept(
               "saved up to revision "
                   + report.revision()
-                  + (report.isProven() ? ", proven" : "")
+                  + (report.isProven() ? ", confirmed" : "")
                   + (after.isWatching() ? "; watching" : ""));
     }
     boolean hadProblems = alarms.hasProblems();
@@ -383,6 +384,10 @@ final class CaptureLoop {
     return own.filter(one -> one.revision() > 0 || one.store() != ContinuousCapture.Store.THERE)
         .or(() -> previousStanding)
         .or(() -> own);
+  }
+
+  Optional<AgentAlarm> findMissingRepository() {
+    return alarms.findMissingRepository();
   }
 
   /// {@return the coverage that was read from the repository, updated with what this loop knows}

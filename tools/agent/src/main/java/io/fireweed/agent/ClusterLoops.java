@@ -87,8 +87,18 @@ final class ClusterLoops {
 
   /// {@return the answer to `fireweed status`} While a pod waits for its member, the agent has no
   /// status of its own, so the operator is shown what the repository holds.
+  ///
+  /// An agent that finds no repository is not merely starting, and the operator is told so at once.
+  /// Notifications still wait for [CaptureAlarms#GRACE], because a disk may be mounted late in a
+  /// boot.
   private Coverage forOperator(Coverage own) {
-    return isWaitingForMember() ? repositoryLoop.coverage().with(own.alarms()) : own;
+    if (isWaitingForMember()) {
+      return repositoryLoop.coverage().with(own.alarms());
+    }
+    boolean seemsToStart = own.alarms().isEmpty() && !own.isCovered();
+    return seemsToStart
+        ? own.with(capture.flatMap(CaptureLoop::findMissingRepository).stream().toList())
+        : own;
   }
 
   Coverage coverage() {

@@ -11,6 +11,7 @@ import io.fireweed.backup.ContinuousCapture.Store;
 import io.fireweed.backup.state.agent.DivergedMember;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Finding;
+import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.fault.UnavailableException;
 import io.fireweed.format.schema.MemberId;
 import java.io.IOException;
@@ -67,6 +68,17 @@ class CaptureAlarmsTest {
     assertThat(storingFor(3_600_000)).isEmpty();
     stepping.succeeded();
     assertThat(storingFor(1)).containsExactly("RESOLVED failing no-quorum");
+  }
+
+  @Test
+  void aMissingRepositoryIsKnownAtOnceButNotAnnouncedEarly() {
+    stepping.failed(NO_QUORUM);
+    assertThat(alarms.findMissingRepository()).isEmpty();
+    stepping.failed(new NotFoundException(Code.BACKUPS_NOT_FOUND, "it is gone", "mount it"));
+    assertThat(alarms.findMissingRepository()).isPresent();
+    assertThat(storingFor(19_999)).isEmpty();
+    stepping.succeeded();
+    assertThat(alarms.findMissingRepository()).isEmpty();
   }
 
   @Test
