@@ -53,7 +53,8 @@ record InitVerdict(Invocation call, Settings settings, String cluster) {
     List<Readiness.Item> items = result.items();
     Invocation hinting =
         result.hasIdentity() ? call : Hints.with(Map.of(RepositoryFlags.IDENTITY, ""), call);
-    List<Readiness.Item> shown = items.stream().map(item -> withWholeHint(item, hinting)).toList();
+    List<Readiness.Item> shown =
+        result.shownItems().stream().map(item -> withWholeHint(item, hinting)).toList();
     if (result.isBackupOnly()) {
       new V2Keys(Optional.empty(), settings.memberDir())
           .findUnsaved()

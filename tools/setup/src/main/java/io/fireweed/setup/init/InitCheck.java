@@ -43,6 +43,23 @@ public record InitCheck(
       return items.isEmpty();
     }
 
+    /// {@return the results as people are shown them} The check that only waits for a second
+    /// machine is a warning, because nothing has gone wrong yet.
+    public List<Readiness.Item> shownItems() {
+      return items.stream()
+          .map(
+              item ->
+                  isWaiting && item.state() == Readiness.State.FAILED
+                      ? new Readiness.Item(
+                          item.part(),
+                          Readiness.State.WARNING,
+                          item.code(),
+                          item.message(),
+                          item.next())
+                      : item)
+          .toList();
+    }
+
     public boolean mayNeedOtherMachines() {
       return isBackupOnly() || items.stream().anyMatch(InitCheck::awaitsOthers);
     }

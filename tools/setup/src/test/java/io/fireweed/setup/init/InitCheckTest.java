@@ -27,6 +27,15 @@ class InitCheckTest {
     assertThat(InitCheck.isWaiting(List.of(UNSHARED, wrong), true)).isFalse();
   }
 
+  @Test
+  void aMachineThatOnlyWaitsShowsNoFailure() {
+    List<Readiness.Item> items = List.of(UNSHARED, UNSEEN);
+
+    assertThat(new InitCheck.Result(items, true, true).shownItems())
+        .containsExactly(item(Readiness.State.WARNING, Code.REPOSITORY_NOT_SHARED), UNSEEN);
+    assertThat(new InitCheck.Result(items, true, false).shownItems()).isEqualTo(items);
+  }
+
   private static Readiness.Item item(Readiness.State state, Code code) {
     return new Readiness.Item(
         Readiness.Part.MACHINES, state, Optional.of(code), "found", Optional.empty());
