@@ -293,7 +293,8 @@ public final class QuorumLossWait {
         }
         waiter.pause(
             Code.OLD_CLUSTER_MAY_BE_RUNNING,
-            "for the time of one backup, to make sure that the old cluster is down: it had a quorum at the last backup, and these machines could be clones");
+            "for the time of one backup (about %d s), to make sure that the old cluster is down: it had a quorum at the last backup, and these machines could be clones"
+                .formatted(backups.get().overdueAfter().toSeconds()));
       }
       case OldQuorum.Status.DeclaredLost _ -> {
         if (backupReads.hasWatchedEnough() || isWatchNeedless()) {
@@ -301,7 +302,8 @@ public final class QuorumLossWait {
         }
         waiter.pause(
             Code.OLD_CLUSTER_MAY_BE_RUNNING,
-            "for the time of one backup, in case the machines that --lost names still serve and back up");
+            "for the time of one backup (about %d s), in case the machines that --lost names still serve and back up"
+                .formatted(backupReads.watchTime().toSeconds()));
       }
       case OldQuorum.Status.Alive(Finding finding) -> {
         // The cluster that answers may be the new cluster, which the other machines have created

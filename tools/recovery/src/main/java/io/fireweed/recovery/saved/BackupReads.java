@@ -52,8 +52,9 @@ public final class BackupReads {
   ///
   /// @param fresh how long the newest read still counts
   /// @param last when the last read appeared, from the start of watching; zero if none has
+  /// @param overdueAfter how long the next read may take to appear
   /// @param hasEnded whether the next read is overdue
-  public record Activity(Duration fresh, Duration last, boolean hasEnded) {}
+  public record Activity(Duration fresh, Duration last, Duration overdueAfter, boolean hasEnded) {}
 
   public BackupReads(BackupView backups, Waiter waiter) {
     this.backups = backups;
@@ -141,7 +142,12 @@ public final class BackupReads {
 
   /// {@return whether a backup that is still running would have appeared by now}
   public boolean hasWatchedEnough() {
-    return heads.values().stream().allMatch(head -> isEnough(watched, head));
+    return watched.compareTo(watchTime()) >= 0;
+  }
+
+  /// {@return how long it takes until [#hasWatchedEnough]}
+  public Duration watchTime() {
+    return overdueAfter(heads);
   }
 
   /// {@return the heads whose last read was still fresh when they were last checked, by their
@@ -155,10 +161,12 @@ public final class BackupReads {
   /// @param some one or more of [#freshHeads]
   public Activity activityOf(Map<String, Head> some) {
     Duration last = highest(appeared, some.keySet());
+    Duration overdueAfter = overdueAfter(some);
     return new Activity(
         highest(fresh, some.keySet()),
         last,
-        some.values().stream().allMatch(head -> isEnough(watched.minus(last), head)));
+        overdueAfter,
+        watched.minus(last).compareTo(overdueAfter) >= 0);
   }
 
   private static Duration highest(Map<String, Duration> times, Set<String> paths) {
@@ -166,8 +174,11 @@ public final class BackupReads {
         paths.stream().map(path -> times.getOrDefault(path, Duration.ZERO)).toList());
   }
 
-  private static boolean isEnough(Duration silence, Head head) {
-    return silence.compareTo(LONGEST_WATCH) >= 0 || silence.compareTo(longestInterval(head)) >= 0;
+  private static Duration overdueAfter(Map<String, Head> some) {
+    return some.values().stream()
+        .map(head -> Collections.min(List.of(longestInterval(head), LONGEST_WATCH)))
+        .max(Comparator.naturalOrder())
+        .orElse(Duration.ZERO);
   }
 
   private static Duration longestInterval(Head head) {

@@ -121,6 +121,11 @@ class WatchedBackupsTest {
   @Test
   void aReplacementGoesOnAfterOneRun() throws IOException {
     assertThat(recover(stranger(), List.of(), _ -> {})).isBetween(RUN, RUN.plusSeconds(10));
+    assertThat(said)
+        .filteredOn(line -> line.contains("could be clones"))
+        .singleElement()
+        .asString()
+        .containsPattern("one backup \\(about 3\\d s\\)");
   }
 
   @Test
