@@ -1,5 +1,6 @@
 package io.fireweed.recovery.doctor;
 
+import io.fireweed.api.rpc.Member;
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.object.EtcdAlarm;
 import io.fireweed.archive.object.EtcdWarning;
@@ -10,6 +11,7 @@ import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Finding;
 import io.fireweed.format.fault.UnavailableException;
 import io.fireweed.format.schema.ClusterId;
+import io.fireweed.format.schema.MemberId;
 import io.fireweed.recovery.check.ClusterCheck;
 import io.fireweed.recovery.context.NodeOptions;
 import io.fireweed.recovery.doctor.Readiness.Part;
@@ -49,8 +51,10 @@ record ClusterReadiness(
     InstantSource clock,
     Instant now,
     Checklist checks) {
-  /// {@return the voters of the cluster}
-  List<Peer> examine(Optional<Catalog> catalog, Optional<String> history) throws IOException {
+  record Members(List<Peer> voters, List<Peer> learners) {}
+
+  /// {@return the members of the cluster}
+  Members examine(Optional<Catalog> catalog, Optional<String> history) throws IOException {
     try (QuorumSearch search = QuorumSearch.run(network, machine.cluster().client())) {
       ClientProbe probe = search.probe();
       ClientProbe.Responder serving =
@@ -151,13 +155,33 @@ record ClusterReadiness(
             Part.CLUSTER,
             Peer.names(voters) + " answer as cluster " + new ClusterId(serving.clusterId()));
       }
+      List<Peer> learners =
+          seen.members().stream().filter(Member::getIsLearner).map(ClientProbe::peerOf).toList();
+      warnOfStoppedLearners(probe, serving.clusterId(), learners);
       warnOfEtcdAlarms(probe, serving.clusterId());
       checks.attempt(
           Part.SETTINGS,
           () ->
               new SettingsReadiness(machine, repository, other, network, checks)
                   .examine(seen, catalog));
-      return voters;
+      return new Members(voters, learners);
+    }
+  }
+
+  /// A learner accepts no login, so it counts as running if its peer port is open.
+  private void warnOfStoppedLearners(ClientProbe probe, long cluster, List<Peer> learners)
+      throws IOException {
+    for (Peer learner : learners) {
+      if (probe.find(cluster, learner.id()).isEmpty() && !network.listens(learner)) {
+        checks.add(
+            Part.CLUSTER,
+            State.WARNING,
+            new Finding(
+                Code.MEMBER_NOT_READY,
+                "no answer from the learner " + learner.name(),
+                Advice.of("start it on its machine; if it is gone for good: ")
+                    .run("etcdctl member remove " + new MemberId(learner.id()))));
+      }
     }
   }
 

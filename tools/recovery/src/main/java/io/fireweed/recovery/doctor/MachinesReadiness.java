@@ -22,7 +22,9 @@ import java.util.stream.Stream;
 
 /// Checks what the backups of the other machines say about their settings and clocks.
 record MachinesReadiness(Machine machine, Repository repository, Instant now, Checklist checks) {
-  void examine(Catalog catalog, List<Peer> voters) throws IOException {
+  /// @param learners their machines need Fireweed too, because a recovery waits for their reports
+  void examine(Catalog catalog, List<Peer> voters, List<Peer> learners) throws IOException {
+    List<Peer> members = Stream.concat(voters.stream(), learners.stream()).toList();
     RecentHeads recent = RecentHeads.of(catalog, now);
     SortedMap<String, Head> heads = recent.byMachine();
     if (voters.size() > 1 && SharedStoreCheck.mayBeUnshared(catalog)) {
@@ -50,11 +52,11 @@ record MachinesReadiness(Machine machine, Repository repository, Instant now, Ch
     }
     List<String> unseen =
         Peer.names(
-            voters.stream()
+            members.stream()
                 .filter(
-                    voter ->
+                    member ->
                         heads.values().stream()
-                            .noneMatch(head -> LastSeenMember.isNamedIn(head, voter)))
+                            .noneMatch(head -> LastSeenMember.isNamedIn(head, member)))
                 .toList());
     if (!unseen.isEmpty()) {
       checks.add(
@@ -95,7 +97,7 @@ record MachinesReadiness(Machine machine, Repository repository, Instant now, Ch
       checks.ok(
           Part.MACHINES,
           "those of "
-              + Peer.names(voters)
+              + Peer.names(members)
               + " save here, and found their settings right"
               + (unread.isEmpty()
                   ? ""

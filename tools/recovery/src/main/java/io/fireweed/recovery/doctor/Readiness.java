@@ -130,7 +130,14 @@ public final class Readiness {
     ClusterReadiness cluster =
         new ClusterReadiness(machine, repository, other, network, clock, now, checks);
     List<Peer> voters = new ArrayList<>();
-    checks.attempt(Part.CLUSTER, () -> voters.addAll(cluster.examine(catalog, history)));
+    List<Peer> learners = new ArrayList<>();
+    checks.attempt(
+        Part.CLUSTER,
+        () -> {
+          ClusterReadiness.Members members = cluster.examine(catalog, history);
+          voters.addAll(members.voters());
+          learners.addAll(members.learners());
+        });
     checks.attempt(
         Part.SETTINGS,
         () ->
@@ -164,7 +171,7 @@ public final class Readiness {
           Part.MACHINES,
           () ->
               new MachinesReadiness(machine, repository, now, checks)
-                  .examine(catalog.get(), voters));
+                  .examine(catalog.get(), voters, learners));
       if (!files.isEmpty()) {
         checks.attempt(
             Part.FILES,

@@ -205,7 +205,12 @@ class MemberChangesAreOrdinaryIT extends Scenarios {
     site.etcdFlags = "--initial-cluster-state existing";
     m2.start();
     m2.ask(client -> client.status(m2.endpoint()));
+    assertThat(m1.fireweed("doctor").ends(0, "there is no recent backup from m2").text())
+        .doesNotContain("no answer");
+    site.backup(m2);
     m2.node("stop").ends(0);
+    assertThat(m1.fireweed("doctor").ends(0, "no answer from the learner m2").text())
+        .doesNotContain("no recent backup");
     long missed = site.write("missed");
 
     m2.node("start --timeout 15s").ends(0, "this member is a learner");
