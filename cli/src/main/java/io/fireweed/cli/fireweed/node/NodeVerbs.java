@@ -1,5 +1,6 @@
 package io.fireweed.cli.fireweed.node;
 
+import io.fireweed.agent.request.AgentCalls;
 import io.fireweed.archive.point.replay.Scratch;
 import io.fireweed.archive.standby.FromStandby;
 import io.fireweed.archive.standby.StandbyFolder;
@@ -31,6 +32,7 @@ import io.fireweed.recovery.check.GapComparison;
 import io.fireweed.recovery.context.ClientNotes;
 import io.fireweed.recovery.context.NodeOptions;
 import io.fireweed.recovery.kubeadm.KubeadmSettings;
+import io.fireweed.recovery.kubeadm.Units;
 import io.fireweed.recovery.machine.Machine;
 import io.fireweed.recovery.machine.Waiter;
 import io.fireweed.recovery.node.MemberWait;
@@ -359,7 +361,7 @@ public final class NodeVerbs {
                         + machine.member().name()
                         + " is not a member of the new cluster; keep its etcd from starting"));
         if (outcome.clients().isPresent()) {
-          print(outcome.clients().get(), out);
+          print(machine, outcome.clients().get(), out);
         } else if (outcome.agreement().isPresent()) {
           printNextSteps(machine, out);
         }
@@ -410,16 +412,20 @@ public final class NodeVerbs {
       out.println(
           "next      the pods become ready by themselves, once they have compared their members");
     } else {
-      out.println(
-          "next      if this machine was reinstalled, start its backups: systemctl enable --now fireweed-agent");
+      if (!AgentCalls.isKnownToRun(machine)) {
+        out.println(
+            "next      if this machine was reinstalled, start its backups: systemctl enable --now fireweed-agent");
+      }
       out.println(Advice.of("next      before clients come in: ").run("fireweed node wait --all"));
     }
   }
 
-  private static void print(ClientNotes after, PrintStream out) {
+  private static void print(Machine machine, ClientNotes after, PrintStream out) {
     out.println("clients   started");
     after.lost().forEach(text -> out.println("lost      " + StoredText.shown(text)));
-    after.next().forEach(text -> out.println("next      " + text));
+    after.next().stream()
+        .filter(text -> !(text.equals(Units.START_AGENT) && AgentCalls.isKnownToRun(machine)))
+        .forEach(text -> out.println("next      " + text));
   }
 
   /// {@return nothing if the store does not answer}

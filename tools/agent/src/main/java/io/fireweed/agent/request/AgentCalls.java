@@ -8,14 +8,20 @@ import io.fireweed.backup.check.continuity.HeadCheck;
 import io.fireweed.backup.job.BackupJob;
 import io.fireweed.backup.job.BackupReport;
 import io.fireweed.format.fault.Code;
+import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.text.ListText;
 import io.fireweed.host.Progress;
 import io.fireweed.recovery.backup.MachineBackup;
 import io.fireweed.recovery.backup.ThisMachine;
+import io.fireweed.recovery.machine.Machine;
 import io.fireweed.settings.Settings;
 import io.fireweed.store.ObjectStore;
 import java.io.IOException;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -76,6 +82,21 @@ public record AgentCalls(MachineBackup backup, String location) {
         .ask(Mailbox.Request.STATUS)
         .filter(answer -> !Answers.isDeclined(answer))
         .map(Answers::coverage);
+  }
+
+  /// {@return whether an agent is known to run for a machine's cluster, with any repository}
+  public static boolean isKnownToRun(Machine machine) {
+    try (DirectoryStream<Path> folders = Files.newDirectoryStream(machine.workDir())) {
+      for (Path folder : folders) {
+        if (BackupJob.isWorkspaceOf(folder, machine.cluster().name(), machine.id())
+            && new Mailbox(folder).hasAgent()) {
+          return true;
+        }
+      }
+      return false;
+    } catch (Fault | IOException | DirectoryIteratorException unreadable) {
+      return false;
+    }
   }
 
   /// Asks the agent, if one is running, to turn its ticks into a segment now.

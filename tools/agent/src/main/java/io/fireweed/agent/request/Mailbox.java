@@ -239,6 +239,10 @@ public final class Mailbox {
     }
   }
 
+  boolean hasAgent() throws IOException {
+    return findAgent().isPresent();
+  }
+
   /// {@return when the agent started, if one is running} A different time shows that the agent has
   /// restarted, and may have lost the request.
   private Optional<Long> findAgent() throws IOException {

@@ -26,6 +26,9 @@ import java.util.stream.Stream;
 public record Units(KubeadmFolder folder) {
   public static final String GUARD = "fireweed-kubelet-guard.service";
 
+  public static final String START_AGENT =
+      "unless a DaemonSet backs this machine up, start the agent: systemctl enable --now fireweed-agent";
+
   /// The links that enable the agent or the backup timer. If both exist, the agent is started.
   private static final List<String> BACKUP_LINKS =
       List.of(
@@ -150,10 +153,7 @@ public record Units(KubeadmFolder folder) {
 
   /// {@return what to do if neither the agent nor the timer is enabled}
   public Optional<String> findAgentAdvice() {
-    return findEnabledBackup().isPresent()
-        ? Optional.empty()
-        : Optional.of(
-            "unless a DaemonSet backs this machine up, start the agent: systemctl enable --now fireweed-agent");
+    return findEnabledBackup().isPresent() ? Optional.empty() : Optional.of(START_AGENT);
   }
 
   private Optional<String> findEnabledBackup() {
