@@ -32,6 +32,7 @@ import java.time.InstantSource;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /// Prints what a repository can restore: in JSON, one line for each cluster.
@@ -81,11 +82,17 @@ record PointsPrinter(PrintStream out, WriteOut format, InstantSource clock) {
   private void table(String cluster, Overview overview) {
     out.println("cluster   " + (cluster.isEmpty() ? "(this folder)" : StoredText.shown(cluster)));
     Table table =
-        Table.ofWords("machine", "history", "state", "complete", "proven", "from", "until", "size");
+        Table.ofWords(
+            "machine", "history", "state", "complete", "confirmed", "from", "until", "size");
     for (Overview.Entry entry : overview.entries()) {
       Folder folder = entry.folder();
       table.row(
-          StoredText.shown(folder.machine()),
+          StoredText.shown(
+              folder.machine()
+                  + findMember(overview, folder.machine())
+                      .filter(name -> !name.equals(folder.machine()))
+                      .map(name -> " (" + name + ")")
+                      .orElse("")),
           StoredText.shown(folder.id()),
           word(entry.state()),
           spans(entry.windows().complete()),
@@ -227,6 +234,7 @@ record PointsPrinter(PrintStream out, WriteOut format, InstantSource clock) {
     for (Overview.Entry entry : overview.entries()) {
       Folder folder = entry.folder();
       describe(json.beginObject(), folder, entry.windows());
+      json.name("member").value(findMember(overview, folder.machine()).orElse(""));
       json.name("state")
           .value(word(entry.state()))
           .name("parent")
@@ -276,6 +284,17 @@ record PointsPrinter(PrintStream out, WriteOut format, InstantSource clock) {
             .skip(Math.max(0, spans.size() - MAX_SPANS))
             .map(Span::toString)
             .collect(Collectors.joining(", ", spans.size() > MAX_SPANS ? "..., " : "", ""));
+  }
+
+  /// {@return the name of the member that a machine's backups have last found on it} Only the
+  /// machine's newest history has the head that says so.
+  private static Optional<String> findMember(Overview overview, String machine) {
+    return overview.entries().stream()
+        .map(Overview.Entry::folder)
+        .filter(folder -> folder.machine().equals(machine))
+        .flatMap(folder -> folder.head().stream())
+        .flatMap(head -> head.notes(Head.MEMBER).stream())
+        .findFirst();
   }
 
   private static Instant first(Folder folder) {

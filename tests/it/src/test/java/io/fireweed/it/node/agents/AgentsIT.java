@@ -144,6 +144,35 @@ class AgentsIT extends Scenarios {
     m1.fireweed("backup").ends(0);
   }
 
+  @Test
+  void anAgentThatStartsWithoutTheBackupDiskSaysSoAtOnce() throws IOException {
+    site.size = 1;
+    site.begin();
+    Path unmounted = Files.move(site.store(), site.folder.resolve("unmounted"));
+    RunningAgent agent = start(m1);
+    agent.awaitLog("the backup failed");
+
+    m1.fireweed("status").ends(3, Code.BACKUPS_NOT_FOUND, "mount its disk");
+
+    Files.move(unmounted, site.store());
+    agent.await(Coverage::isCovered);
+    m1.fireweed("points").ends(0, m1.id + " (m1)");
+    m1.fireweed("points -w json").ends(0, "\"member\":\"m1\"");
+  }
+
+  @Test
+  void aRecoveryDoesNotRemindOfAnAgentThatRuns() throws IOException {
+    site.size = 1;
+    begin(m1);
+    m1.wipe();
+    assertThat(m1.node("recover").ends(0, "node wait --all").text())
+        .doesNotContain("start its backups");
+
+    stopAgents();
+    m1.wipe();
+    m1.node("recover").ends(0, "start its backups");
+  }
+
   /// As from an agent that was paused.
   @Test
   void aTickThatComesAfterTheRecoveryIsToldByItsMachine() throws IOException {
