@@ -6,9 +6,9 @@
   import Time from '../parts/Time.svelte';
 
   const WORTH = {
-    proven: { tone: 'good', icon: 'good' },
-    complete: { tone: 'plain', icon: 'check' },
-    incomplete: { tone: 'warn', icon: 'bad' },
+    proven: { text: 'confirmed', tone: 'good', icon: 'good' },
+    complete: { text: 'complete', tone: 'plain', icon: 'check' },
+    incomplete: { text: 'incomplete', tone: 'warn', icon: 'bad' },
   } as const;
 
   let { moment }: { moment: Moment } = $props();
@@ -16,7 +16,7 @@
 
 <p class="row">
   <strong>Revision {moment.revision}</strong>
-  <Badge text={moment.worth} {...WORTH[moment.worth]} />
+  <Badge {...WORTH[moment.worth]} />
   {#if moment.time !== null}<Time time={moment.time} />{/if}
   <span class="muted">{count(moment.keys, 'key')}, {size(moment.bytes)}</span>
 </p>

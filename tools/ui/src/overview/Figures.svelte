@@ -23,7 +23,7 @@
 
 <dl>
   {@render point('Newest point', cluster.newest, 'stored', cluster.copyTime)}
-  {@render point('Newest proven point', cluster.proven, "matches the cluster's hash", null)}
+  {@render point('Newest confirmed point', cluster.proven, "matches the cluster's hash", null)}
   <div>
     <dt>Reach</dt>
     <dd class="figure">{reach ? duration(Math.max(0, reach.until - reach.since)) : 'None'}</dd>

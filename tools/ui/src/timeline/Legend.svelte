@@ -2,7 +2,7 @@
   import type { Stretch } from '../api';
   import Icon from '../parts/Icon.svelte';
   import Pattern from './Pattern.svelte';
-  import { MEANINGS } from './stretches';
+  import { MEANINGS, NAMES } from './stretches';
 
   const KINDS = Object.keys(MEANINGS) as Stretch['kind'][];
   const MARKS = ['base', 'pin', 'drill', 'restore'] as const;
@@ -11,7 +11,7 @@
 <div class="row apart muted">
   <ul class="row" aria-label="Legend">
     {#each KINDS as kind (kind)}
-      <li title={MEANINGS[kind]}><span class="sample"><Pattern {kind} /></span>{kind}</li>
+      <li title={MEANINGS[kind]}><span class="sample"><Pattern {kind} /></span>{NAMES[kind]}</li>
     {/each}
     {#each MARKS as mark (mark)}
       <li><Icon name={mark} size={14} />{mark === 'base' ? 'full snapshot' : mark}</li>

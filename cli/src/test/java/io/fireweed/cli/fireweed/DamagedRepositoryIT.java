@@ -218,7 +218,7 @@ class DamagedRepositoryIT {
     BackedUp repo = copy("plain");
     Files.delete(repo.files("witness").getLast());
     etcd.requireShown(repo.ls("proven").requireExit(3), 13);
-    assertThat(repo.ls("latest").requireExit(0).err()).contains("proven up to revision 13");
+    assertThat(repo.ls("latest").requireExit(0).err()).contains("confirmed up to revision 13");
     repo.verify().requireExit(3);
   }
 
@@ -298,7 +298,7 @@ class DamagedRepositoryIT {
       repo.rewrite(file, Keys.NONE, (label, _) -> label.with("member", 7));
     }
     assertThat(repo.ls("proven").requireExit(3).out()).isEmpty();
-    assertThat(repo.ls("rev:16").requireExit(0).err()).contains("not proven");
+    assertThat(repo.ls("rev:16").requireExit(0).err()).contains("not confirmed");
   }
 
   @ParameterizedTest

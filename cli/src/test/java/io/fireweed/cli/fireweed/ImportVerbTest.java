@@ -49,12 +49,14 @@ class ImportVerbTest {
   @Test
   void theBaseHasTheKeysAndTheTimeOfTheSnapshotAndIsNotProven() throws IOException {
     assertThat(store(snapshot).requireExit(0).out())
-        .contains("revision 14 of " + TAKEN, "not proven", "fireweed recover " + repo.root);
+        .contains("revision 14 of " + TAKEN, "not confirmed", "fireweed recover " + repo.root);
 
     assertThat(repo.files("/base-")).singleElement().asString().contains("20260304t050607");
     assertThat(repo.ls("latest").requireExit(0).lines()).isEqualTo(keys(snapshot));
     assertThat(repo.ls("rev:7").requireExit(0).lines()).isEqualTo(keys(snapshot + "@rev:7"));
-    assertThat(repo.ls("latest").err()).contains("complete, not proven").doesNotContain("warning");
+    assertThat(repo.ls("latest").err())
+        .contains("complete, not confirmed")
+        .doesNotContain("warning");
     assertThat(repo.ls("proven").exitCode()).isNotZero();
     repo.verify().requireExit(0);
     assertThat(repo.run("points", "").requireExit(0).out()).contains("imported", "ended");

@@ -26,15 +26,15 @@ class ProofsGoldenTest extends BackupScene {
     assertThat(repo.verify().requireExit(0).out()).contains("37 to 42");
     assertThat(repo.run("points", "").requireExit(0).out()).contains("37 to 42");
     assertThat(repo.ls("proven").requireExit(0).err()).contains("revision 42");
-    assertThat(repo.ls("rev:40").requireExit(0).err()).contains("complete and proven");
-    assertThat(repo.ls("rev:43").requireExit(0).err()).doesNotContain("complete and proven");
+    assertThat(repo.ls("rev:40").requireExit(0).err()).contains("complete and confirmed");
+    assertThat(repo.ls("rev:43").requireExit(0).err()).doesNotContain("complete and confirmed");
   }
 
   @Test
   void aDamagedProofCostsNoPoint() throws IOException {
     Files.write(repo.files("proof-").getLast(), new byte[] {1});
     repo.verify().requireExit(3);
-    assertThat(repo.ls("rev:42").requireExit(0).err()).doesNotContain("complete and proven");
+    assertThat(repo.ls("rev:42").requireExit(0).err()).doesNotContain("complete and confirmed");
   }
 
   @Test

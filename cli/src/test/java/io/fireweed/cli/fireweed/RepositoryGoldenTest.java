@@ -47,7 +47,9 @@ class RepositoryGoldenTest extends BackupScene {
               assertThat(point + " " + BackedUp.rows(repo.ls(point).requireExit(0)))
                   .isEqualTo(line);
             });
-    assertThat(repo.ls("rev:17").err()).contains("complete and proven").doesNotContain("warning");
+    assertThat(repo.ls("rev:17").err())
+        .contains("complete and confirmed")
+        .doesNotContain("warning");
     assertThat(repo.ls("rev:2").requireExit(5).err()).contains("expired");
     repo.restore("latest", plan, folder.resolve("new")).requireExit(0);
     assertThat(repo.run("expire", "", "--keep-last=1", "-w", "json").requireExit(0).out())

@@ -176,7 +176,7 @@ class RepositoryPointsIT extends BackupScene {
   @Test
   void aSplitInAHeadEndsMonitoringAndTheNewestPointWith3() throws IOException {
     repo.save(start("3.4", ClusterPlan.of(3), "etcd").write(2), "a");
-    assertThat(repo.ls("latest").requireExit(0).err()).contains("complete and proven");
+    assertThat(repo.ls("latest").requireExit(0).err()).contains("complete and confirmed");
     Path file = repo.root.resolve("prod/a/head");
     Head head =
         Head.of(Label.decode(Bytes.of(Files.readAllBytes(file)), Head.NAME, Keys.NONE, "head"));
@@ -193,7 +193,7 @@ class RepositoryPointsIT extends BackupScene {
     FireweedRun restore = repo.restore("latest", plan, folder.resolve("new")).requireExit(3);
     assertThat(restore.out() + restore.err())
         .contains("missing: the cluster was split")
-        .doesNotContain("complete and proven");
+        .doesNotContain("complete and confirmed");
     repo.ls("rev:3").requireExit(0);
   }
 
@@ -343,7 +343,7 @@ class RepositoryPointsIT extends BackupScene {
     assertThat(repo.run("diff", "rev:3", repo.root + "@latest").requireExit(0).toString())
         .contains("3 added", "1 changed");
     assertThat(repo.run("verify", "latest").requireExit(0).out())
-        .contains("hashkv     " + etcd.hashKv(), "not proven");
+        .contains("hashkv     " + etcd.hashKv(), "not confirmed");
     Path work = Files.createDirectory(folder.resolve("work"));
     assertThat(repo.run("drill", "latest", "--etcd=none", "--work-dir", work).requireExit(0).out())
         .contains(repo.root + "@latest")

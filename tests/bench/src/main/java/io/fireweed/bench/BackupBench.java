@@ -104,7 +104,11 @@ final class BackupBench {
   private void fromDisk(String name, GeneratedRepository.Size size) throws IOException {
     linkTo("store", size);
     String file = installation.configure("file:store", NO_ENDPOINT, "");
-    row("restore " + name, "store", size.revisions(), () -> restore(file, "complete and proven"));
+    row(
+        "restore " + name,
+        "store",
+        size.revisions(),
+        () -> restore(file, "complete and confirmed"));
   }
 
   private void fromS3() throws IOException {
@@ -121,7 +125,7 @@ final class BackupBench {
       restore(
           installation.configure(
               server.location("store", counter.port()), NO_ENDPOINT, lines.toString()),
-          "complete and proven");
+          "complete and confirmed");
       long readCount =
           counter.requests().stream()
               .filter(
@@ -135,7 +139,7 @@ final class BackupBench {
           "restore 1.2 GB + 200,000 revisions from S3",
           folder,
           LARGE_REVISIONS,
-          () -> restore(file, "complete and proven"));
+          () -> restore(file, "complete and confirmed"));
     }
   }
 

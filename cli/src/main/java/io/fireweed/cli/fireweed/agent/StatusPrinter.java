@@ -81,7 +81,7 @@ record StatusPrinter(PrintStream out, WriteOut format, InstantSource clock) {
                 .map(capture -> "; " + Humanize.bytes(capture.spoolBytes()) + " wait in the spool")
                 .orElse(""));
     out.println(
-        "proven    "
+        "confirmed "
             + coverage
                 .proven()
                 .map(this::mark)

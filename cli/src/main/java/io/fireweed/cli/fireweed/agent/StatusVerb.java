@@ -43,7 +43,7 @@ public final class StatusVerb {
   private static final String DETAILS =
       """
       Says in a few lines for each cluster whether it is covered: the newest stored and the newest
-      proven revision, the reach, the last full snapshot ("base"), the last drill, and each alarm.
+      confirmed revision, the reach, the last full snapshot ("base"), the last drill, and each alarm.
       It asks this machine's agent. Without one, or with REPO, it reads the repository, which needs
       no key.
 

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 /// Prints `status --summary`: one line for each cluster, and how many are in each state.
 record SummaryPrinter(PrintStream out) {
   private static final List<String> HEADINGS =
-      List.of("CLUSTER", "STATE", "STORED", "PROVEN", "BASE", "DB", "PROBLEMS");
+      List.of("CLUSTER", "STATE", "STORED", "CONFIRMED", "BASE", "DB", "PROBLEMS");
 
   void print(List<ClusterStatus> summary) {
     List<List<String>> rows = new ArrayList<>(List.of(HEADINGS));

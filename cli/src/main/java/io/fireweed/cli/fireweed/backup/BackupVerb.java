@@ -206,7 +206,7 @@ public final class BackupVerb {
                   "%s: saved up to revision %d%s; %s%s, %s, %.1f s",
                   cluster,
                   report.revision(),
-                  report.isProven() ? ", proven" : "",
+                  report.isProven() ? ", confirmed" : "",
                   report.base().isPresent() ? "a full snapshot and " : "",
                   Humanize.count(revisions, "new revision"),
                   Humanize.bytes(bytes),

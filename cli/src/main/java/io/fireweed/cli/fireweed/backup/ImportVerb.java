@@ -41,7 +41,7 @@ public record ImportVerb(Disk disk) implements Action {
       and the Helm chart can then build a cluster from it, with its users, passwords and leases.
       POINT is a snapshot, a db file, or the data directory of a stopped member.
 
-      The backup has the snapshot's time, and is never proven. Name the cluster with --cluster or
+      The backup has the snapshot's time, and is never confirmed. Name the cluster with --cluster or
       -c FILE. For an encrypted REPO, give the recovery kit as --identity, or the configuration.
 
       JSON, stable: cluster, history, revision, time, keys, size, members[]; from a REPO also point.
@@ -110,7 +110,7 @@ public record ImportVerb(Disk disk) implements Action {
   private static void print(ImportReport report, String location, PrintStream out) {
     ObjectName base = report.stored().base().name();
     out.printf(
-        "imported  revision %d of %s, %s, %s, as the first backup of %s; not proven%n",
+        "imported  revision %d of %s, %s, %s, as the first backup of %s; not confirmed%n",
         base.to(),
         base.timeOrEpoch().truncatedTo(ChronoUnit.SECONDS),
         Humanize.count(report.snapshot().contents().status().userKeyCount(), "key"),

@@ -107,7 +107,7 @@ public final class SaveVerb {
                   String.format(
                       Locale.ROOT,
                       "saved and %s: revision %d, %s, %s, hash %x, %.1f s",
-                      isProven ? "proven" : "verified",
+                      isProven ? "confirmed" : "verified",
                       revision,
                       Humanize.count(saved.userKeyCount(), "key"),
                       Humanize.bytes(saved.sizeBytes()),

@@ -24,7 +24,7 @@ public final class PointFlags {
       """
       POINT may be a moment of a backup: REPO@latest, REPO@proven, REPO@rev:N, REPO@pin:NAME, or
       REPO@TIME such as 2026-12-24T03:00:00Z or "5 minutes ago". Standard error says how far it is
-      proven. The exit code is 3 if something is known to be missing, and 4 if histories contradict
+      confirmed. The exit code is 3 if something is known to be missing, and 4 if histories contradict
       each other. In a folder of another tool's snapshots, POINT is LOCATION@latest, LOCATION@TIME
       or one object.
       """;

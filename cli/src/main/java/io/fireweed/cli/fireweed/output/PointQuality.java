@@ -8,7 +8,7 @@ import io.fireweed.restore.folder.TakenFile;
 import java.time.Instant;
 import java.util.Optional;
 
-/// Reports whether a point is complete and proven, alike in every verb: in words, JSON and exit
+/// Reports whether a point is complete and confirmed, alike in every verb: in words, JSON and exit
 /// code.
 public final class PointQuality {
   private PointQuality() {}
@@ -19,16 +19,16 @@ public final class PointQuality {
 
   private static String proof(BuiltPoint point) {
     if (point.isProven()) {
-      return "complete and proven";
+      return "complete and confirmed";
     }
     if (point.provenRevision() > 0) {
-      return "complete, proven up to revision " + point.provenRevision();
+      return "complete, confirmed up to revision " + point.provenRevision();
     }
     return point.agreedRevision() > 0
-        ? "complete, not proven: HashKV at revision "
+        ? "complete, not confirmed: HashKV at revision "
             + point.agreedRevision()
-            + " equals that of the member it came from, but no second member has confirmed it"
-        : "complete, not proven: no member's HashKV covers it";
+            + " equals that of the member it came from, but no second member has agreed"
+        : "complete, not confirmed: no member's HashKV covers it";
   }
 
   /// Adds the member `point`.

@@ -43,7 +43,7 @@ public final class PointsVerb {
   private static final String DETAILS =
       """
       Lists each backup series (history) of each machine. It shows which revisions can be restored
-      (complete), which a second member has confirmed (proven), and each gap with its cause and times.
+      (complete), which a second member has confirmed, and each gap with its cause and times.
       The reach says since when any moment can be restored. It reads only file names and status
       files, so it needs no recovery kit. To check the contents, run: fireweed verify REPO
 

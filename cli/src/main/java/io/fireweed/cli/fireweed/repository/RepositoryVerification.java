@@ -84,7 +84,7 @@ final class RepositoryVerification {
   private static void print(RepositoryAudit audit, double share, PrintStream out) {
     List<Audit.Result> results = audit.results();
     Table table =
-        Table.ofWords("folder", "objects read", "witnesses compared", "complete", "proven");
+        Table.ofWords("folder", "objects read", "witnesses compared", "complete", "confirmed");
     results.forEach(
         result ->
             table.row(

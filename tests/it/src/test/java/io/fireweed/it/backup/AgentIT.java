@@ -391,7 +391,7 @@ class AgentIT {
         agent.await(stored(site.client().put("last", "3")));
         assertThat(saver.contents("@latest").pairs()).containsExactly("kept=2", "last=3");
         assertThat(saver.contents("@rev:2").pairs()).containsExactly("gone=1");
-        assertThat(saver.read("save", "").requireSuccess().out()).contains("saved and proven");
+        assertThat(saver.read("save", "").requireSuccess().out()).contains("saved and confirmed");
         assertThat(agent.log()).doesNotContain("has ended", "warning");
       }
     }

@@ -274,7 +274,7 @@ class LargeDbProofIT {
     assertThat(saver.current().objects().keySet())
         .noneMatch(name -> name.kind().isHash() && name.to() < secondBase);
     assertThat(saver.read("ls", "@pin:kept").requireSuccess().err())
-        .contains("revision " + pinned, "complete and proven");
+        .contains("revision " + pinned, "complete and confirmed");
     saver.read("verify", "").requireSuccess();
   }
 

@@ -240,8 +240,8 @@ record ClusterView(
       case COVERED ->
           "The backups are up to date"
               + (coverage.proven().isEmpty()
-                  ? ", but no second member has proven them."
-                  : ", and proven up to revision " + coverage.proven().get().revision() + ".");
+                  ? ", but no second member has confirmed them."
+                  : ", and confirmed up to revision " + coverage.proven().get().revision() + ".");
     };
   }
 }

@@ -363,7 +363,7 @@ public record LocalDbOperations(
                 + " at revision "
                 + point.revision()
                 + (point.provenRevision() > 0
-                    ? " (proven up to " + point.provenRevision() + ")"
+                    ? " (confirmed up to " + point.provenRevision() + ")"
                     : "")
                 + ", moved up to "
                 + recoveryPoint.startRevision()

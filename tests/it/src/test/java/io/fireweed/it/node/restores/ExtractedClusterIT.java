@@ -180,7 +180,7 @@ class ExtractedClusterIT extends SuccessorScenarios {
     site.awaitStaleBackup();
     site.onEach(site.all(), "recover", 0);
     site.all().forEach(site::backup);
-    m1.fireweed("status").ends(0, "proven    revision");
+    m1.fireweed("status").ends(0, "confirmed revision");
     site.requireRecovered();
     requireQuiet();
   }

@@ -149,12 +149,12 @@ public final class PointChooser {
       return ReplayPlan.of(chain.get());
     }
     if (!usable.findings().isEmpty()) {
-      throw usable.damaged(Code.BACKUP_DAMAGED, "no proven point can be restored");
+      throw usable.damaged(Code.BACKUP_DAMAGED, "no confirmed point can be restored");
     }
     throw new CorruptException(
         Code.POINT_UNAVAILABLE,
         usable.place()
-            + ": no point is proven yet, because no second member has confirmed the backups with its hash",
+            + ": no point is confirmed yet, because no second member has shown the same hash as the backups",
         Advice.of("the newest point is ").point("REPO@latest"));
   }
 

@@ -98,7 +98,7 @@ public final class PointLosses {
         .flatMap(folder -> Stream.concat(folder.witnesses().stream(), folder.gone().stream()))
         .filter(name -> name.has(Witness.Verdict.EQUAL) && name.to() > revision)
         .max(ObjectName.ORDER)
-        .map(name -> "revision " + name.to() + " was proven, but only " + revision + " is now");
+        .map(name -> "revision " + name.to() + " was confirmed, but only " + revision + " is now");
   }
 
   private Optional<String> findGapAt(Instant time, long revision) {
