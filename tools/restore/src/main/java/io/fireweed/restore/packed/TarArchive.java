@@ -23,6 +23,10 @@ final class TarArchive {
   /// The library keeps long names and other headers in memory.
   private static final int HEADER_BYTES_MAX = 1 << 20;
 
+  /// A file may have a long name, a long link and extended attributes, each in its own header.
+  private static final int HEADERS_OF_A_FILE_MAX = 16;
+
+  private static final String CHARSET = StandardCharsets.UTF_8.name();
   private static final int NAME_LENGTH_MAX = 256;
   private static final int BLOCK_BYTES = 512;
 
@@ -33,7 +37,7 @@ final class TarArchive {
   /// @throws UnsupportedException if the archive exceeds a limit
   static List<ArchiveEntry> list(Path path, InputStream unpacked) throws IOException {
     Metered in = new Metered(path, unpacked);
-    TarArchiveInputStream tar = reader(in);
+    TarArchiveInputStream tar = new ShallowReader(path, in);
     List<ArchiveEntry> files = new ArrayList<>();
     long statedBytes = 0;
     for (int index = 0; ; index++) {
@@ -67,7 +71,7 @@ final class TarArchive {
 
   /// {@return the content of an entry that [#list] has found} Closing it closes the stream.
   static InputStream open(InputStream unpacked, ArchiveEntry entry) throws IOException {
-    TarArchiveInputStream tar = reader(unpacked);
+    TarArchiveInputStream tar = new TarArchiveInputStream(unpacked, CHARSET);
     for (int index = 0; index <= entry.index(); index++) {
       if (tar.getNextEntry() == null) {
         throw new EOFException("the archive was shortened while it was read");
@@ -76,15 +80,35 @@ final class TarArchive {
     return tar;
   }
 
-  private static TarArchiveInputStream reader(InputStream in) {
-    return new TarArchiveInputStream(in, StandardCharsets.UTF_8.name());
-  }
-
   private static UnsupportedException tooLarge(Path path) {
     return new UnsupportedException(
-        "%s: this tar archive exceeds the limit of %d GiB, of %d files, or of 1 MiB for one header"
-            .formatted(path, GIB_MAX, ArchiveEntry.ENTRIES_MAX),
+        "%s: this tar archive exceeds the limit of %d GiB, of %d files, or of 1 MiB in %d headers for one file"
+            .formatted(path, GIB_MAX, ArchiveEntry.ENTRIES_MAX, HEADERS_OF_A_FILE_MAX),
         "if you trust it, unpack it and name its snapshot: " + Packing.TAR.unpacking(path));
+  }
+
+  /// The library calls itself for each further header of a file, so a long chain of them would
+  /// overflow the stack.
+  private static final class ShallowReader extends TarArchiveInputStream {
+    private final Path path;
+    private int depth;
+
+    ShallowReader(Path path, InputStream in) {
+      super(in, CHARSET);
+      this.path = path;
+    }
+
+    @Override
+    public TarArchiveEntry getNextEntry() throws IOException {
+      if (++depth > HEADERS_OF_A_FILE_MAX) {
+        throw tooLarge(path);
+      }
+      try {
+        return super.getNextEntry();
+      } finally {
+        depth--;
+      }
+    }
   }
 
   /// Counts the unpacked bytes, and ends the reading when they exceed what is allowed.
