@@ -29,6 +29,7 @@ import io.fireweed.format.peers.PeerUrl;
 import io.fireweed.format.text.Json;
 import io.fireweed.recovery.backup.ThisMachine;
 import io.fireweed.recovery.check.GapComparison;
+import io.fireweed.recovery.check.WaitGoal;
 import io.fireweed.recovery.context.ClientNotes;
 import io.fireweed.recovery.context.NodeOptions;
 import io.fireweed.recovery.kubeadm.KubeadmSettings;
@@ -463,8 +464,8 @@ public final class NodeVerbs {
       return new MemberWait(
               machine,
               access.repository().keys(),
-              new MemberWait.Wish(
-                  call.isOn("all") ? MemberWait.Scope.ALL : MemberWait.Scope.THIS_MEMBER,
+              new WaitGoal(
+                  call.isOn("all") ? WaitGoal.Scope.ALL : WaitGoal.Scope.THIS_MEMBER,
                   clusterChoice(call),
                   call.findText("history")),
               waiter.restarted())

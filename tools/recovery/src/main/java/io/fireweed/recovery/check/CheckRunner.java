@@ -56,7 +56,7 @@ public interface CheckRunner {
     }
 
     /// Warns of the skipped safety checks, with one warning for all checks that had the same cause.
-    void report(Consumer<String> warnings) {
+    public void report(Consumer<String> warnings) {
       skippedByCause.forEach(
           (cause, dangers) ->
               warnings.accept(

@@ -104,8 +104,8 @@ public record DraftCheck(BackupView backups, Plans plans) {
     }
   }
 
-  /// Describes the new cluster on trial, so that a wrong peer URL is refused before the plan
-  /// exists.
+  /// Derives the new cluster's members as a trial, so that a wrong peer URL is refused before the
+  /// plan exists.
   public static void requireValidCluster(PlanDefinition definition) {
     NewCluster _ = definition.clusterOf(Peer.names(definition.members()));
   }

@@ -7,7 +7,7 @@ import io.fireweed.recovery.fence.QuorumLossWait;
 import java.io.IOException;
 
 /// Repeats the checks of [QuorumLossWait] until the old cluster cannot have a quorum, or until
-/// another machine has fixed the restore point. A quorum that runs is refused.
+/// another machine has fixed the restore point. If a quorum is running, the recovery is refused.
 public final class FenceWait {
   private final CurrentPlan current;
   private final DownSteps down;

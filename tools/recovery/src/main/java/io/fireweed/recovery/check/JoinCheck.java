@@ -64,7 +64,7 @@ public record JoinCheck(CommandContext context, ClientProbe.Responder serving) {
   /// Refuses if a directory that the operator has moved aside has writes that the running cluster
   /// lacks. This is for a member that keeps its id, so directories that an earlier `node join` has
   /// replaced are not compared again.
-  void requireOfNeighbours() throws IOException {
+  public void requireOfNeighbours() throws IOException {
     Optional<WalMetadata> own = context.directories().findIdentity();
     List<MemberDir> others = new ArrayList<>();
     for (MemberDir other : context.nearbyDirectories()) {
@@ -105,7 +105,7 @@ public record JoinCheck(CommandContext context, ClientProbe.Responder serving) {
 
   /// Refuses if the data directory has writes that the running cluster lacks. The spool is not
   /// checked here, because merely starting a member does not endanger the spool.
-  void requireOfDataDirectory() throws IOException {
+  public void requireOfDataDirectory() throws IOException {
     Directories directories = context.directories();
     Optional<WalMetadata> own = directories.findIdentity();
     Optional<Plan> maker = context.plans().findMaker(serving.clusterId());

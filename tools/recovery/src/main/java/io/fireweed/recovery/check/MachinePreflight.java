@@ -21,18 +21,17 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// The checks of this machine's commands, unit and certificates, without which its member would not
-/// come back. They need no cluster and change nothing.
+/// Checks the commands, systemd unit and certificates that this machine needs to bring its member
+/// back. The checks need no cluster and change nothing. A recovery refuses what they find, and
+/// `doctor` reports it beforehand, so a check that is added here serves both.
 ///
-/// A recovery refuses what they find, and `doctor` reports it beforehand. So add a check of that
-/// kind here, and not to either of the two.
-///
-/// @param certificates of the programs that a recovery starts, and any others that are to be judged
+/// @param certificates the certificates to check, including those of the programs that a recovery
+///     starts
 public record MachinePreflight(CertificateReport certificates, List<MachinePreflight.Flaw> flaws) {
-  /// What a flaw means, the worst first.
+  /// The consequences of a flaw, with the worst first.
   public enum Effect {
     STOPS_RECOVERY,
-    /// A cluster of one member is recovered in spite of it.
+    /// The member could not reach its peers, which does not matter in a cluster of one.
     STOPS_RECOVERY_WITH_PEERS,
     /// etcd would come back, but not everything that uses it.
     HARMS_CLIENTS,
@@ -109,7 +108,7 @@ public record MachinePreflight(CertificateReport certificates, List<MachinePrefl
     };
   }
 
-  /// Refuses what would stop any recovery, and warns of what would stop none.
+  /// Refuses flaws that would stop every recovery, and warns of flaws that would stop none.
   public void requireStartable(Waiter waiter) {
     requireNone(Effect.STOPS_RECOVERY);
     flaws.stream()
@@ -117,7 +116,7 @@ public record MachinePreflight(CertificateReport certificates, List<MachinePrefl
         .forEach(flaw -> waiter.warn(flaw.finding()));
   }
 
-  /// Refuses what would keep the member from other members.
+  /// Refuses flaws that would keep the member from reaching the other members.
   public void requireFitForPeers() {
     requireNone(Effect.STOPS_RECOVERY_WITH_PEERS);
   }

@@ -49,14 +49,10 @@ public record OpenPlanCheck(CommandContext context, long cluster) {
     }
   }
 
-  /// Refuses to start an old copy of a recovered member's directory, which could serve without the
-  /// cluster's later writes.
-  public void requireNoOldCopy() throws IOException {
-    if (!isOfTheBackups()) {
-      return;
-    }
+  /// Runs checks whose hints apply only once the plan has ended, and says so in their refusal.
+  public static void adviseEndingThePlan(CheckRunner.Check checks) throws IOException {
     try {
-      new StartCheck(context).requireCurrent(cluster);
+      checks.run();
     } catch (RefusedException refusal) {
       throw endThePlan(Finding.of(refusal, Code.DATA_DIR_OUTDATED, ""));
     }
@@ -89,11 +85,44 @@ public record OpenPlanCheck(CommandContext context, long cluster) {
   }
 
   /// Refuses to go on if the recovered cluster is serving, but is split or may lack writes.
-  public void requireJoinable() throws IOException {
+  private void requireJoinable() throws IOException {
     try (ClientProbe probe = context.probeClients(List.of(), ClientProbe.Wait.BRIEFLY)) {
       Optional<ClientProbe.Responder> serving = probe.findServing(one -> one == cluster);
       if (serving.isPresent()) {
         requireJoinable(probe, serving.get());
+      }
+    }
+  }
+
+  /// Stops the started member again if the cluster is split or may lack writes, to keep clients
+  /// out. Missing writes may show only once the cluster has a quorum.
+  public void requireSoundOrStop() throws IOException {
+    try {
+      requireJoinable();
+    } catch (RefusedException refusal) {
+      context.process().stop();
+      Finding cause = Finding.of(refusal, Code.CLUSTER_CONTRADICTS_BACKUPS, "");
+      throw new RefusedException(
+          cause.withMessage(
+              cause.message() + "; " + context.machine().name() + " was stopped again"));
+    }
+  }
+
+  /// Refuses a member that has started as a cluster of one. `member.start` may still have
+  /// `--force-new-cluster` from an earlier attempt.
+  public void requireNotAlone() throws IOException {
+    try (ClientProbe probe = context.probeClients(List.of(), ClientProbe.Wait.BRIEFLY)) {
+      if (probe
+          .findServing(one -> one == cluster)
+          .filter(responder -> responder.members().size() == 1)
+          .isPresent()) {
+        throw new RefusedException(
+            Code.FORCED_MEMBER,
+            "the member has started without the others of the plan, as a cluster of one, as after --force-new-cluster",
+            Advice.of("take that flag out of member.start, and restart etcd. Then end the plan: ")
+                .run("fireweed recover cancel REPO")
+                .and("; and on the other machines: ")
+                .runAnywhere("fireweed node join"));
       }
     }
   }
@@ -140,7 +169,7 @@ public record OpenPlanCheck(CommandContext context, long cluster) {
     return isOfTheBackups() && BackupLineage.isSaved(context.backups().catalog(), cluster);
   }
 
-  private boolean isOfTheBackups() {
+  public boolean isOfTheBackups() {
     return context.options().clusterChoice() == NodeOptions.ClusterChoice.OF_THE_BACKUPS;
   }
 }

@@ -22,8 +22,8 @@ import java.util.Optional;
 
 /// Refuses a recovery plan that does not fit this machine or this command line.
 public record PlanFit(CommandContext context) {
-  /// Refuses a machine that still has the member which an earlier plan has replaced. The others
-  /// cannot know that it has not joined since, and count its address as alive.
+  /// Refuses a machine that still has the member which an earlier plan has replaced. The other
+  /// machines cannot know that it has not joined since, so they count it as a running member.
   public void requireNotLeftOut(Plan plan) throws IOException {
     String name = context.machine().name();
     Optional<Plan> missed =

@@ -7,7 +7,6 @@
 /// | Is a running cluster the cluster that this machine should belong to? | [ClusterCheck] |
 /// | Was the cluster rolled back during a gap in the backups? | [GapComparison] |
 /// | What is the advice if a recovery finds the cluster running? | [ServingCluster] |
-/// | May a stopped member start on its data directory? | [StartCheck] |
 /// | Would a join lose writes that only this machine has? | [JoinCheck] |
 /// | May a member restart or join while its recovery plan is open? | [OpenPlanCheck] |
 /// | Can a plan be opened or followed in this repository? | [RepositoryCheck] |
@@ -24,6 +23,41 @@
 /// | Has the old cluster come back since? | [ReturnedCluster] |
 /// | Which writes does a plan's restore point lack? | [MissingWrites] |
 /// | Where may `restore` or `extract` miss later writes? | [RestoreSources], for `PointCheck` |
+///
+/// These classes check a new member, which a plan describes as a [PlannedMember]:
+///
+/// | question | decided by |
+/// |---|---|
+/// | Which cluster is to be joined? | [ClusterToJoin] |
+/// | May the member in the data directory start? | [OwnMemberCheck], with [PlanVoters] |
+/// | May the member that the cluster lists for this machine be replaced? | [FormerMember] |
+/// | May a first member of a plan be built, or replaced by a learner? | [FirstMemberCheck] |
+/// | Have all machines built the same db? | [BuiltDbCheck] |
+/// | Which lost writes must the operator hear of? | [LeftOutWrites] |
+///
+/// These classes check the start of a [StoppedMember], which [LocalMember] starts and stops:
+///
+/// | question | decided by |
+/// |---|---|
+/// | Would etcd use the data directory, and is its log sound? | [OwnDirectoryCheck] |
+/// | Was the directory restored from an extract? | [ExtractedDirectory] |
+/// | Does it continue the backups? | [DirectoryLineageCheck] |
+/// | Would it start as a cluster of one? | [LoneStartCheck] |
+/// | Is it an old copy? | [OldCopyCheck] |
+/// | May another cluster run in its place? | [SecondClusterCheck] |
+/// | Does it hold this machine's member of the running cluster? | [MembershipCheck] |
+///
+/// These classes keep clients waiting until a [WaitGoal] is reached. They examine a [WaitRound] in
+/// a [WaitContext]. [FirstReason] keeps the first reason to wait, which [WaitReasons] puts into
+/// words, and a [WrongClusterReaction] may end the wait.
+///
+/// | question | decided by |
+/// |---|---|
+/// | Is the running cluster the cluster of the backups? | [BackupWait] |
+/// | Without backups, does it fit what this machine remembers? | [CacheWait] |
+/// | Do members run or have writes outside that cluster? | [OutsideMembers] |
+/// | Do the settings describe the running member? | [RunningMemberCheck] |
+/// | What deserves only a warning? | [RecentLosses], [OtherClusterWarning] |
 @NullMarked
 package io.fireweed.recovery.check;
 

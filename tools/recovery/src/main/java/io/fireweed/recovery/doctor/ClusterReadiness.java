@@ -267,7 +267,7 @@ record ClusterReadiness(
   /// may if the member is stopped.
   void examineDirectory(Backups backups, Optional<String> history) throws IOException {
     if (MemberCheck.isOpen(machine.place().dataDir())) {
-      LocalContext.startCheck(
+      LocalContext.startingChecks(
               machine,
               history,
               NodeOptions.ClusterChoice.OF_THE_BACKUPS,

@@ -11,7 +11,7 @@ import java.io.IOException;
 import java.util.Optional;
 
 /// Finds the writes of a member that still runs although its files were deleted. Upstream etcd
-/// exits within 30 s then, so there is no time to save those writes.
+/// exits within 30 s of the deletion, so there is no time to save those writes.
 public record DeletedFiles(CommandContext context, Plan plan) {
 
   /// {@return the revision of such a member, if it is beyond the backups}

@@ -16,7 +16,8 @@ import java.util.Optional;
 /// Makes the disk report of this machine's stopped member from the usable directory with the most
 /// writes. That may be a directory which `node join` or an unsuccessful plan has moved aside.
 public final class DiskReporter {
-  /// The field of a report with the revision at which its whole log ends, if the ticks go further.
+  /// Names the field in which a disk report records the last revision of its intact log, if the
+  /// temporary increments go further.
   public static final String BEFORE_TICKS = "before-ticks";
 
   /// The report of the member's own directory, before other directories are considered.

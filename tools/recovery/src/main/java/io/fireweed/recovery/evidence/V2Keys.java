@@ -17,7 +17,8 @@ import java.util.Comparator;
 import java.util.Optional;
 import java.util.function.LongPredicate;
 
-/// Finds out whether a cluster has keys of the v2 API. They are not in the db, and so in no backup.
+/// Finds out whether a cluster has keys of the v2 API. Such keys are not in the db, so no backup
+/// has them.
 ///
 /// @param newest the head of the cluster's last backup
 /// @param place the directories of a member, which also show the keys that the API hides
@@ -88,7 +89,8 @@ public record V2Keys(Optional<Head> newest, Optional<MemberDir> place) {
     try {
       return TreeRecovery.hasKeys(new LocalDisk(), place);
     } catch (Fault | IOException unreadable) {
-      // Other checks report a directory that is missing or damaged, and the head still counts.
+      // Other checks report a missing or damaged directory. The keys that the last backup noted
+      // still count.
       return false;
     }
   }

@@ -10,16 +10,15 @@ import io.fireweed.client.Rpc;
 import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Fault;
-import io.fireweed.format.fault.Finding;
-import io.fireweed.format.fault.RefusedException;
+import io.fireweed.recovery.check.FormerMember;
+import io.fireweed.recovery.check.OpenPlanCheck;
 import io.fireweed.recovery.context.CommandContext;
 import io.fireweed.recovery.control.MemberProcess;
-import io.fireweed.recovery.directory.RaftPosition;
 import io.fireweed.recovery.evidence.MovedAside;
 import io.fireweed.recovery.machine.Machine;
 import io.fireweed.recovery.machine.Waiter;
 import io.fireweed.recovery.probe.ClientProbe;
-import io.fireweed.recovery.probe.HashAgreement;
+import io.fireweed.recovery.safety.JoiningChecks;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -28,8 +27,8 @@ import java.util.Optional;
 /// caught up. Each step follows from the cluster's members and the directory, so it can be
 /// repeated.
 ///
-/// The directory gets a log with the new id before etcd starts. So etcd takes it for a restart, and
-/// its `--initial-cluster` flags need no change.
+/// The directory gets a log with the new id before etcd starts. So etcd treats the start as a
+/// restart, and its `--initial-cluster` flags need no change.
 final class LearnerJoin {
   private final CommandContext context;
   private final Machine machine;
@@ -39,9 +38,11 @@ final class LearnerJoin {
   private final Wait waiting;
   private final long cluster;
   private final List<String> peerUrls;
-  private final Check check;
+  private final Optional<OpenPlanCheck> plan;
+  private final FormerMember formerMember;
+  private final JoiningChecks checks;
 
-  /// As [Waiter#pause].
+  /// Lets a moment pass, or refuses to wait any longer, as [Waiter#pause] does.
   interface Wait {
     void pause(Code code, Advice what) throws IOException;
   }
@@ -51,17 +52,13 @@ final class LearnerJoin {
     void install(long member) throws IOException;
   }
 
-  /// Checks the cluster once it answers, before anything is stopped.
-  interface Check {
-    /// For a caller that has already checked the cluster.
-    Check DONE = (_, _) -> {};
-
-    void require(ClientProbe probe, ClientProbe.Responder serving) throws IOException;
-  }
-
+  /// @param plan present if an open plan has made the cluster
   LearnerJoin(
-      CommandContext context, Wait waiting, long cluster, List<String> peerUrls, Check check) {
-    this.check = check;
+      CommandContext context,
+      Wait waiting,
+      long cluster,
+      List<String> peerUrls,
+      Optional<OpenPlanCheck> plan) {
     this.context = context;
     this.machine = context.machine();
     this.process = context.process();
@@ -69,43 +66,25 @@ final class LearnerJoin {
     this.waiting = waiting;
     this.cluster = cluster;
     this.peerUrls = peerUrls;
+    this.plan = plan;
+    this.formerMember = new FormerMember(context, cluster, peerUrls);
+    this.checks = new JoiningChecks(context);
   }
 
   /// {@return the id of this machine's member, which the cluster lists and the directory has}
   ///
-  /// @param own the id in the directory, if that may be started
+  /// @param own the id of the member in the directory, if that member may start
   long carryOut(Optional<Long> own, Installer installer) throws IOException {
-    Optional<Long> fit = own.isPresent() && isOfAnotherLog(own.get()) ? Optional.empty() : own;
+    Optional<Long> fit =
+        own.isPresent() && checks.ifTheDirectoryHasAMember(formerMember, own.get())
+            ? own
+            : Optional.empty();
     long member = ensureListed(fit);
     if (!fit.equals(Optional.of(member))) {
       new MovedAside(context).noteJoined(member);
       installer.install(member);
     }
     return member;
-  }
-
-  /// {@return whether the cluster lists this member, but does not continue its raft log}
-  private boolean isOfAnotherLog(long own) throws IOException {
-    Optional<RaftPosition> here = context.directories().findRaftPosition();
-    if (here.isEmpty()) {
-      return false;
-    }
-    try (ClientProbe probe = context.probeClients(List.of(), ClientProbe.Wait.BRIEFLY)) {
-      boolean isOther =
-          probe.find(cluster, own).isEmpty()
-              && probe
-                  .findServing(id -> id == cluster)
-                  .filter(serving -> serving.members().stream().anyMatch(one -> one.getID() == own))
-                  .filter(serving -> serving.isInOtherLogThan(here.get()))
-                  .isPresent();
-      if (isOther) {
-        waiter.say(
-            "the cluster has another raft log than "
-                + machine.name()
-                + ", as after etcdutl snapshot restore; the member is replaced");
-      }
-      return isOther;
-    }
   }
 
   private long ensureListed(Optional<Long> own) throws IOException {
@@ -119,19 +98,21 @@ final class LearnerJoin {
       try (ClientProbe probe = context.probeClients(List.of(), ClientProbe.Wait.FOR_ALL)) {
         Optional<ClientProbe.Responder> serving = probe.findServing(id -> id == cluster);
         List<Member> listed = serving.map(ClientProbe.Responder::members).orElse(List.of());
-        Optional<Member> former = findFormer(listed);
+        Optional<Member> former = checks.afterListingTheMembers(formerMember, listed);
         if (own.isPresent() && (listed.isEmpty() || own.equals(former.map(Member::getID)))) {
           return own.get();
         }
         if (!listed.isEmpty() && !isStopped) {
-          check.require(probe, serving.orElseThrow());
-          former.ifPresent(member -> requireSafeToStop(member, listed, probe));
+          checks.beforeStoppingTheMember(
+              plan, formerMember, former, listed, probe, serving.orElseThrow());
           process.stop();
           isStopped = true;
           continue;
         }
         if (!listed.isEmpty()) {
-          former.ifPresent(member -> requireNotRunning(member, probe));
+          if (former.isPresent()) {
+            checks.beforeRemovingTheFormerMember(formerMember, former.get(), probe);
+          }
           try {
             return replace(serving.orElseThrow(), former);
           } catch (Fault refused) {
@@ -147,10 +128,10 @@ final class LearnerJoin {
     }
   }
 
-  /// etcd adds no member beside a learner, or while a voter is down.
+  /// etcd refuses to add a member while there is another learner, or while a voter is down.
   private Advice adviceOnOtherMembers(List<Member> listed, ClientProbe probe) {
     return listed.stream()
-        .filter(member -> !isOfThisMachine(member))
+        .filter(member -> !formerMember.isOfThisMachine(member))
         .filter(member -> member.getIsLearner() || probe.find(member.getID()).isEmpty())
         .map(LearnerJoin::adviceOn)
         .reduce(Advice.NONE, Advice::and);
@@ -168,59 +149,6 @@ final class LearnerJoin {
                 .and(". If it is gone for good, or must not vote: ")
             : Advice.of("; if the member at " + member.getPeerURLsList() + " is gone for good: ");
     return condition.run("etcdctl member remove " + id);
-  }
-
-  /// {@return the member that has this machine's name or address} Refuses if two members do.
-  private Optional<Member> findFormer(List<Member> listed) {
-    List<Member> own = listed.stream().filter(this::isOfThisMachine).toList();
-    Optional<Member> other =
-        own.stream()
-            .filter(member -> !List.of("", machine.name()).contains(member.getName()))
-            .findFirst();
-    if (own.size() > 1 && other.isPresent()) {
-      throw new Finding(
-              Code.WRONG_SETTING,
-              "cannot join as %s: %s is the address of %s"
-                  .formatted(machine.name(), String.join(", ", peerUrls), other.get().getName()),
-              "correct member.name or --peer-urls")
-          .refusal();
-    }
-    return own.stream().findFirst();
-  }
-
-  private boolean isOfThisMachine(Member member) {
-    return member.getName().equals(machine.name())
-        || member.getPeerURLsList().stream().anyMatch(peerUrls::contains);
-  }
-
-  /// A member may run on a directory that is gone. Stopping it must not cost the quorum.
-  private void requireSafeToStop(Member former, List<Member> listed, ClientProbe probe) {
-    List<Member> voters = listed.stream().filter(member -> !member.getIsLearner()).toList();
-    long others =
-        voters.stream()
-            .filter(
-                member ->
-                    member.getID() != former.getID() && probe.find(member.getID()).isPresent())
-            .count();
-    if (others <= voters.size() / 2 || !List.of("", machine.name()).contains(former.getName())) {
-      requireNotRunning(former, probe);
-    }
-  }
-
-  private void requireNotRunning(Member former, ClientProbe probe) {
-    probe
-        .find(former.getID())
-        .ifPresent(
-            responder -> {
-              throw new RefusedException(
-                  Code.WRONG_MACHINE,
-                  "cannot replace member "
-                      + HashAgreement.nameOf(former)
-                      + ": it is still running at "
-                      + responder.endpoint()
-                      + " on another directory",
-                  "if the configuration was copied from another machine, correct member.name and member.data-dir");
-            });
   }
 
   private long replace(ClientProbe.Responder serving, Optional<Member> former) {

@@ -4,7 +4,6 @@ import io.fireweed.format.disk.Disk;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.recovery.build.LocalDbOperations;
 import io.fireweed.recovery.build.PlanDb;
-import io.fireweed.recovery.check.StartCheck;
 import io.fireweed.recovery.context.CommandContext;
 import io.fireweed.recovery.context.NodeOptions;
 import io.fireweed.recovery.context.OperatorDecisions;
@@ -15,6 +14,7 @@ import io.fireweed.recovery.machine.Machine;
 import io.fireweed.recovery.machine.Waiter;
 import io.fireweed.recovery.machine.WorkFiles;
 import io.fireweed.recovery.probe.SocketNetwork;
+import io.fireweed.recovery.safety.StartingChecks;
 import io.fireweed.recovery.saved.Backups;
 import io.fireweed.restore.plan.Plans;
 import io.fireweed.restore.salvage.UncommittedTail;
@@ -27,8 +27,8 @@ import java.util.Optional;
 public final class LocalContext {
   private LocalContext() {}
 
-  /// {@return the check of this machine's directory before its member starts}
-  public static StartCheck startCheck(
+  /// {@return the checks of this machine's directory before its member starts}
+  public static StartingChecks startingChecks(
       Machine machine,
       Optional<String> history,
       NodeOptions.ClusterChoice clusterChoice,
@@ -47,10 +47,11 @@ public final class LocalContext {
             List.of(),
             NodeOptions.Access.SHARED,
             clusterChoice);
-    return new StartCheck(open(new LocalDisk(), machine, options, backups, plans, waiter, clock));
+    return new StartingChecks(
+        open(new LocalDisk(), machine, options, backups, plans, waiter, clock));
   }
 
-  /// {@return this machine as it is}
+  /// {@return the context of a command on this machine}
   static CommandContext open(
       Disk disk,
       Machine machine,

@@ -244,10 +244,12 @@ public final class NodeRecovery {
             plan.definition().members().stream().flatMap(one -> one.peerUrls().stream()).toList());
     return new BuildPhase(
             context,
+            plan,
+            role.name(),
             (code, what) -> {
               context.waiter().pause(code, handshakes.explain(code, what));
               context.refresh(plan);
             })
-        .followPlan(plan, role.name());
+        .carryOut();
   }
 }

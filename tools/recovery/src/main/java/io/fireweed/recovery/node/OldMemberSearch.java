@@ -1,19 +1,17 @@
 package io.fireweed.recovery.node;
 
 import io.fireweed.archive.catalog.Folder;
-import io.fireweed.format.schema.MemberId;
 import io.fireweed.format.schema.MemberRow;
+import io.fireweed.recovery.check.PlanVoters;
 import io.fireweed.recovery.evidence.BackupLineage;
 import io.fireweed.recovery.evidence.SuccessorSearch;
 import io.fireweed.recovery.saved.BackupView;
 import io.fireweed.restore.plan.Peer;
 import io.fireweed.restore.plan.Plan;
 import io.fireweed.restore.plan.Plans;
-import io.fireweed.restore.plan.RecoveryPoint;
 import io.fireweed.restore.plan.Roster;
 import io.fireweed.restore.plan.Step;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -45,7 +43,7 @@ record OldMemberSearch(BackupView backups, Plans plans) {
     }
 
     static OldMembers madeBy(Plan plan) throws IOException {
-      return new OldMembers(votersOf(plan), List.of(), plan.definition().members());
+      return new OldMembers(PlanVoters.of(plan), List.of(), plan.definition().members());
     }
 
     OldMembers withVoters(List<Peer> later) {
@@ -81,28 +79,8 @@ record OldMemberSearch(BackupView backups, Plans plans) {
     return oldMembers;
   }
 
-  /// {@return the voters of the cluster that a plan makes}
-  static List<Peer> votersOf(Plan plan) throws IOException {
-    List<String> starters =
-        plan.findRecoveryPoint().map(RecoveryPoint::voters).orElse(plan.starters());
-    List<Peer> voters = new ArrayList<>();
-    for (Peer member : plan.definition().members()) {
-      Optional<Long> joined =
-          plan.find(Step.IN, member.name()).map(label -> label.number("member"));
-      if (joined.isPresent() || starters.contains(member.name())) {
-        voters.add(
-            new Peer(
-                member.name(),
-                joined.orElse(MemberId.atBootstrap(member.peerUrls(), plan.id()).value()),
-                member.peerUrls(),
-                member.clientUrls()));
-      }
-    }
-    return voters;
-  }
-
-  /// {@return whether a plan replaces the restored cluster of these backups} The plan itself may
-  /// name an earlier history.
+  /// Returns whether a plan replaces the cluster of these backups. If that cluster was restored,
+  /// the plan may name one of its earlier histories.
   private boolean isToReplace(Plan plan, BackupView.Saved saved) {
     return findFolder(saved)
         .flatMap(Folder::record)

@@ -14,7 +14,7 @@ import java.io.IOException;
 /// Waits until a plan's restore point is fixed. The first machine that sees all reports chooses the
 /// point, and writes it into the plan.
 record PointChoice(CommandContext context, CurrentPlan current, ReportingChecks checks) {
-  /// More names would not fit into a label. The base and the last segment imply the others.
+  /// More names would not fit into a label. The base and the last segment imply the other objects.
   private static final int MAX_NAMED_OBJECTS = 5000;
 
   void await() throws IOException {

@@ -10,9 +10,9 @@ import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.UnavailableException;
 import io.fireweed.host.Progress;
 import io.fireweed.recovery.context.NodeOptions;
-import io.fireweed.recovery.guard.EmptyStartCheck;
 import io.fireweed.recovery.machine.Machine;
 import io.fireweed.recovery.machine.Waiter;
+import io.fireweed.recovery.safety.StartingChecks;
 import io.fireweed.recovery.saved.Backups;
 import io.fireweed.recovery.saved.OtherRepository;
 import io.fireweed.restore.plan.Plans;
@@ -25,7 +25,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// Runs the checks of `fireweed node start` that come after the guard and before etcd starts.
+/// Reads the backups for `fireweed node start`, and runs the [StartingChecks] that need them. It
+/// comes after the guard, and before [MemberSwitch] starts etcd.
 ///
 /// @param history the history that the operator has named
 public record StartPreflight(
@@ -42,11 +43,7 @@ public record StartPreflight(
   public void requireStartable(Optional<Plans> plans, ScratchFolders folders, Progress progress)
       throws IOException {
     Optional<Catalog> catalog = plans.isEmpty() ? Optional.empty() : findBackups(plans.get());
-    EmptyStartCheck empty = new EmptyStartCheck(machine);
-    empty.requireNone(catalog.filter(read -> !read.folders().isEmpty()).isPresent(), other);
-    if (clusterChoice == NodeOptions.ClusterChoice.OF_THE_BACKUPS) {
-      empty.requireKnownToBeNew(catalog, waiter);
-    }
+    StartingChecks.atTheStart(machine, clusterChoice, catalog, other, waiter);
     try (Scratch scratch = folders.newScratch();
         ObjectStore nothing = Stores.open("file:" + scratch.fresh("no-backups"), Map.of())) {
       Repository standIn = new Repository(nothing, Keys.NONE);
@@ -55,7 +52,7 @@ public record StartPreflight(
       Backups backups = new Backups(known, name, scratch, progress, other, Optional.empty());
       Plans planned =
           catalog.isPresent() ? readAgain(plans.orElseThrow(), known) : new Plans(standIn, name);
-      LocalContext.startCheck(machine, history, clusterChoice, backups, planned, waiter, clock)
+      LocalContext.startingChecks(machine, history, clusterChoice, backups, planned, waiter, clock)
           .runSkippingUnreadable();
     } catch (UnavailableException | IOException failure) {
       if (Lookup.isInterruption(failure)) {

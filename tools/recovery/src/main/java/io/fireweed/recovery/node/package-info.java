@@ -3,13 +3,19 @@
 ///
 /// [NodeRecovery] goes through a plan. [OpenPhase] drafts the plan with the members that
 /// [OldMemberSearch] finds, [ReportPhase] stops the member and reports its disk, [PointChoice]
-/// fixes the restore point, and [BuildPhase] builds and starts the new member. [StartedMember] asks
-/// that member what clients will find, and the [RecoveryOutcome] lists any problem. The checks that
-/// guard these steps are listed in `recovery.safety`.
+/// fixes the restore point, [BuildPhase] builds the new member, and [PlanCompletion] ends this
+/// machine's part. Without a plan, [JoinCommand] finds a running cluster, and [JoinPhase] enters
+/// it.
 ///
-/// [JoinCommand] and [LearnerJoin] enter a cluster that runs. [MemberSwitch] stops and starts a
-/// member, and [MemberWait] waits until clients may come in. [PlanCommand] and [AbandonCommand]
-/// write and give up a plan for the operator.
+/// Both ways use [LearnerJoin] to add a learner, [MemberInstaller] to replace the data directory,
+/// and [MemberStarter] to start the member. [StartedMember] asks that member what clients will
+/// find, and the [RecoveryOutcome] lists any problem.
+///
+/// [MemberSwitch] stops a member, or starts it after the [StartPreflight]. [MemberWait] waits until
+/// clients may come in, and [CatchUp] compares the members for it. [PlanCommand] and
+/// [AbandonCommand] write and give up a plan for the operator.
+///
+/// The checks that guard all these steps are listed in `recovery.safety`.
 ///
 /// `ARCHITECTURE.md` lists the packages that these commands use. [LocalContext] connects them to
 /// the real machine, and the tests connect them to a model.

@@ -3,12 +3,12 @@ package io.fireweed.recovery.safety;
 import io.fireweed.recovery.check.CheckRunner;
 import io.fireweed.recovery.check.CloneBackups;
 import io.fireweed.recovery.check.DraftCheck;
+import io.fireweed.recovery.check.ExtractedDirectory;
 import io.fireweed.recovery.check.ForgottenPlan;
 import io.fireweed.recovery.check.MachinePreflight;
 import io.fireweed.recovery.check.PlanFit;
 import io.fireweed.recovery.check.RepositoryCheck;
 import io.fireweed.recovery.check.ServingCluster;
-import io.fireweed.recovery.check.StartCheck;
 import io.fireweed.recovery.context.CommandContext;
 import io.fireweed.recovery.context.NodeOptions;
 import io.fireweed.recovery.evidence.SuccessorSearch;
@@ -44,7 +44,7 @@ public record OpeningChecks(CommandContext context) {
       CHECKS.run("flags or certificates that keep peers away", preflight::requireFitForPeers);
     } else if (context.options().directory() != NodeOptions.Directory.IGNORE) {
       // This refuses nothing. It lets the later checks recognise the directory's cluster.
-      CHECKS.run("a directory restored from an extract", new StartCheck(context)::claimExtract);
+      CHECKS.run("a directory restored from an extract", new ExtractedDirectory(context)::claim);
     }
   }
 

@@ -20,10 +20,32 @@
 /// | It is the first to see all reports. | [ReportingChecks#beforeChoosingThePoint] |
 /// | It has chosen the restore point. | [ReportingChecks#beforeFixingThePoint] |
 /// | The plan has its restore point. | [ReportingChecks#afterThePointIsFixed] |
+/// | It turns to the new member. | [BuildingChecks#atTheStart] |
+/// | The plan gives it a member. | [BuildingChecks#beforePlacingTheMember] |
+/// | That is a first member, and not in place. | [BuildingChecks#beforeBuildingAFirstMember] |
+/// | It has built the member's db. | [BuildingChecks#afterBuildingTheDb] |
+/// | It has stopped etcd once more. | [BuildingChecks#beforeInstallingAFirstMember] |
+/// | **It has replaced the data directory.** | [BuildingChecks#afterWaitingForAQuorumOfBuilds] |
+/// | The member may start. | [BuildingChecks#beforeStartingTheMember] |
+/// | **The member runs**, and has caught up. | [BuildingChecks#afterStartingTheMember] |
+/// | The plan records that. | [BuildingChecks#beforeStartingTheClients] |
+/// | It has started its clients, if it has any. | [BuildingChecks#atTheEnd] |
 ///
 /// A repeated command runs [ReportingChecks#ifThisMachineHasReported] instead of making a report. A
 /// machine that comes late runs [ReportingChecks#ifThePointIsAlreadyChosen], and stops its member
 /// only when it builds the new one.
+///
+/// A machine that cannot build a first member joins as a learner. It runs
+/// [BuildingChecks#beforeBuildingALearner], the lists of [JoiningChecks] that guard the change of
+/// members, and [BuildingChecks#beforeInstallingALearner].
+///
+/// The other commands have their own lists:
+///
+/// | command | checks |
+/// |---|---|
+/// | `node join` without a plan | [OpeningChecks#atTheStart], then [JoiningChecks] |
+/// | `node start` | [StartingChecks], and [WaitingChecks] once etcd runs |
+/// | `node wait` | [WaitingChecks] |
 ///
 /// A check's name says what it looks for. Most checks refuse what they find, and some wait or warn.
 /// Their order matters, because the operator sees only the first refusal. A step can also fail by

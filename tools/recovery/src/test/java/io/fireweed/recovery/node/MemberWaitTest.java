@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fireweed.archive.object.Keys;
+import io.fireweed.recovery.check.WaitGoal;
 import io.fireweed.recovery.context.NodeOptions;
 import io.fireweed.recovery.evidence.CachedClusterState;
 import io.fireweed.recovery.machine.Waiter;
@@ -26,8 +27,8 @@ class MemberWaitTest {
             machine.directories(),
             new ModelNetwork(machine),
             new CachedClusterState(Optional.empty(), Set.of(), Keys.NONE),
-            new MemberWait.Wish(
-                MemberWait.Scope.THIS_MEMBER,
+            new WaitGoal(
+                WaitGoal.Scope.THIS_MEMBER,
                 NodeOptions.ClusterChoice.OF_THE_BACKUPS,
                 Optional.empty()),
             new Waiter(Duration.ZERO, _ -> {}))

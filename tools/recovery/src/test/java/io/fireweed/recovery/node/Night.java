@@ -7,6 +7,7 @@ import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.Fault;
+import io.fireweed.recovery.check.WaitGoal;
 import io.fireweed.recovery.context.NodeOptions;
 import io.fireweed.recovery.context.OperatorDecisions;
 import io.fireweed.recovery.evidence.CachedClusterState;
@@ -534,8 +535,8 @@ final class Night {
                   machine.directories(),
                   new ModelNetwork(machine),
                   new CachedClusterState(Optional.empty(), Set.of(), Keys.NONE),
-                  new MemberWait.Wish(
-                      MemberWait.Scope.ALL,
+                  new WaitGoal(
+                      WaitGoal.Scope.ALL,
                       NodeOptions.ClusterChoice.OF_THE_BACKUPS,
                       Optional.empty()),
                   patience(machine, Duration.ZERO))

@@ -23,7 +23,8 @@ enum PlansMutant {
           "evidence.NeighbourCheck",
           "requireNotFurther(MemberDir other, long reached) throws IOException {",
           "")),
-  A_JOIN_BELIEVES_THE_NAME(new Edit("node.JoinCommand", "check.requireOwn(own, members);", "")),
+  A_JOIN_BELIEVES_THE_NAME(
+      new Edit("safety.JoiningChecks", "identity.requireOwn(own, members)", "{}")),
   A_PLAN_BELIEVES_THE_NAME(
       new Edit(
           "settings.PlanRole", "check.requireNoOther(member.get(), definition.members());", ""),
@@ -35,7 +36,11 @@ enum PlansMutant {
           "List.of()")),
   SILENT_VOTERS_COUNT_AS_STOPPED(
       new Edit("fence.OldQuorum", "|| !(voterSet.stopped()", "|| false && !(voterSet.stopped()")),
-  A_JOIN_TAKES_ANY_CLUSTER(new Edit("node.JoinCommand", "if (isOfTheBackups()) {", "if (false) {")),
+  A_JOIN_TAKES_ANY_CLUSTER(
+      new Edit(
+          "safety.JoiningChecks",
+          "Optional.empty();\n    if (isOfTheBackups()) {",
+          "Optional.empty();\n    if (false) {")),
   A_JOIN_READS_NO_DIRECTORY(
       Edit.returning("check.JoinCheck", "void require() throws IOException {", "")),
   A_WAIT_TAKES_ANY_CLUSTER(

@@ -10,8 +10,8 @@
 ///
 /// Only restore points are compared here. The checks of data directories, running clusters and
 /// backup runs share few rules with this one, so a common comparison would have to know its caller.
-/// A new source of evidence must therefore be added to [Policy], `ClusterCheck` and `StartCheck`
-/// separately, and the compiler enforces only the first.
+/// A new source of evidence must therefore be added to [Policy], `ClusterCheck` and
+/// `StartingChecks` separately, and the compiler enforces only the first.
 @NullMarked
 package io.fireweed.restore.compare;
 

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.RefusedException;
-import io.fireweed.recovery.check.StartCheck;
 import io.fireweed.recovery.context.NodeOptions;
 import io.fireweed.recovery.context.OperatorDecisions;
 import io.fireweed.recovery.machine.Waiter;
+import io.fireweed.recovery.safety.StartingChecks;
 import io.fireweed.restore.plan.Plans;
 import io.fireweed.restore.salvage.UncommittedTail;
 import java.io.IOException;
@@ -20,7 +20,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /// What `fireweed node start` does if one of its checks cannot read its evidence.
-class StartCheckTest {
+class StartingChecksTest {
   private final ModelWorld world = new ModelWorld();
   private final List<String> said = new ArrayList<>();
 
@@ -30,7 +30,7 @@ class StartCheckTest {
   }
 
   /// {@return the check on a machine where the examination of the log fails}
-  private StartCheck checkOf(ModelMachine machine, IOException failure) throws IOException {
+  private StartingChecks checkOf(ModelMachine machine, IOException failure) throws IOException {
     NodeOptions options =
         new NodeOptions(
             NodeOptions.Verb.JOIN,
@@ -42,7 +42,7 @@ class StartCheckTest {
             NodeOptions.Access.SHARED,
             NodeOptions.ClusterChoice.OF_THE_BACKUPS);
     machine.logFailure = Optional.of(failure);
-    return new StartCheck(
+    return new StartingChecks(
         machine.context(
             options,
             new Plans(world.repository, ModelWorld.CLUSTER),

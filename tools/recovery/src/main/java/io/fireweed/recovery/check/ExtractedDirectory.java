@@ -1,0 +1,49 @@
+package io.fireweed.recovery.check;
+
+import io.fireweed.archive.catalog.Catalog;
+import io.fireweed.archive.object.RestoreRecord;
+import io.fireweed.backup.fetch.snapshot.ExtractClaim;
+import io.fireweed.format.bbolt.DbFile;
+import io.fireweed.format.bbolt.ReadTx;
+import io.fireweed.format.disk.Disk;
+import io.fireweed.format.disk.LocalDisk;
+import io.fireweed.format.fault.FailureText;
+import io.fireweed.format.fault.Fault;
+import io.fireweed.format.wal.WalMetadata;
+import io.fireweed.recovery.context.CommandContext;
+import io.fireweed.restore.compare.RestoreGraph;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Optional;
+
+/// Recognises a data directory that etcd's own tool has restored from a snapshot which `fireweed
+/// extract` wrote.
+public record ExtractedDirectory(CommandContext context) {
+  private static final Disk DISK = new LocalDisk();
+
+  /// Links the cluster of such a directory to the backups, which do not know its cluster id yet.
+  public void claim() throws IOException {
+    Catalog catalog = context.backups().catalog();
+    Path db = context.machine().place().db();
+    if (RestoreGraph.of(catalog).all().stream().noneMatch(RestoreRecord::isExtract)
+        || !DISK.exists(db)) {
+      return;
+    }
+    Optional<Long> cluster = context.directories().findWholeIdentity().map(WalMetadata::clusterId);
+    if (cluster.isEmpty() || context.plans().replaced().containsKey(cluster.get())) {
+      return;
+    }
+    try (DbFile file = DbFile.open(DISK, db);
+        ReadTx tx = file.read()) {
+      if (ExtractClaim.claim(catalog, cluster.get(), tx)) {
+        context.backups().refresh();
+      }
+    } catch (Fault | IOException failure) {
+      context
+          .waiter()
+          .warnSkipped(
+              "the directory was not compared with the recorded extracts: "
+                  + FailureText.of(failure));
+    }
+  }
+}
