@@ -7,7 +7,6 @@ import io.fireweed.fixtures.StoreServer;
 import io.fireweed.host.Waiting;
 import io.fireweed.settings.Settings;
 import io.fireweed.testkit.GeneratedHistory;
-import io.fireweed.testkit.GeneratedObjects;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,54 +14,69 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.DoubleSupplier;
 
 /// How far the agent is behind, and what it costs; `docs/internals/benchmarks.md` has the figures.
 ///
-/// Each figure is taken over windows of 30 seconds. The lag is measured with one member, so that
-/// all fits into two cores. The agent that keeps a standby also backs up, and its memory includes
-/// the mapped db.
+/// Each figure is taken over windows of `seconds`, on a db of `megabytes`. The agent that keeps a
+/// standby also backs up, and its memory includes the mapped db. [AgentEffect] describes `effect`.
+///
+/// For `lag` the agent has a core to itself. One member, the writer and the server of S3 share the
+/// other core. The member has the lowest priority there, so a full core lowers the rate that is
+/// reached, and does not delay the storage or the clocks of the benchmark.
+///
+/// `rate` replaces the three rates of `lag`, and the calibrated one of `effect`. The agents do not
+/// drill, because a new agent would begin its daily drill inside the first windows.
 final class AgentBench {
-  /// The last three run only when they are named; `flat` takes half an hour.
-  static final List<String> PARTS =
-      List.of("lag", "cost", "latency", "idle", "flat", "visitor", "standby");
+  /// Only the first two run when none is named; `flat` takes half an hour.
+  static final List<String> PARTS = List.of("lag", "effect", "idle", "flat", "visitor", "standby");
 
-  private static final int KEYS = 100_000;
+  /// A window lasts as long as a segment, so that each has one backup run.
+  static final Map<String, Integer> USUAL =
+      Map.of(
+          "megabytes",
+          300,
+          "rate",
+          0,
+          "seconds",
+          (int) Settings.Schedule.USUAL.every().toSeconds());
+
   private static final int RATE = BusyCluster.WRITES_PER_SECOND;
-
-  /// One segment's time, so that each window has one step, run or copy.
-  private static final int WINDOW_SECONDS = (int) Settings.Schedule.USUAL.every().toSeconds();
 
   private static final Duration STORE_DELAY = Duration.ofMillis(50);
 
-  /// A HashKV halts its member's writes, and for long if the machine has dropped the db's pages.
-  private static final String MEMORY_LOCKED = "--experimental-memory-mlock";
-
   private final Installation installation;
   private final int rounds;
-  private GeneratedHistory history = new GeneratedHistory(KEYS);
+  private final List<String> parts;
+  private final int keyCount;
+  private final int windowSeconds;
+  private final int givenRate;
+  private GeneratedHistory history = new GeneratedHistory(1);
 
   /// @param rounds how many windows each figure has
-  AgentBench(Path root, Path work, int rounds) {
+  AgentBench(Path root, Path work, int rounds, Arguments arguments) {
     this.installation = new Installation(root, work);
     this.rounds = rounds;
+    this.parts = arguments.parts().equals(PARTS) ? PARTS.subList(0, 2) : arguments.parts();
+    this.keyCount = arguments.number("megabytes") * GeneratedHistory.PUTS_PER_MEGABYTE;
+    this.windowSeconds = arguments.number("seconds");
+    this.givenRate = arguments.number("rate");
   }
 
   /// Prints tables in Markdown.
-  void run(List<String> parts) throws IOException {
+  void run() throws IOException {
     IO.println(
         "Members of etcd %s; encrypted; windows of %d s."
-            .formatted(Installation.goPrograms().version(), WINDOW_SECONDS));
+            .formatted(Installation.goPrograms().version(), windowSeconds));
     for (String part : parts) {
       switch (part) {
         case "lag" -> lag();
-        case "cost" -> cost();
-        case "latency" -> latency();
+        case "effect" -> effect();
         case "idle" -> idle();
         case "flat" -> flat();
         case "visitor" -> visitor();
@@ -76,54 +90,131 @@ final class AgentBench {
   private BusyCluster begin(int memberCount) throws IOException {
     installation.remove("");
     Files.createDirectories(installation.folder());
-    history = new GeneratedHistory(KEYS);
-    return installation.startCluster(memberCount, history, KEYS, MEMORY_LOCKED);
+    history = new GeneratedHistory(keyCount);
+    return installation.startCluster(memberCount, history, keyCount);
   }
 
   private String configure(String location, BusyCluster cluster, String more) throws IOException {
     return installation.configure(
         location,
         cluster.endpoints(),
-        installation.encryption() + "backup: {work-dir: state}\n" + more);
+        installation.encryption() + "backup: {work-dir: state}\ndrill: off\n" + more);
   }
 
-  private void lag() throws IOException {
-    IO.println("\n| store | writes/s | reached | median lag, ms | p99 | most |");
-    IO.println("|---|" + "---:|".repeat(5));
-    // Three members, S3's server and the writer do not fit into two cores at the highest rate.
-    try (BusyCluster cluster = begin(1)) {
-      lag("`file:`", cluster, configure("file:store", cluster, ""), "store");
-    }
-    try (BusyCluster cluster = begin(1);
-        StoreServer server = StoreServer.s3Proxy(installation.folder().resolve("s3"));
-        FaultyProxy far = new FaultyProxy(server.port())) {
-      far.treat(_ -> new FaultyProxy.Delay(STORE_DELAY));
-      StringBuilder lines = new StringBuilder("environment:\n");
-      server
-          .environment()
-          .forEach((name, value) -> lines.append("  %s: \"%s\"\n".formatted(name, value)));
-      lag(
-          "S3, 50 ms away",
-          cluster,
-          configure(server.location("store", far.port()), cluster, lines.toString()),
-          "s3/data/" + StoreServer.BUCKET + "/store");
-    }
-  }
-
-  private void lag(String store, BusyCluster cluster, String configuration, String folder)
-      throws IOException {
-    try (AgentProcess _ = new AgentProcess(installation, configuration)) {
-      cluster.write(RATE * WINDOW_SECONDS / 2, history::nextPut);
-      for (int rate : List.of(100, 1_000, 5_000)) {
-        lagRow(store, cluster, folder, rate);
+  private void effect() throws IOException {
+    try (Cores cores = new Cores()) {
+      cores.moveTo(Cores.OF_MEMBERS);
+      try (BusyCluster cluster = begin(3);
+          AgentEffect effect =
+              new AgentEffect(installation, cluster, history, Duration.ofSeconds(windowSeconds))) {
+        cores.moveTo(Cores.OF_AGENT);
+        effect.run(configure("file:store", cluster, ""), rounds, givenRate);
       }
+    }
+  }
+
+  /// Each turn has a new member, whose db would otherwise grow by gigabytes.
+  private void lag() throws IOException {
+    RoundTable table = lagTable("destination, writes/s");
+    try (Cores cores = new Cores()) {
+      cores.moveTo(Cores.OF_MEMBERS);
+      for (int round = 0; round < rounds; round++) {
+        try (BusyCluster cluster = begin(1)) {
+          lag(table, cores, "`file:`", cluster, configure("file:store", cluster, ""), "store");
+        }
+        try (BusyCluster cluster = begin(1);
+            StoreServer server = StoreServer.s3Proxy(installation.folder().resolve("s3"));
+            FaultyProxy far = new FaultyProxy(server.port())) {
+          far.treat(_ -> new FaultyProxy.Delay(STORE_DELAY));
+          lag(
+              table,
+              cores,
+              "S3, 50 ms away",
+              cluster,
+              configure(server.location("store", far.port()), cluster, server.environmentSetting()),
+              "s3/data/" + StoreServer.BUCKET + "/store");
+        }
+      }
+    } finally {
+      IO.println("\n" + table.markdown());
+    }
+  }
+
+  private void lag(
+      RoundTable table,
+      Cores cores,
+      String destination,
+      BusyCluster cluster,
+      String configuration,
+      String folder)
+      throws IOException {
+    Cores.lowerPriority(cluster.pids().getFirst());
+    cores.moveTo(Cores.OF_AGENT);
+    try (AgentProcess agent = AgentProcess.launch(installation, configuration)) {
+      cores.moveTo(Cores.OF_MEMBERS);
+      agent.awaitWatch();
+      double[] _ = lagFigures(cluster, agent, folder, RATE);
+      for (int rate : givenRate == 0 ? List.of(100, 1_000, 5_000) : List.of(givenRate)) {
+        IO.println(
+            table.add(
+                "%s, %,d".formatted(destination, rate), lagFigures(cluster, agent, folder, rate)));
+      }
+    }
+  }
+
+  private static RoundTable lagTable(String subject) {
+    return new RoundTable(
+        subject,
+        "writes/s reached",
+        "median lag, ms",
+        "p99",
+        "most",
+        "the agent's % of a core",
+        "its resident MB",
+        "the member's % of a core",
+        "the writer's",
+        "% of core " + Cores.OF_MEMBERS + " in all");
+  }
+
+  /// {@return the figures of one window, for the columns of [#lagTable]}
+  private double[] lagFigures(BusyCluster cluster, AgentProcess agent, String folder, int rate)
+      throws IOException {
+    try (Arrivals arrivals = new Arrivals(historyIn(folder))) {
+      Duration agentBefore = agent.cpu();
+      Duration memberBefore = cluster.cpu();
+      Duration writerBefore = ProcessTimer.ownCpu();
+      Duration coreBefore = Cores.busyTime(Cores.OF_MEMBERS);
+      long start = System.nanoTime();
+      long windowNanos = Duration.ofSeconds(windowSeconds).toNanos();
+      BusyCluster.Waits waits =
+          cluster.writeWhile(
+              _ -> System.nanoTime() - start < windowNanos,
+              rate,
+              history::nextPut,
+              arrivals::acknowledged);
+      double nanos = System.nanoTime() - start;
+      double agentShare = agent.cpu().minus(agentBefore).toNanos() / nanos;
+      double memberShare = cluster.cpu().minus(memberBefore).toNanos() / nanos;
+      double writerShare = ProcessTimer.ownCpu().minus(writerBefore).toNanos() / nanos;
+      double coreShare = Cores.busyTime(Cores.OF_MEMBERS).minus(coreBefore).toNanos() / nanos;
+      double[] lags = arrivals.lags();
+      return new double[] {
+        waits.putCount() * 1e9 / nanos,
+        lags[lags.length / 2],
+        lags[lags.length * 99 / 100],
+        lags[lags.length - 1],
+        100 * agentShare,
+        agent.residentMegabytes(),
+        100 * memberShare,
+        100 * writerShare,
+        100 * coreShare
+      };
     }
   }
 
   /// The visitor asks for the newest moment and the newest changes without a pause.
   private void visitor() throws IOException {
-    IO.println("\n| the agent's page | writes/s | reached | median lag, ms | p99 | most |");
-    IO.println("|---|" + "---:|".repeat(5));
+    RoundTable table = lagTable("the agent's page");
     try (BusyCluster cluster = begin(1);
         AgentProcess agent =
             new AgentProcess(
@@ -131,8 +222,10 @@ final class AgentBench {
                 configure("file:store", cluster, "ui: {listen: " + FreePorts.one() + "}\n"));
         PageClient page = agent.visit();
         ExecutorService visitors = Executors.newFixedThreadPool(2)) {
-      cluster.write(RATE * WINDOW_SECONDS / 2, history::nextPut);
-      lagRow("nobody looks", cluster, "store", RATE);
+      cluster.write(RATE * windowSeconds / 2, history::nextPut);
+      for (int round = 0; round < rounds; round++) {
+        IO.println(table.add("nobody looks", lagFigures(cluster, agent, "store", RATE)));
+      }
       AtomicBoolean isOver = new AtomicBoolean();
       List<Future<Integer>> visits = new ArrayList<>();
       for (String question : List.of("moment?at=latest&n=", "activity?fresh=")) {
@@ -147,12 +240,16 @@ final class AgentBench {
                 }));
       }
       try {
-        lagRow("a visitor", cluster, "store", RATE);
+        for (int round = 0; round < rounds; round++) {
+          IO.println(table.add("a visitor", lagFigures(cluster, agent, "store", RATE)));
+        }
       } finally {
         isOver.set(true);
       }
       IO.println(
-          "\nThe visitor opened "
+          "\n"
+              + table.markdown()
+              + "\nThe visitor opened "
               + visits.getFirst().get()
               + " moments, and read the changes "
               + visits.getLast().get()
@@ -162,16 +259,12 @@ final class AgentBench {
     }
   }
 
-  /// One agent backs up a million keys, and keeps their standby too.
+  /// One agent backs up, and keeps the standby too.
   private void standby() throws IOException {
     IO.println(
         "\n| writes/s | the standby behind the store: median, ms | most | % of a core | resident MB |");
     IO.println("|" + "---:|".repeat(5));
-    installation.remove("");
-    Files.createDirectories(installation.folder());
-    int keys = 1_000_000;
-    history = new GeneratedHistory(keys, GeneratedObjects.SMALL);
-    try (BusyCluster cluster = installation.startCluster(1, history, keys, MEMORY_LOCKED);
+    try (BusyCluster cluster = begin(1);
         AgentProcess agent =
             new AgentProcess(
                 installation, configure("file:store", cluster, "standby: {dir: standby}\n"));
@@ -182,7 +275,7 @@ final class AgentBench {
           long start = System.nanoTime();
           double _ =
               cluster.write(
-                  rate * WINDOW_SECONDS * rounds, rate, history::nextPut, arrivals::acknowledged);
+                  rate * windowSeconds * rounds, rate, history::nextPut, arrivals::acknowledged);
           double share = 100.0 * agent.cpu().minus(before).toNanos() / (System.nanoTime() - start);
           double[] lags = kept.lagsBehind(arrivals.stored());
           IO.println(
@@ -206,135 +299,8 @@ final class AgentBench {
         .resolveSibling("");
   }
 
-  private void lagRow(String store, BusyCluster cluster, String folder, int rate)
-      throws IOException {
-    try (Arrivals arrivals = new Arrivals(historyIn(folder))) {
-      long start = System.nanoTime();
-      int count = rate * WINDOW_SECONDS * rounds;
-      double _ = cluster.write(count, rate, history::nextPut, arrivals::acknowledged);
-      double reached = count * 1e9 / (System.nanoTime() - start);
-      double[] lags = arrivals.lags();
-      IO.println(
-          "| %s | %,d | %,.0f | %.0f | %.0f | %.0f |"
-              .formatted(
-                  store,
-                  rate,
-                  reached,
-                  lags[lags.length / 2],
-                  lags[lags.length * 99 / 100],
-                  lags[lags.length - 1]));
-    }
-  }
-
-  private interface Beside {
-    /// {@return the processor time that it took in one window}
-    Duration run() throws IOException;
-  }
-
-  private void cost() throws IOException {
-    IO.println(
-        "\n| three members, 1,000 writes/s | % of a core | resident MB | etcd's % of a core | p99 of puts, ms | range |");
-    IO.println("|---|" + "---:|".repeat(5));
-    try (BusyCluster cluster = begin(3)) {
-      String configuration = configure("file:store", cluster, "");
-      cluster.write(RATE * WINDOW_SECONDS / 3, history::nextPut);
-      row("no backup", cluster, () -> Duration.ZERO, () -> 0);
-      try (AgentProcess agent = new AgentProcess(installation, configuration)) {
-        cluster.write(3 * RATE * WINDOW_SECONDS, history::nextPut);
-        row(
-            "the agent",
-            cluster,
-            () -> {
-              Duration before = agent.cpu();
-              Waiting.pause(Duration.ofSeconds(WINDOW_SECONDS));
-              return agent.cpu().minus(before);
-            },
-            agent::residentMegabytes);
-      }
-      row("no backup, again", cluster, () -> Duration.ZERO, () -> 0);
-      cluster.compact();
-      Sample _ = installation.fireweed("backup", "-c", configuration);
-      List<Sample> runs = new ArrayList<>();
-      cluster.write(RATE * WINDOW_SECONDS, history::nextPut);
-      row(
-          "the timer",
-          cluster,
-          () -> {
-            runs.add(installation.fireweed("backup", "-c", configuration));
-            return runs.getLast().cpu();
-          },
-          () -> runs.getLast().residentBytes() / 1e6);
-      row(
-          "`etcdctl snapshot save`, `rclone copy`",
-          cluster,
-          () -> {
-            runs.add(installation.copySnapshot(cluster, "copies"));
-            return runs.getLast().cpu();
-          },
-          () -> runs.getLast().residentBytes() / 1e6);
-    }
-  }
-
-  private void row(String name, BusyCluster cluster, Beside beside, DoubleSupplier resident)
-      throws IOException {
-    double[] p99Millis = new double[rounds];
-    Duration own = Duration.ZERO;
-    Duration members = cluster.cpu();
-    try (ExecutorService other = Executors.newSingleThreadExecutor()) {
-      for (int round = 0; round < rounds; round++) {
-        Future<Duration> running = other.submit(beside::run);
-        p99Millis[round] = cluster.write(RATE * WINDOW_SECONDS, history::nextPut) / 1e3;
-        own = own.plus(Waiting.on(running));
-      }
-    }
-    Arrays.sort(p99Millis);
-    IO.println(
-        "| %s | %.1f | %.0f | %.0f | %.1f | %.1f–%.1f |"
-            .formatted(
-                name,
-                percent(own, rounds),
-                resident.getAsDouble(),
-                percent(cluster.cpu().minus(members), rounds),
-                p99Millis[rounds / 2],
-                p99Millis[0],
-                p99Millis[rounds - 1]));
-  }
-
-  private static double percent(Duration cpu, int windowCount) {
-    return cpu.toMillis() / 10.0 / WINDOW_SECONDS / windowCount;
-  }
-
-  /// The p99 drifts with the machine and the age of a cluster, by far more than the agent adds. So
-  /// two equal clusters take turns, of which one has an agent.
-  private void latency() throws IOException {
-    Installation other =
-        new Installation(installation.root(), installation.folder().resolve("twin"));
-    GeneratedHistory twinHistory = new GeneratedHistory(KEYS);
-    double[] with = new double[rounds];
-    double[] without = new double[rounds];
-    try (BusyCluster cluster = begin(1)) {
-      Files.createDirectories(other.folder());
-      try (BusyCluster twin = other.startCluster(1, twinHistory, KEYS, MEMORY_LOCKED);
-          AgentProcess _ = new AgentProcess(installation, configure("file:store", cluster, ""))) {
-        // The first two rounds only warm up.
-        for (int round = -2; round < rounds; round++) {
-          with[Math.max(0, round)] = cluster.write(RATE * WINDOW_SECONDS, history::nextPut) / 1e3;
-          without[Math.max(0, round)] =
-              twin.write(RATE * WINDOW_SECONDS, twinHistory::nextPut) / 1e3;
-        }
-      }
-    }
-    Arrays.sort(with);
-    Arrays.sort(without);
-    IO.println(
-        "\nThe p99 of puts: %.1f ms (%.1f–%.1f) with the agent, %.1f ms (%.1f–%.1f) without."
-            .formatted(
-                with[rounds / 2],
-                with[0],
-                with[rounds - 1],
-                without[rounds / 2],
-                without[0],
-                without[rounds - 1]));
+  private double percent(Duration cpu, int windowCount) {
+    return cpu.toMillis() / 10.0 / windowSeconds / windowCount;
   }
 
   private void idle() throws IOException {
@@ -343,7 +309,7 @@ final class AgentBench {
       // What runs once a second is compiled only after some minutes.
       Waiting.pause(Duration.ofMinutes(8));
       Duration before = agent.cpu();
-      Waiting.pause(Duration.ofSeconds((long) rounds * WINDOW_SECONDS));
+      Waiting.pause(Duration.ofSeconds((long) rounds * windowSeconds));
       IO.println(
           "\nIdle: %.2f %% of a core, %.0f MB resident."
               .formatted(percent(agent.cpu().minus(before), rounds), agent.residentMegabytes()));
@@ -360,7 +326,7 @@ final class AgentBench {
       for (int minute = 5; minute <= 30; minute += 5) {
         long revision = history.revision();
         Duration before = agent.cpu();
-        double[] resident = new double[windowCount * WINDOW_SECONDS / 5];
+        double[] resident = new double[windowCount * windowSeconds / 5];
         for (int i = 0; i < resident.length; i++) {
           cluster.write(5 * RATE, history::nextPut);
           resident[i] = agent.residentMegabytes();

@@ -4,7 +4,6 @@ import io.fireweed.archive.object.ObjectKind;
 import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.object.Witness;
 import io.fireweed.bench.member.BusyCluster;
-import io.fireweed.fixtures.EtcdPrograms;
 import io.fireweed.host.Waiting;
 import io.fireweed.store.ObjectStore;
 import io.fireweed.store.open.Stores;
@@ -62,12 +61,10 @@ final class AgentHarm {
 
   /// Prints a table in Markdown.
   void run() throws IOException {
-    Optional<EtcdPrograms> preferred = EtcdPrograms.find("3.6");
-    EtcdPrograms programs = preferred.isPresent() ? preferred.get() : Installation.goPrograms();
     IO.println(
         "Members of etcd %s; %d puts a second for %d s; a compaction every %d s; backup.every %d s."
             .formatted(
-                programs.version(),
+                Installation.goPrograms().version(),
                 PUTS_PER_SECOND,
                 scale.seconds(),
                 scale.compactionSeconds(),
@@ -78,8 +75,8 @@ final class AgentHarm {
     List<Double> without = new ArrayList<>();
     List<Double> with = new ArrayList<>();
     for (int i = 0; i < scale.runCount(); i++) {
-      without.add(runOnce(programs, 0));
-      with.add(runOnce(programs, MEMBER_COUNT));
+      without.add(runOnce(0));
+      with.add(runOnce(MEMBER_COUNT));
     }
     IO.println(
         "\nMedian of the longest put: %.0f ms without agents, %.0f ms with them, ratio %.2f."
@@ -88,17 +85,17 @@ final class AgentHarm {
   }
 
   /// {@return the longest put in milliseconds}
-  private double runOnce(EtcdPrograms programs, int agentCount) throws IOException {
+  private double runOnce(int agentCount) throws IOException {
     installation.remove("");
     Files.createDirectories(installation.folder());
     int keyCount = scale.megabytes() * GeneratedHistory.PUTS_PER_MEGABYTE;
     GeneratedHistory history = new GeneratedHistory(keyCount);
-    try (BusyCluster cluster =
-        installation.startCluster(programs, MEMBER_COUNT, history, keyCount)) {
+    try (BusyCluster cluster = installation.startCluster(MEMBER_COUNT, history, keyCount)) {
+      String encryption = installation.encryption().replace("identity}", "../identity}");
       List<AgentProcess> agents = new ArrayList<>();
       try {
         for (int i = 0; i < agentCount; i++) {
-          agents.add(startAgent("machine-" + i, cluster));
+          agents.add(startAgent("machine-" + i, cluster, encryption));
         }
         return measure(cluster, history, agentCount);
       } finally {
@@ -109,7 +106,8 @@ final class AgentHarm {
     }
   }
 
-  private AgentProcess startAgent(String machine, BusyCluster cluster) throws IOException {
+  private AgentProcess startAgent(String machine, BusyCluster cluster, String encryption)
+      throws IOException {
     Path home = Files.createDirectories(installation.folder().resolve(machine));
     String text =
         """
@@ -125,7 +123,7 @@ final class AgentHarm {
                 scale.everySeconds());
     return new AgentProcess(
         new Installation(installation.root(), home),
-        Files.writeString(home.resolve("fireweed.yaml"), text).toString());
+        Files.writeString(home.resolve("fireweed.yaml"), text + encryption).toString());
   }
 
   private double measure(BusyCluster cluster, GeneratedHistory history, int agentCount)

@@ -1,6 +1,5 @@
 package io.fireweed.bench;
 
-import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.LoggedProcess;
 import java.io.IOException;
 import java.time.Duration;
@@ -13,22 +12,34 @@ final class AgentProcess implements AutoCloseable {
 
   /// Returns when it has its base and its watch.
   AgentProcess(Installation installation, String configuration) throws IOException {
+    this(start(installation, configuration));
+    awaitWatch();
+  }
+
+  private AgentProcess(LoggedProcess process) {
+    this.process = process;
+  }
+
+  /// Returns at once.
+  static AgentProcess launch(Installation installation, String configuration) throws IOException {
+    return new AgentProcess(start(installation, configuration));
+  }
+
+  private static LoggedProcess start(Installation installation, String configuration)
+      throws IOException {
     installation.remove("agent.log");
-    this.process =
-        LoggedProcess.start(
-            List.of(
-                "nice",
-                "-n",
-                "10",
-                installation.root().resolve("bin/fireweed").toString(),
-                "run",
-                "-c",
-                configuration),
-            installation.folder().resolve("agent.log"),
-            installation.folder(),
-            Map.of());
-    Eventually.within(
-        Duration.ofMinutes(10), process::log, () -> process.log().contains("watching"));
+    String launcher = installation.root().resolve("bin/fireweed").toString();
+    return LoggedProcess.start(
+        List.of("nice", "-n", "10", launcher, "run", "-c", configuration),
+        installation.folder().resolve("agent.log"),
+        installation.folder(),
+        Map.of());
+  }
+
+  /// Returns when it has its base and its watch.
+  void awaitWatch() {
+    process.await(
+        Duration.ofMinutes(10), "the agent watches", () -> process.log().contains("watching"));
   }
 
   /// {@return a visitor of the page that it serves}

@@ -22,7 +22,7 @@ import java.util.Optional;
 /// | `cluster` | the same | three members beside three of Go's; see [ClusterBench] |
 /// | `start` | `[rounds [installation]]` | starts of a package beside Go's; see [StartBench] |
 /// | `backup` | `[rounds [installation] [part...]]` | backups and restores; see [BackupBench] |
-/// | `agent` | `[rounds [installation] [part...]]` | lag and cost of the agent; see [AgentBench] |
+/// | `agent` | `[rounds [installation] [part...]]` | its lag and its effect; see [AgentBench] |
 /// | `agent harm` | `[name=number...]` | whether agents stall a cluster; see [AgentHarm] |
 /// | `recover` | `[rounds [installation] [row...]]` | a lost cluster returns; see [RecoverBench] |
 /// | `objects` | `[store] [name=number...]` | a million objects; see [ObjectsBench] |
@@ -91,13 +91,13 @@ public final class Bench {
       }
     }
     if (words.size() >= 3 && words.getFirst().equals("agent")) {
-      List<String> parts =
-          words.size() > 3 ? words.subList(3, words.size()) : AgentBench.PARTS.subList(0, 4);
-      if (words.get(1).matches("[1-9]") && AgentBench.PARTS.containsAll(parts)) {
+      Optional<Arguments> given =
+          Arguments.parse(words.subList(3, words.size()), AgentBench.USUAL, AgentBench.PARTS);
+      if (words.get(1).matches("[1-9]") && given.isPresent()) {
         machine();
-        new AgentBench(
-                root.resolve(words.get(2)), work.resolve("agent"), Integer.parseInt(words.get(1)))
-            .run(parts);
+        int rounds = Integer.parseInt(words.get(1));
+        new AgentBench(root.resolve(words.get(2)), work.resolve("agent"), rounds, given.get())
+            .run();
         System.exit(0);
       }
     }
@@ -112,7 +112,8 @@ public final class Bench {
       machine();
       int rounds = Integer.parseInt(words.get(1));
       new UiBench(root.resolve(words.get(2)), work.resolve("ui"), rounds).run();
-      new AgentBench(root.resolve(words.get(2)), work.resolve("agent"), 2).run(List.of("visitor"));
+      Arguments visitor = new Arguments(AgentBench.USUAL, List.of("visitor"));
+      new AgentBench(root.resolve(words.get(2)), work.resolve("agent"), 2, visitor).run();
       System.exit(0);
     }
     if (words.size() >= 3 && words.getFirst().equals("recover") && words.get(1).matches("\\d")) {
@@ -157,12 +158,12 @@ public final class Bench {
         """
         usage: ./dev bench offline [small|1.2g|8g] [rounds]  or  ./dev bench raft [forks]  or
                ./dev bench start|undo|ui [rounds [installation]]  or
-               ./dev bench recover [rounds [installation] [backup|guide|lost|later|survive|standby...] [megabytes=2000] [members=1]]  or
+               ./dev bench recover [rounds [installation] [backup|guide|lost|later|survive|standby|bucket-guide|bucket...] [megabytes=2000] [members=1]]  or
                ./dev bench fleet [clusters=100] [megabytes=1000] [warm=40] [seconds=30]  or
                ./dev bench objects [file|s3] [objects=1000000] [seconds=60]  or
                ./dev bench week [installation]  or
                ./dev bench backup [rounds [installation] [runs|harm|replay|tenfold|file|s3|base...]]  or
-               ./dev bench agent [rounds [installation] [lag|cost|latency|idle|flat|visitor|standby...]]  or
+               ./dev bench agent [rounds [installation] [lag|effect|idle|flat|visitor|standby...] [megabytes=300] [seconds=30] [rate=N]]  or
                ./dev bench agent harm [megabytes=1000] [compaction=120] [seconds=600] [runs=3] [every=30]  or
                ./dev bench member|cluster [rounds [seconds [row...]]]
         """);

@@ -54,7 +54,7 @@ final class FleetBench {
 
   /// Prints a table in Markdown.
   void run() throws IOException {
-    EtcdPrograms programs = Machines.programs();
+    EtcdPrograms programs = Installation.goPrograms();
     IO.println(
         "%d clusters of etcd %s with %d MB; encrypted, into a directory."
             .formatted(first.size(), programs.version(), SMALL_MEGABYTES));

@@ -52,16 +52,20 @@ record Installation(Path root, Path folder) {
     return sample;
   }
 
+  /// {@return what it cost etcdctl to save `snapshot.db` from a follower}
+  Sample saveSnapshot(BusyCluster cluster) throws IOException {
+    return run(
+        List.of(
+            goPrograms().etcdctl().toString(),
+            "--endpoints=" + cluster.followerAddress(),
+            "snapshot",
+            "save",
+            "snapshot.db"));
+  }
+
   /// {@return what it cost to save a snapshot with etcdctl, and copy it into a folder with rclone}
   Sample copySnapshot(BusyCluster cluster, String target) throws IOException {
-    Sample save =
-        run(
-            List.of(
-                goPrograms().etcdctl().toString(),
-                "--endpoints=" + cluster.followerAddress(),
-                "snapshot",
-                "save",
-                "snapshot.db"));
+    Sample save = saveSnapshot(cluster);
     Sample copy = run(List.of("rclone", "--config=/dev/null", "copy", "snapshot.db", target));
     return new Sample(
         save.wall().plus(copy.wall()),
@@ -110,17 +114,7 @@ record Installation(Path root, Path folder) {
   }
 
   /// {@return Go's etcd, started on the first puts of a history}
-  BusyCluster startCluster(int memberCount, GeneratedHistory history, int putCount, String... flags)
-      throws IOException {
-    return startCluster(goPrograms(), memberCount, history, putCount, flags);
-  }
-
-  BusyCluster startCluster(
-      EtcdPrograms programs,
-      int memberCount,
-      GeneratedHistory history,
-      int putCount,
-      String... flags)
+  BusyCluster startCluster(int memberCount, GeneratedHistory history, int putCount)
       throws IOException {
     ClusterPlan plan = ClusterPlan.of(memberCount);
     SnapshotGenerator.writeSnapshot(folder.resolve("first.db"), history, putCount);
@@ -134,11 +128,13 @@ record Installation(Path root, Path folder) {
         "--bump",
         "none");
     remove("first.db");
-    return new BusyCluster(programs, plan, folder.resolve("cluster"), flags);
+    return new BusyCluster(goPrograms(), plan, folder.resolve("cluster"));
   }
 
+  /// {@return etcd 3.6 if `FIREWEED_ETCD_36` names it, or else an older release}
   static EtcdPrograms goPrograms() throws IOException {
-    return EtcdPrograms.find("3.5")
+    return EtcdPrograms.find("3.6")
+        .or(() -> EtcdPrograms.find("3.5"))
         .or(() -> EtcdPrograms.find("3.4"))
         .orElseThrow(() -> new IOException("expected Go's etcd, found none; hint: .ci/etcd-3.5"));
   }

@@ -12,7 +12,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.atomic.LongAccumulator;
 import java.util.stream.Collectors;
 
@@ -55,18 +54,12 @@ final class Machines {
       """;
 
   private final Installation installation;
-  private final EtcdPrograms go = programs();
+  private final EtcdPrograms go = Installation.goPrograms();
   private final ClusterPlan plan;
 
   Machines(Installation installation, ClusterPlan plan) throws IOException {
     this.installation = installation;
     this.plan = plan;
-  }
-
-  /// {@return etcd 3.6 if `FIREWEED_ETCD_36` names it, else the release of the other benchmarks}
-  static EtcdPrograms programs() throws IOException {
-    Optional<EtcdPrograms> named = EtcdPrograms.find("3.6");
-    return named.isPresent() ? named.get() : Installation.goPrograms();
   }
 
   /// Writes the scripts and the configuration of each machine.

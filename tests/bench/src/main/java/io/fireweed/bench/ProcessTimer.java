@@ -49,6 +49,11 @@ final class ProcessTimer {
     return new Sample(wall, cpu, resident, anonymous, process.exitValue());
   }
 
+  /// {@return the processor time of the benchmark itself so far}
+  static Duration ownCpu() {
+    return ProcessHandle.current().info().totalCpuDuration().orElseThrow();
+  }
+
   static long statusBytes(long pid, String field) {
     try {
       for (String line : Files.readAllLines(Path.of("/proc/" + pid + "/status"))) {

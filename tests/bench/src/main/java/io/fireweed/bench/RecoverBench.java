@@ -16,6 +16,9 @@ import java.util.Map;
 /// round serves them all. The snapshot, the repository and a surviving disk are dropped from the
 /// page cache before each turn. A standby stays as its running agent keeps it.
 ///
+/// The rows `bucket` and `bucket-guide` download their input from a [RecoverBucket], and are
+/// compared with each other. They need MinIO (`.ci/s3-servers`), rclone and curl.
+///
 /// With `members=3`, the machines are folders of this one and work at the same time. One member
 /// needs a disk of seven times its db.
 ///
@@ -24,7 +27,7 @@ import java.util.Map;
 /// then builds an index of all keys.
 final class RecoverBench {
   static final List<String> ROWS =
-      List.of("backup", "guide", "lost", "later", "survive", "standby");
+      List.of("backup", "guide", "lost", "later", "survive", "standby", "bucket-guide", "bucket");
 
   static final Map<String, Integer> USUAL = Map.of("members", 1, "megabytes", 2_000);
 
@@ -53,7 +56,8 @@ final class RecoverBench {
       done
       """;
 
-  private static final String CLEAR = "rm -rf cluster store state snapshot.db; mkdir cluster\n";
+  private static final String CLEAR =
+      "rm -rf cluster store state snapshot.db m?.db; mkdir cluster\n";
 
   private static final String DROP_CACHES =
       """
@@ -131,7 +135,33 @@ final class RecoverBench {
               Row.STANDBY,
               RECENT + STANDBY,
               Machines.NODE_RECOVER.replace("$m.yaml", "$m-standby.yaml"));
+      case "bucket-guide" -> raceGuideFromBucket();
+      case "bucket" -> raceFromBucket();
       default -> throw new IllegalArgumentException(name);
+    }
+  }
+
+  private void raceGuideFromBucket() throws IOException {
+    String packed = inputs.packSnapshot(machines);
+    try (RecoverBucket bucket = new RecoverBucket(machines)) {
+      String speed = bucket.upload(packed);
+      race(
+          Row.BUCKET_GUIDE,
+          "",
+          "set -o pipefail; %s | gunzip >$m.db || return 1; echo unpacked\n%s"
+              .formatted(bucket.download(packed), GUIDE.replace("inputs/snapshot.db", "$m.db")));
+      IO.print(speed.indent(4));
+    }
+  }
+
+  private void raceFromBucket() throws IOException {
+    try (RecoverBucket bucket = new RecoverBucket(machines)) {
+      String speed = bucket.upload("recent");
+      race(
+          Row.BUCKET,
+          bucket.configure("recent"),
+          Machines.NODE_RECOVER.replace("$m.yaml", "$m-bucket.yaml"));
+      IO.print(speed.indent(4));
     }
   }
 

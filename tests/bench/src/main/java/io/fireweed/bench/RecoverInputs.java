@@ -15,6 +15,7 @@ import java.util.List;
 /// | name | for | content |
 /// |---|---|---|
 /// | `snapshot.db` | `guide` | the state, as `etcdctl snapshot save` wrote it |
+/// | `snapshot.db.gz` | `bucket-guide` | the same, packed when it is first needed |
 /// | `recent` | all | a repository with a base of the state |
 /// | `later` | `later` | a repository with an earlier base, and segments up to the state |
 /// | `disks` | `survive`, `backup` | the directories of the killed members, with one more put |
@@ -57,14 +58,15 @@ final class RecoverInputs {
     this.installation = installation;
     this.megabytes = arguments.number("megabytes");
     List<String> rows = arguments.parts();
-    this.needsSnapshot = rows.contains("guide");
+    this.needsSnapshot = rows.contains("guide") || rows.contains("bucket-guide");
     this.needsLater = rows.contains("later");
     this.needsDisks = rows.contains("survive") || rows.contains("backup");
     this.folder =
         installation
             .folder()
             .resolveSibling(
-                "inputs-%d-%d-%s".formatted(megabytes, memberCount, Machines.programs().version()));
+                "inputs-%d-%d-%s"
+                    .formatted(megabytes, memberCount, Installation.goPrograms().version()));
     this.isKept =
         has("members")
             && (!needsSnapshot || has("snapshot.db"))
@@ -126,10 +128,18 @@ final class RecoverInputs {
     machines.shell("rm -rf state; " + Machines.BACK_UP);
   }
 
+  /// Packs the snapshot as a cron job would, unless that is done. {@return the name of the result}
+  String packSnapshot(Machines machines) throws IOException {
+    if (!has("snapshot.db.gz")) {
+      machines.shell("cd inputs; gzip <snapshot.db >packing; mv packing snapshot.db.gz");
+    }
+    return "snapshot.db.gz";
+  }
+
   String describe() throws IOException {
     return "etcd %s; members: %d; a db of %,d MB, an encrypted base of %,d MB, %,d updates."
         .formatted(
-            Machines.programs().version(),
+            Installation.goPrograms().version(),
             plan.members().size(),
             dbBytes() / 1_000_000,
             installation.sizeBytes("inputs/recent") / 1_000_000,

@@ -15,6 +15,8 @@ final class RecoverTable {
     LATER("lost disk, a base and later revisions", 0.9),
     SURVIVE("the disk survives", 0.8),
     STANDBY("lost disk, with a standby", 0.4),
+    BUCKET_GUIDE("from a bucket: etcd's guide, with gzip", 0),
+    BUCKET("from a bucket: lost disk, a recent base", 0.7),
     SAVE("`etcdctl snapshot save`", 0),
     BACKUP("first backup", 1.3);
 
@@ -71,7 +73,12 @@ final class RecoverTable {
   }
 
   private String comparison(Row row) {
-    Row upstream = row == Row.BACKUP ? Row.SAVE : Row.GUIDE;
+    Row upstream =
+        switch (row) {
+          case BACKUP -> Row.SAVE;
+          case BUCKET -> Row.BUCKET_GUIDE;
+          default -> Row.GUIDE;
+        };
     if (row.target == 0 || !costs.containsKey(upstream)) {
       return "|";
     }

@@ -5,7 +5,9 @@
 /// table of the offline tools over snapshots that [SnapshotGenerator] and logs that [WalGenerator]
 /// make; [ReplayPhase] times the middle of a salvage apart.
 ///
-/// [RecoverBench] recovers [Machines] from [RecoverInputs], and fills a [RecoverTable].
+/// [RecoverBench] recovers [Machines] from [RecoverInputs], and fills a [RecoverTable]. Two of its
+/// rows read from a [RecoverBucket].
+/// [AgentBench] and [AgentEffect] give the agent one of two [Cores], and fill a [RoundTable].
 /// [ObjectsBench] and [WeekBench] measure an [AgedRepository], and fill a [ColumnTable].
 @NullMarked
 package io.fireweed.bench;

@@ -7,6 +7,7 @@ import io.fireweed.api.rpc.TxnRequest;
 import io.fireweed.fixtures.ClusterPlan;
 import io.fireweed.fixtures.EtcdPrograms;
 import io.grpc.MethodDescriptor;
+import io.grpc.Status;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -17,11 +18,12 @@ import java.time.temporal.ChronoUnit;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 
 /// Go's etcd under writes, and what it spends while something else is done to it.
@@ -56,6 +58,10 @@ public final class BusyCluster implements AutoCloseable {
 
   public String followerAddress() throws IOException {
     return team.throughFollowers().addresses().getFirst();
+  }
+
+  public List<Long> pids() {
+    return team.members().stream().map(Contender::pid).toList();
   }
 
   public long dbBytes() throws IOException {
@@ -113,25 +119,40 @@ public final class BusyCluster implements AutoCloseable {
   /// @param answers hears each answer when it comes
   public double write(
       int count, int perSecond, Supplier<PutRequest> puts, Consumer<byte[]> answers) {
-    return send(count, perSecond, puts, answers).micros(0.99);
+    return writeWhile(sent -> sent < count, perSecond, puts, answers).p99Micros();
   }
 
   /// Writes likewise. {@return how long the slowest put waited, in microseconds}
   public double longestPut(int count, int perSecond, Supplier<PutRequest> puts) {
-    return send(count, perSecond, puts, _ -> {}).micros(1);
+    return writeWhile(sent -> sent < count, perSecond, puts, _ -> {}).longestMicros();
   }
 
-  private Latencies send(
-      int count, int perSecond, Supplier<PutRequest> puts, Consumer<byte[]> answers) {
+  /// How long puts waited from when they were due.
+  ///
+  /// @param longestOwnDelayMicros the most that the writer was late in sending a put, which
+  ///     includes its waits while too many puts were unanswered
+  public record Waits(
+      long putCount, double p99Micros, double longestMicros, double longestOwnDelayMicros) {}
+
+  /// Writes likewise, for as long as the caller wants.
+  ///
+  /// @param goesOn is asked before each put, with the number of those that were sent
+  public Waits writeWhile(
+      IntPredicate goesOn, int perSecond, Supplier<PutRequest> puts, Consumer<byte[]> answers) {
     Latencies latencies = new Latencies();
-    CompletableFuture<Boolean> done = new CompletableFuture<>();
+    AtomicReference<Status> failure = new AtomicReference<>(Status.OK);
     Semaphore underWay = new Semaphore(MAX_UNDER_WAY);
+    long ownDelayNanos = 0;
     long start = System.nanoTime();
-    for (int i = 0; i < count && !done.isDone(); i++) {
+    for (int i = 0; goesOn.test(i) && failure.get().isOk(); i++) {
       byte[] request = puts.get().toByteArray();
-      long due = start + TimeUnit.SECONDS.toNanos(i) / perSecond;
-      LockSupport.parkNanos(due - System.nanoTime());
-      underWay.acquireUninterruptibly();
+      // The puts of one millisecond go together, since waking for each would fill a core.
+      long due = start + TimeUnit.MILLISECONDS.toNanos(1_000L * i / perSecond);
+      while (due - System.nanoTime() > 0) {
+        LockSupport.parkNanos(due - System.nanoTime());
+      }
+      acquire(underWay, 1);
+      ownDelayNanos = Math.max(ownDelayNanos, System.nanoTime() - due);
       Driver driver = team.members().get(i % team.members().size()).driver();
       driver.call(
           0,
@@ -140,18 +161,30 @@ public final class BusyCluster implements AutoCloseable {
           (status, answer) -> {
             if (status.isOk()) {
               answers.accept(answer);
+            } else {
+              failure.set(status);
             }
             latencies.add(System.nanoTime() - due);
             underWay.release();
-            if (!status.isOk()) {
-              done.completeExceptionally(status.asRuntimeException());
-            } else if (latencies.count() == count) {
-              done.complete(true);
-            }
           });
     }
-    done.orTimeout(LIMIT.toSeconds(), TimeUnit.SECONDS).join();
-    return latencies;
+    acquire(underWay, MAX_UNDER_WAY);
+    if (!failure.get().isOk()) {
+      throw failure.get().asRuntimeException();
+    }
+    return new Waits(
+        latencies.count(), latencies.micros(0.99), latencies.micros(1), ownDelayNanos / 1e3);
+  }
+
+  private static void acquire(Semaphore underWay, int count) {
+    try {
+      if (!underWay.tryAcquire(count, LIMIT.toSeconds(), TimeUnit.SECONDS)) {
+        throw new IllegalStateException("a put got no answer within " + LIMIT);
+      }
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
+      throw new IllegalStateException(interrupted);
+    }
   }
 
   /// Writes `count` puts in few transactions, which costs a member far less than single puts do.

@@ -41,14 +41,14 @@ final class Contender implements Target, AutoCloseable {
     this.driver = connect();
   }
 
-  /// {@return ours, then the newest of Go's}
+  /// {@return ours, then Go's: 3.6 if `FIREWEED_ETCD_36` names it, or else the newest}
   static List<EtcdPrograms> programs(Path root) {
     List<EtcdPrograms> programs = new ArrayList<>();
     Path ours = root.resolve("bin/etcd");
     if (Files.isExecutable(ours)) {
       programs.add(new EtcdPrograms("ours", ours, root.resolve("bin/etcdctl"), Optional.empty()));
     }
-    Stream.of("3.7", "3.5", "3.4")
+    Stream.of("3.6", "3.7", "3.5", "3.4")
         .flatMap(release -> EtcdPrograms.find(release).stream())
         .findFirst()
         .ifPresent(programs::add);
@@ -148,6 +148,10 @@ final class Contender implements Target, AutoCloseable {
     Duration took = Duration.ofNanos(System.nanoTime() - start);
     driver = connect();
     return took;
+  }
+
+  long pid() {
+    return server.pid();
   }
 
   @Override
