@@ -199,7 +199,7 @@ final class ServedCluster {
     loops.forEach(ClusterLoops::startCapture);
   }
 
-  /// Starts every loop except those that back up.
+  /// Starts the remaining loops. [#startCapture] starts those that take the backups.
   void start() {
     loops.forEach(ClusterLoops::start);
     maintenance.ifPresent(MaintenanceLoop::start);

@@ -42,6 +42,7 @@ import io.fireweed.recovery.node.RecoveryOutcome;
 import io.fireweed.recovery.pod.CommandTurn;
 import io.fireweed.recovery.probe.HashAgreement;
 import io.fireweed.recovery.probe.SocketNetwork;
+import io.fireweed.recovery.safety.OpeningChecks;
 import io.fireweed.recovery.saved.Backups;
 import io.fireweed.recovery.saved.OtherRepository;
 import io.fireweed.restore.plan.Plans;
@@ -303,7 +304,7 @@ public final class NodeVerbs {
         Scratch scratch = PointFlags.folders(call).newScratch();
         ProgressLine progress = new ProgressLine(call.terminal(), System::nanoTime)) {
       if (role != NodeOptions.Verb.JOIN) {
-        other.requireNoOpenPlan(call.now());
+        OpeningChecks.afterOpeningTheRepositories(other, call.now());
       }
       Optional<Backups.Standby> standby = Optional.empty();
       if (settings.agent().standby().isPresent()) {

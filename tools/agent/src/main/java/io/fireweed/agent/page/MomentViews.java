@@ -75,7 +75,8 @@ record MomentViews(Visits visits, Values values, Discoveries discoveries) {
       List<String> remarks,
       List<Suggestions.Command> commands) {}
 
-  /// An opened moment, with the generation that its commands and later requests must refer to.
+  /// The db of a moment, and the cluster generation that it belongs to. Suggested commands and
+  /// later requests name that generation, because a restored cluster may repeat its revisions.
   ///
   /// @param at the text that names the moment in later requests
   private record Opened(

@@ -68,8 +68,9 @@ public final class DiskReporter {
     return old.isWanted() ? new EarlierReports(context, plan).orBest(best, memberName) : best;
   }
 
-  /// Finds the last revision of a voter's undamaged directory, if the directory has all writes of
-  /// the incremental backups but lacks some writes of the later temporary increments.
+  /// Finds the last revision of a voter's undamaged directory, if it lacks only writes that the
+  /// backups hold in ticks. If most voters lack those writes, a clone may have stored the ticks,
+  /// and the plan refuses to restore them.
   public Optional<Long> findEndBeforeTicks(Report report, Peer voter, BackupView.Saved saved)
       throws IOException {
     boolean endsWithTicks = saved.revision() != saved.membersRevision();

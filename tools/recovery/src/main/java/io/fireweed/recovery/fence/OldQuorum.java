@@ -23,13 +23,17 @@ import java.util.function.Predicate;
 
 /// Counts whether the old cluster may still have a quorum.
 ///
-/// | a member or an unknown address of [PossibleMembers] that | counts as |
+/// Each member, and each unknown address of [PossibleMembers], is counted by the first row that
+/// applies:
+///
+/// | what is known | the member counts as |
 /// |---|---|
-/// | answers, or accepts connections | alive, whatever any report says |
-/// | its own machine has reported stopped | stopped |
-/// | its own machine has found down | stopped while that machine says so, or refuses connections |
-/// | the operator calls lost | stopped, unless a backup has just read from a quorum |
-/// | is silent | alive |
+/// | It answers, or accepts connections. | alive |
+/// | Its machine has stopped it, and written a disk report. | stopped |
+/// | Its machine keeps reporting that it is down. | stopped |
+/// | Its machine once reported that, and its port refuses connections. | stopped |
+/// | The operator has declared it lost. | stopped, unless a backup has just read from a quorum |
+/// | Nothing is known. | alive |
 public record OldQuorum(CommandContext context, ClientProbe probe, Advisor advisor) {
 
   /// How long a member that the kubelet starts on a blank disk may keep its port open before it

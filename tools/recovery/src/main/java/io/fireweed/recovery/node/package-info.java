@@ -11,9 +11,9 @@
 /// and [MemberStarter] to start the member. [StartedMember] asks that member what clients will
 /// find, and the [RecoveryOutcome] lists any problem.
 ///
-/// [MemberSwitch] stops a member, or starts it after the [StartPreflight]. [MemberWait] waits until
-/// clients may come in, and [CatchUp] compares the members for it. [PlanCommand] and
-/// [AbandonCommand] write and give up a plan for the operator.
+/// [MemberSwitch] is `node stop` and `node start`, which runs the [StartPreflight] first.
+/// [MemberWait] waits until clients may come in, and [CatchUp] compares the members for it.
+/// [PlanCommand] and [AbandonCommand] write and give up a plan for the operator.
 ///
 /// The checks that guard all these steps are listed in `recovery.safety`.
 ///

@@ -17,6 +17,7 @@ import io.fireweed.recovery.fence.PossibleMembers;
 import io.fireweed.recovery.fence.PossibleMembers.PlanView;
 import io.fireweed.recovery.probe.ClientProbe;
 import io.fireweed.recovery.saved.BackupView;
+import io.fireweed.recovery.saved.OtherRepository;
 import io.fireweed.recovery.settings.IdentityCheck;
 import io.fireweed.recovery.settings.MovedMember;
 import io.fireweed.restore.plan.Plan;
@@ -30,9 +31,16 @@ import java.util.Optional;
 /// The checks from the start of `fireweed node recover`, `restore` or `join` until this machine
 /// follows a recovery plan, in their order. Nothing has been stopped yet.
 ///
-/// The static methods guard the draft of a plan, which `fireweed recover` and `doctor` make too.
+/// The lists that guard the draft of a plan are static, because `fireweed recover` and `doctor`
+/// draft plans too.
 public record OpeningChecks(CommandContext context) {
   private static final CheckRunner CHECKS = CheckRunner.STRICT;
+
+  /// Runs in `node recover` and `node restore`, before the backups are listed.
+  public static void afterOpeningTheRepositories(OtherRepository other, Instant now)
+      throws IOException {
+    CHECKS.run("an open plan in the other repository", () -> other.requireNoOpenPlan(now));
+  }
 
   public void atTheStart() throws IOException {
     MachinePreflight preflight = MachinePreflight.of(context);

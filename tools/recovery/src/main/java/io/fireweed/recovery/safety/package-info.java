@@ -6,10 +6,13 @@
 ///
 /// | moment | checks |
 /// |---|---|
-/// | The command has started. | [OpeningChecks#atTheStart] |
+/// | It has opened the repositories. | [OpeningChecks#afterOpeningTheRepositories] |
+/// | It has locked this machine's member. | [OpeningChecks#atTheStart] |
 /// | `--plan` has named a file. | [OpeningChecks#afterReadingAPlanFile] |
-/// | No plan is open, so it drafts one. | [OpeningChecks#ifNoPlanIsOpen], and the next four lists |
-/// | The draft is ready. | [OpeningChecks#beforeWritingThePlan] |
+/// | No plan is open. | [OpeningChecks#ifNoPlanIsOpen], [OpeningChecks#beforeDrafting] |
+/// | It drafts a plan. | [OpeningChecks#beforeReadingTheBackups] |
+/// | It has read the backups for the draft. | [OpeningChecks#afterReadingTheBackups] |
+/// | The draft is ready. | [OpeningChecks#afterDrafting], [OpeningChecks#beforeWritingThePlan] |
 /// | It has found or written a plan. | [OpeningChecks#beforeFollowingThePlan] |
 /// | It has announced the plan. | [ReportingChecks#onEnteringThePlan] |
 /// | The plan lacks its disk report. | [ReportingChecks#ifThisMachineMustReport] |
