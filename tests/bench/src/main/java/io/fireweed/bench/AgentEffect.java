@@ -138,6 +138,8 @@ final class AgentEffect implements AutoCloseable {
   }
 
   private void row(String name, Beside beside) throws IOException {
+    // With the large heap that `./dev` gives it, the writer then needs no collection in this row.
+    System.gc();
     Turn turn = writeBeside(beside);
     IO.println(
         table.add(
