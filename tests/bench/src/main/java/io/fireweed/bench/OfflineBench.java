@@ -2,6 +2,7 @@ package io.fireweed.bench;
 
 import io.fireweed.bench.Contest.Contestant;
 import io.fireweed.bench.Contest.Preparation;
+import io.fireweed.fixtures.EtcdPrograms;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.testkit.SnapshotGenerator;
@@ -11,19 +12,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 
 /// The offline tools, ours and Go's, over the same snapshot in the same run.
 ///
 /// The snapshot of Kubernetes-like objects and the log of small ones are generated under
-/// `.fireweed/bench`. The heap limit is 256 MB. `etcdctl 3.4` is Debian's package `etcd-client`;
-/// where it is not installed, only ours is measured.
+/// `.fireweed/bench`. The heap limit is 256 MB. Go's `hashkv` is left out, because it writes to the
+/// file.
 final class OfflineBench {
   /// Enough that the rate is not that of a JVM that is still warming up.
   private static final int SALVAGED_PUTS = 1_000_000;
-
-  private static final Path ETCDCTL = Path.of("/usr/bin/etcdctl");
-  private static final String ETCDCTL_NAME = "etcdctl 3.4";
 
   private final Disk disk = new LocalDisk();
   private final Path root;
@@ -31,8 +28,9 @@ final class OfflineBench {
   private final Path snapshot;
   private final SnapshotGenerator.Shape shape;
   private final Contest contest;
+  private final EtcdPrograms go = Installation.goPrograms();
 
-  OfflineBench(Path root, Path work, SnapshotGenerator.Shape shape, int rounds) {
+  OfflineBench(Path root, Path work, SnapshotGenerator.Shape shape, int rounds) throws IOException {
     this.root = root;
     this.work = work;
     this.shape = shape;
@@ -49,11 +47,9 @@ final class OfflineBench {
             .formatted(Files.size(snapshot), shape.revisions(), shape.keys(), contest.rounds()));
     IO.println("");
     Contest.header().forEach(IO::println);
-    print("version", beside(ours("etcdutl", "version"), "version"));
+    print("version", beside("version"));
     String file = snapshot.toString();
-    print(
-        "snapshot status",
-        beside(ours("etcdutl", "snapshot", "status", file), "snapshot", "status", file));
+    print("snapshot status", beside("snapshot", "status", file));
     print("hashkv", List.of(ours("etcdutl", "hashkv", file)));
     print("restore", restores());
     Series salvage = print("salvage of %,d puts".formatted(SALVAGED_PUTS), List.of(salvage()));
@@ -64,9 +60,6 @@ final class OfflineBench {
     IO.println(
         "Of it the replay alone: %,d revisions/s."
             .formatted(ReplayPhase.rate(dead(), work, contest.rounds())));
-    if (!Files.isExecutable(ETCDCTL)) {
-      IO.println("No " + ETCDCTL + " is installed, so nothing stands beside ours.");
-    }
   }
 
   private List<Contestant> restores() {
@@ -77,18 +70,8 @@ final class OfflineBench {
     contestants.add(
         restore(
             "ours, one member", command(ourProgram("etcdutl"), flags, one.toString()), "restored"));
-    goUtl()
-        .ifPresent(
-            program ->
-                contestants.add(
-                    restore(
-                        "etcdutl 3.5",
-                        command(program.toString(), flags, one.toString()),
-                        "restored")));
-    if (Files.isExecutable(ETCDCTL)) {
-      contestants.add(
-          restore(ETCDCTL_NAME, command(ETCDCTL.toString(), flags, one.toString()), "restored"));
-    }
+    contestants.add(
+        restore(goName(), command(goTool().toString(), flags, one.toString()), "restored"));
     return contestants;
   }
 
@@ -133,19 +116,20 @@ final class OfflineBench {
         "ours", command(ourProgram(tool), List.of(arguments)), Preparation.none());
   }
 
-  /// {@return ours, and the installed etcdctl with those arguments if there is one}
-  private static List<Contestant> beside(Contestant ours, String... arguments) {
-    return Files.isExecutable(ETCDCTL)
-        ? List.of(
-            ours,
-            new Contestant(
-                ETCDCTL_NAME, command(ETCDCTL.toString(), List.of(arguments)), Preparation.none()))
-        : List.of(ours);
+  /// {@return our `etcdutl` and Go's, each with those arguments}
+  private List<Contestant> beside(String... arguments) {
+    return List.of(
+        ours("etcdutl", arguments),
+        new Contestant(
+            goName(), command(goTool().toString(), List.of(arguments)), Preparation.none()));
   }
 
-  private Optional<Path> goUtl() {
-    Path program = root.resolve(".fireweed/etcd-3.5/usr/bin/etcdutl");
-    return Files.isExecutable(program) ? Optional.of(program) : Optional.empty();
+  private Path goTool() {
+    return go.etcdutl().orElse(go.etcdctl());
+  }
+
+  private String goName() {
+    return goTool().getFileName() + " " + go.version();
   }
 
   private String ourProgram(String name) {

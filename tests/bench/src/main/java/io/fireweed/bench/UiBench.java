@@ -12,14 +12,18 @@ import java.util.Map;
 import java.util.SequencedMap;
 
 /// How long the page waits for its server; `docs/internals/benchmarks.md` has the figures.
+///
+/// The db of 100 MB holds Kubernetes-like data. The other rows count objects or keys, and so use
+/// small values.
 final class UiBench {
   private static final GeneratedRepository.Size MANY_OBJECTS =
       new GeneratedRepository.Size(GeneratedObjects.SMALL, 1_000, 89_000, 1_000, 1);
   private static final GeneratedRepository.Size HUNDRED_MB =
-      new GeneratedRepository.Size(GeneratedObjects.SMALL, 220_000, 60_000, 100_000);
+      new GeneratedRepository.Size(GeneratedObjects.KUBERNETES, 32_000, 9_000, 15_000);
   private static final GeneratedRepository.Size MANY_KEYS =
       new GeneratedRepository.Size(GeneratedObjects.SMALL, 1_000_000, 30_000, 1_000_000);
   private static final String FOLDER = "&folder=keys:/registry/pods/some-namespace/";
+  private static final String NAMESPACE = "&folder=keys:/registry/pods/team-1/";
 
   private final Installation installation;
   private final int rounds;
@@ -46,15 +50,15 @@ final class UiBench {
     visit(
         HUNDRED_MB,
         page -> {
-          note("100 MB: the first keys of a moment", keysAt(page, 230_000));
-          note("a later moment of the same chain", keysAt(page, 270_000));
-          note("an earlier one", keysAt(page, 150_000));
-          note("the difference between two", page.time("diff?at=rev:230000&to=rev:270000"));
+          note("100 MB: the first keys of a moment", keysAt(page, 33_500, NAMESPACE));
+          note("a later moment of the same chain", keysAt(page, 39_500, NAMESPACE));
+          note("an earlier one", keysAt(page, 22_000, NAMESPACE));
+          note("the difference between two", page.time("diff?at=rev:33500&to=rev:39500"));
         });
     visit(
         MANY_KEYS,
         page -> {
-          note("1 M keys in one folder: its first page", keysAt(page, 1_000_001));
+          note("1 M keys in one folder: its first page", keysAt(page, 1_000_001, FOLDER));
           note(
               "a page in its middle",
               page.time(
@@ -72,8 +76,8 @@ final class UiBench {
         });
   }
 
-  private static double keysAt(PageClient page, long revision) throws IOException {
-    return page.time("moment?at=rev:" + revision, "keys?at=rev:" + revision + FOLDER);
+  private static double keysAt(PageClient page, long revision, String folder) throws IOException {
+    return page.time("moment?at=rev:" + revision, "keys?at=rev:" + revision + folder);
   }
 
   private void note(String name, double took) {

@@ -24,6 +24,26 @@ class ReportTest {
   }
 
   @Test
+  void recoveryFromABucketIsComparedWithTheGuideFromABucket() {
+    RecoverTable table = new RecoverTable();
+    table.add(Row.GUIDE, new Machines.Cost(20, 0, 0));
+    table.add(Row.BUCKET_GUIDE, new Machines.Cost(40, 0, 0));
+    table.add(Row.BUCKET, new Machines.Cost(20, 0, 0));
+
+    assertThat(table.markdown()).contains("| 20.0 | 20.0–20.0 | **0.50** |");
+  }
+
+  @Test
+  void cellHasTheMedianAndTheRangeOfItsRounds() {
+    RoundTable table = new RoundTable("way", "ms", "MB");
+    table.add("agent", 1200, 30);
+    table.add("agent", 7.5, 30);
+    table.add("agent", 40, 30);
+
+    assertThat(table.markdown().lines()).contains("| agent | 40 (7.5–1,200) | 30 |");
+  }
+
+  @Test
   void shaInstructionsAreFoundOnX86AndArm() {
     assertThat(Processor.of(List.of("model name\t: Xeon", "flags\t\t: aes avx2")).describe())
         .isEqualTo("Xeon without SHA instructions");
