@@ -14,7 +14,6 @@ import io.fireweed.archive.retention.Renewal;
 import io.fireweed.archive.retention.Retirement;
 import io.fireweed.archive.tick.OwnTicks;
 import io.fireweed.backup.check.attempt.ClusterObserver;
-import io.fireweed.backup.check.continuity.SameClusterCheck;
 import io.fireweed.backup.check.histories.ClusterBesideRestoreCheck;
 import io.fireweed.backup.check.histories.ConflictingHistories;
 import io.fireweed.backup.check.histories.OtherRepositoryAlarm;
@@ -76,7 +75,7 @@ import java.util.stream.Collectors;
 /// Carries out one backup run, which saves what has changed in the cluster since the previous run.
 ///
 /// 1. Connect: [LiveCluster] finds the members, and the run chooses one voter.
-/// 2. Check: [ClusterObserver] reads the cluster, and [SameClusterCheck] lists the questions that
+/// 2. Check: [ClusterObserver] reads the cluster, and `SameClusterCheck` lists the questions that
 ///    decide whether it is still the cluster that was saved.
 /// 3. Save: [SaveAttempt] stores the new revisions, and a full snapshot if one is due.
 /// 4. Prove: [HashVerifier] has another member confirm the saved rows.

@@ -212,7 +212,7 @@ public final class WatchBuffer {
           chunk = holder;
           offset = 0;
           knownBytes = 0;
-          rows = new RowStream(this, 0, "the journal");
+          rows = new RowStream(this, 0, "the buffer of the watch");
         }
         // The revision first: the size never lags behind it.
         knownRevision = holder.last;

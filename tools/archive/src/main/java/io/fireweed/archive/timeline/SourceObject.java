@@ -45,13 +45,13 @@ record SourceObject(Folder folder, ObjectName name, boolean isDisputed) {
   /// not.
   static List<SourceObject> of(Folder folder) {
     Set<ObjectName> linked = new HashSet<>(new ChainIndex(folder).objects());
-    Set<ObjectName.Joint> anchors = new HashSet<>();
-    folder.all(ObjectKind.BASE).forEach(base -> anchors.add(base.end()));
-    folder.head().map(Head::newest).ifPresent(name -> anchors.addAll(ends(name)));
+    Set<ObjectName.Joint> reachable = new HashSet<>();
+    folder.all(ObjectKind.BASE).forEach(base -> reachable.add(base.end()));
+    folder.head().map(Head::newest).ifPresent(name -> reachable.addAll(ends(name)));
     for (ObjectName segment : folder.all(ObjectKind.SEGMENT).reversed()) {
-      if (anchors.contains(segment.end())) {
+      if (reachable.contains(segment.end())) {
         linked.add(segment);
-        anchors.add(segment.start());
+        reachable.add(segment.start());
       }
     }
     Set<ObjectName> disputed = folder.disputed();

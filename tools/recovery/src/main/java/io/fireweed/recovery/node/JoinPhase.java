@@ -29,7 +29,7 @@ record JoinPhase(CommandContext context, LearnerJoin.Wait waiting) {
     JoiningChecks checks = new JoiningChecks(context);
     MemberInstaller installer = new MemberInstaller(context);
     MemberStarter starter = new MemberStarter(context, waiting);
-    Optional<Long> own = checks.beforeChangingAnything(cluster, listed);
+    Optional<Long> own = checks.beforeChoosingTheMember(cluster, listed);
     boolean isInterrupted = directories.findNote().isPresent();
     Optional<Plan> missed = findMissedPlan(cluster);
     if (missed.isPresent()

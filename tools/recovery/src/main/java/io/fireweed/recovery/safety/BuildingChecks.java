@@ -60,6 +60,8 @@ public final class BuildingChecks {
     CHECKS.run("writes since the report", new ReportedDirectoryCheck(old)::requireAsReported);
   }
 
+  /// One of these checks acts too: it stops a member that runs on a copy of another machine's
+  /// directory.
   public EarlierCall beforePlacingTheMember(PlannedMember member) throws IOException {
     long cluster = member.clusterId();
     OpenPlanCheck open = new OpenPlanCheck(context, cluster);

@@ -36,7 +36,8 @@
 ///
 /// A repeated command runs [ReportingChecks#ifThisMachineHasReported] instead of making a report. A
 /// machine that comes late runs [ReportingChecks#ifThePointIsAlreadyChosen], and stops its member
-/// only when it builds the new one.
+/// only when it builds the new one. A member on a copy of another machine's directory is stopped as
+/// soon as [BuildingChecks#beforePlacingTheMember] finds it.
 ///
 /// A machine that cannot build a first member joins as a learner. It runs
 /// [BuildingChecks#beforeBuildingALearner], the lists of [JoiningChecks] that guard the change of

@@ -10,7 +10,7 @@ import java.time.InstantSource;
 import java.util.Collection;
 import java.util.Map;
 
-/// The surroundings of one workflow, and the small steps that several workflows take.
+/// What one workflow needs of the machine, and the small steps that several workflows take.
 ///
 /// @param shell the operator's environment variables
 public record InitContext(
