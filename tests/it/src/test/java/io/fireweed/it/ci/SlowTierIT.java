@@ -63,7 +63,8 @@ class SlowTierIT {
     assertThat(results(table)).containsExactly("passed", "unfinished", "not run");
 
     ProgramRun run =
-        shell("echo a | tee README.md >docs/ui.png; commit; echo b | tee README.md >it/a.md; slow");
+        shell(
+            "echo a | tee README.md >docs/ui.png; commit; echo b | tee README.md >tests/it/a.md; slow");
     assertThat(classes(run)).containsExactly("Late", "Two");
     assertThat(run.requireSuccess().out()).endsWith("3 of 3.\n4 passed, 0 failed, 0 skipped\n");
   }
