@@ -17,29 +17,29 @@ import io.fireweed.kubernetes.meta.Encryption;
 import io.fireweed.kubernetes.meta.Metadata;
 import io.fireweed.storage.mvcc.KeyIndex;
 import io.fireweed.storage.mvcc.KeyRange;
-import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Walks the encrypted values that are alive at the newest revision of a db, the oldest first.
 final class EncryptedRows implements AutoCloseable {
   /// k3s and RKE2 keep their encryption configuration in a key with the first prefix, and always
   /// have one of the next two Secrets. OpenShift keeps its keys in Secrets of the last namespace.
-  private static final List<Bytes> SIGNS_OF_KEYS_INSIDE =
-      Stream.of(
-              "/bootstrap/",
-              "/registry/secrets/kube-system/k3s-serving",
-              "/registry/secrets/kube-system/rke2-serving",
-              "/kubernetes.io/secrets/openshift-config-managed/")
-          .map(Bytes::ofUtf8)
-          .toList();
+  private static final List<String> SIGNS_OF_KEYS_INSIDE =
+      List.of(
+          "/bootstrap/",
+          "/registry/secrets/kube-system/k3s-serving",
+          "/registry/secrets/kube-system/rke2-serving",
+          "/kubernetes.io/secrets/openshift-config-managed/");
 
-  private static final Bytes ROOT = Bytes.ofUtf8(ObjectKey.DEFAULT_ROOT);
+  /// The eight bytes with which an encrypted value begins.
+  private static final long MAGIC =
+      Encryption.MAGIC.segment().get(ValueLayout.JAVA_LONG_UNALIGNED, 0);
+
   private static final int MAX_RESOURCES = 10_000;
 
   private final ReadTx tx;
@@ -48,14 +48,14 @@ final class EncryptedRows implements AutoCloseable {
   private final Origin where;
   private final KeyValueView view = new KeyValueView();
   private final Consumer<EncryptedValue> each;
-  private final Optional<Map<Bytes, ObjectKey>> plainByResource;
+  private final Optional<Map<String, ObjectKey>> plainByResource;
   private boolean hasKeysInside;
 
   /// Loaded for the first row that matters in a db with history, so that other dbs cost one pass.
   private @Nullable KeyIndex index;
 
   private EncryptedRows(
-      ReadTx tx, Consumer<EncryptedValue> each, Optional<Map<Bytes, ObjectKey>> plainByResource) {
+      ReadTx tx, Consumer<EncryptedValue> each, Optional<Map<String, ObjectKey>> plainByResource) {
     this.plainByResource = plainByResource;
     this.tx = tx;
     this.each = each;
@@ -69,7 +69,7 @@ final class EncryptedRows implements AutoCloseable {
   ///
   /// @param plainByResource gets one object of each resource that has any which are not encrypted
   static boolean forEach(
-      ReadTx tx, Consumer<EncryptedValue> each, Optional<Map<Bytes, ObjectKey>> plainByResource) {
+      ReadTx tx, Consumer<EncryptedValue> each, Optional<Map<String, ObjectKey>> plainByResource) {
     try (EncryptedRows rows = new EncryptedRows(tx, each, plainByResource)) {
       Optional<Bucket> bucket = tx.findBucket(EtcdBucket.KEY.bytes());
       bucket.ifPresent(all -> all.forEachLeaf(rows::visit));
@@ -78,64 +78,79 @@ final class EncryptedRows implements AutoCloseable {
   }
 
   private void visit(LeafPage page) {
-    MemorySegment image = page.bytes();
     for (int i = 0; i < page.count(); i++) {
       // A tombstone has the version 0.
-      if (!view.parse(image, page.valueOffset(i), page.valueSize(i)) || view.version() == 0) {
-        continue;
-      }
-      MemorySegment key = view.key();
-      for (Bytes sign : SIGNS_OF_KEYS_INSIDE) {
-        hasKeysInside |= begins(key, sign) && isAlive(key, page, i);
-      }
-      if (begins(view.value(), Encryption.MAGIC)) {
-        if (isAlive(key, page, i)) {
-          EncryptedValue.find(Bytes.of(key), Bytes.of(view.value())).ifPresent(each);
-        }
-      } else if (plainByResource.isPresent() && begins(key, ROOT)) {
-        notePlain(plainByResource.get(), page, i);
+      if (view.parse(page.bytes(), page.valueOffset(i), page.valueSize(i)) && view.version() != 0) {
+        take(page, i);
       }
     }
   }
 
-  private void notePlain(Map<Bytes, ObjectKey> plain, LeafPage page, int row) {
-    Bytes resource = resourceOf(view.key());
-    if (!plain.containsKey(resource)
-        && plain.size() < MAX_RESOURCES
-        && isAlive(view.key(), page, row)
+  /// The key is compared as a string of one character for each byte, which is several times faster
+  /// than comparing it in the mapped file.
+  private void take(LeafPage page, int row) {
+    String key = new String(view.key().toArray(ValueLayout.JAVA_BYTE), StandardCharsets.ISO_8859_1);
+    if (!hasKeysInside && isSignOfKeysInside(key)) {
+      hasKeysInside = isAlive(page, row);
+    }
+    if (isEncrypted()) {
+      noteEncrypted(page, row);
+    } else if (plainByResource.isPresent() && key.startsWith(ObjectKey.DEFAULT_ROOT)) {
+      String resource = resourceOf(key);
+      if (!plainByResource.get().containsKey(resource)) {
+        notePlain(plainByResource.get(), resource, page, row);
+      }
+    }
+  }
+
+  private static boolean isSignOfKeysInside(String key) {
+    for (String sign : SIGNS_OF_KEYS_INSIDE) {
+      if (key.startsWith(sign)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private boolean isEncrypted() {
+    return view.valueLength() >= Long.BYTES
+        && view.value().get(ValueLayout.JAVA_LONG_UNALIGNED, 0) == MAGIC;
+  }
+
+  private void noteEncrypted(LeafPage page, int row) {
+    if (isAlive(page, row)) {
+      EncryptedValue.find(Bytes.of(view.key()), Bytes.of(view.value())).ifPresent(each);
+    }
+  }
+
+  private void notePlain(Map<String, ObjectKey> plain, String resource, LeafPage page, int row) {
+    if (plain.size() < MAX_RESOURCES
+        && isAlive(page, row)
         && Metadata.looksLikeObject(Bytes.of(view.value()))) {
       ObjectKey.find(Bytes.of(view.key())).ifPresent(name -> plain.put(resource, name));
     }
   }
 
-  /// {@return the key up to the end of its resource} Parsing every key would slow a recovery down.
-  private static Bytes resourceOf(MemorySegment key) {
-    boolean isInGroup = false;
-    long end = ROOT.length();
-    for (; end < key.byteSize(); end++) {
-      byte next = key.get(ValueLayout.JAVA_BYTE, end);
-      if (next == '/' && !isInGroup) {
-        break;
-      }
-      isInGroup = next == '.' || (isInGroup && next != '/');
+  /// {@return the key up to the end of its resource} A part with a dot is the group before it.
+  /// Parsing every key would slow a recovery down.
+  private static String resourceOf(String key) {
+    int start = ObjectKey.DEFAULT_ROOT.length();
+    int end = key.indexOf('/', start);
+    while (end >= 0 && key.indexOf('.', start, end) >= 0) {
+      start = end + 1;
+      end = key.indexOf('/', start);
     }
-    return Bytes.of(key.asSlice(0, end));
+    return end < 0 ? key : key.substring(0, end);
   }
 
-  private static boolean begins(MemorySegment bytes, Bytes prefix) {
-    return bytes.byteSize() >= prefix.length()
-        && MemorySegment.mismatch(bytes, 0, prefix.length(), prefix.segment(), 0, prefix.length())
-            < 0;
-  }
-
-  private boolean isAlive(MemorySegment key, LeafPage page, int row) {
+  private boolean isAlive(LeafPage page, int row) {
     if (hasOnlyLiveRows) {
       return true;
     }
     if (index == null) {
       index = KeyIndex.load(tx, revision, KeyRange.all());
     }
-    long ref = index.findLive(key);
+    long ref = index.findLive(view.key());
     return ref != KeyIndex.NONE
         && RevisionKey.decode(page.key(row), where)
             .revision()

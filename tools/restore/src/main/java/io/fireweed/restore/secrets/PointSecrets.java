@@ -4,13 +4,13 @@ import io.fireweed.format.bbolt.DbFile;
 import io.fireweed.format.bbolt.ReadTx;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.fault.Finding;
-import io.fireweed.format.wire.Bytes;
 import io.fireweed.kubernetes.cipher.EncryptedValue;
 import io.fireweed.kubernetes.cipher.ValueSample;
 import io.fireweed.kubernetes.key.ObjectKey;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -51,8 +51,9 @@ public record PointSecrets(
 
   public static PointSecrets of(ReadTx tx) {
     ValueSample sample = new ValueSample();
-    Map<Bytes, ObjectKey> plain = new TreeMap<>();
+    Map<String, ObjectKey> plain = new HashMap<>();
     boolean hasKeysInside = EncryptedRows.forEach(tx, sample::add, Optional.of(plain));
-    return new PointSecrets(sample.values(), List.copyOf(plain.values()), hasKeysInside);
+    return new PointSecrets(
+        sample.values(), List.copyOf(new TreeMap<>(plain).values()), hasKeysInside);
   }
 }
