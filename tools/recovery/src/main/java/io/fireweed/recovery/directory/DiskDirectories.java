@@ -41,6 +41,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -67,6 +68,7 @@ public final class DiskDirectories implements Directories {
   private final Disk disk;
   private final MemberDir place;
   private final Consumer<String> skipped;
+  private final LogEnds logEnds;
 
   /// Creates a reader that gives no warnings. That is enough for callers that read only the
   /// member's identity and locks, because those methods throw on every failure.
@@ -79,6 +81,7 @@ public final class DiskDirectories implements Directories {
     this.disk = disk;
     this.place = place;
     this.skipped = skipped;
+    this.logEnds = new LogEnds(disk, InstantSource.system());
   }
 
   private boolean hasSeparateWalDir() {
@@ -257,7 +260,8 @@ public final class DiskDirectories implements Directories {
 
   @Override
   public long logEnd(MemberDir at) throws IOException {
-    return segments(disk, at).isEmpty() ? 0 : LenientWal.scan(disk, at.walDir()).log().lastIndex();
+    List<Path> segments = segments(disk, at);
+    return segments.isEmpty() ? 0 : logEnds.of(at.walDir(), segments);
   }
 
   @Override
