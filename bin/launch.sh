@@ -300,12 +300,12 @@ choose_flags() {
       tuning="$tuning -Dio.netty.allocator.type=pooled"
       ;;
     timer)
-      # Short work, but for the rare run that takes a base: only the second compiler digests and
-      # encrypts in hardware. So both are there, and start late, except for the ciphers.
-      choose_flags short
-      tuning="$tuning -XX:TieredStopAtLevel=4 -XX:InlineSmallCode=500 -XX:CompileThresholdScaling=8
-        -XX:Tier4CompileThreshold=100000 -XX:Tier4BackEdgeThreshold=250000 -Xmn16m
-        -XX:CompileCommand=quiet -XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.*::*,0.05
+      # A run that takes a full snapshot makes many passes, as a recovery does; a run without one ends
+      # before the compilers have much to do. Only the second compiler digests and encrypts in
+      # hardware, so it starts early for the ciphers.
+      choose_flags recovery
+      tuning="$tuning -Xmn16m -Dio.netty.allocator.type=pooled
+        -XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.*::*,0.05
         -XX:CompileCommand=CompileThresholdScaling,sun.security.util.math.*::*,0.05"
       ;;
     agent)

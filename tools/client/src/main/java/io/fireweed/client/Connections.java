@@ -11,6 +11,8 @@ import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.netty.NettyChannelBuilder;
+import io.netty.channel.AdaptiveRecvByteBufAllocator;
+import io.netty.channel.ChannelOption;
 import io.netty.handler.ssl.SslContext;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
@@ -30,6 +32,9 @@ final class Connections implements AutoCloseable {
 
   /// How long the preferred endpoint may take to connect before the others are tried, too.
   private static final long HEAD_START_NANOS = 250_000_000;
+
+  /// A connection reads so much at once while data keeps coming, as that of a snapshot does.
+  private static final int MAX_READ_BYTES = 512 << 10;
 
   private final GrpcDialler dialler;
   private final Map<Endpoint, ManagedChannel> channels = new LinkedHashMap<>();
@@ -147,6 +152,12 @@ final class Connections implements AutoCloseable {
                 ? dialler.toUnixSocket(endpoint.host())
                 : dialler.toHost(endpoint.host(), endpoint.port()))
             .directExecutor()
+            .withOption(
+                ChannelOption.RECVBUF_ALLOCATOR,
+                new AdaptiveRecvByteBufAllocator(
+                    AdaptiveRecvByteBufAllocator.DEFAULT_MINIMUM,
+                    AdaptiveRecvByteBufAllocator.DEFAULT_INITIAL,
+                    MAX_READ_BYTES))
             .maxInboundMessageSize(options.wires().receiveLimitBytes())
             .intercept(new LoggedCalls(endpoint))
             .disableServiceConfigLookUp()

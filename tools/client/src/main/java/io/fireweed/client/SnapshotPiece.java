@@ -1,16 +1,15 @@
 package io.fireweed.client;
 
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.WireFormat;
 import io.fireweed.api.rpc.MaintenanceGrpc;
 import io.fireweed.api.rpc.SnapshotRequest;
-import io.fireweed.format.wire.Origin;
-import io.fireweed.format.wire.ProtoReader;
 import io.grpc.KnownLength;
 import io.grpc.MethodDescriptor;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 
 /// One message of a snapshot stream; its bytes lie in the array that the message came in.
@@ -25,6 +24,9 @@ import java.nio.ByteBuffer;
 ///
 /// @param blob over an array
 record SnapshotPiece(ByteBuffer blob, long remainingBytes, String version) {
+  private static final int REMAINING_TAG = 2 << 3 | WireFormat.WIRETYPE_VARINT;
+  private static final int BLOB_TAG = 3 << 3 | WireFormat.WIRETYPE_LENGTH_DELIMITED;
+  private static final int VERSION_TAG = 4 << 3 | WireFormat.WIRETYPE_LENGTH_DELIMITED;
   private static final ByteBuffer NOTHING = ByteBuffer.wrap(new byte[0]);
 
   /// The call, its answers not copied more than once.
@@ -33,21 +35,22 @@ record SnapshotPiece(ByteBuffer blob, long remainingBytes, String version) {
               MaintenanceGrpc.getSnapshotMethod().getRequestMarshaller(), new Marshaller())
           .build();
 
-  static SnapshotPiece of(byte[] message) {
+  /// Protobuf's reader works on the array itself, and so is fast before it is compiled.
+  static SnapshotPiece of(byte[] message) throws IOException {
     ByteBuffer blob = NOTHING;
     long remainingBytes = 0;
     String version = "";
-    ProtoReader reader =
-        new ProtoReader(MemorySegment.ofArray(message), new Origin("SnapshotResponse", 0));
-    while (reader.next()) {
-      switch (reader.field()) {
-        case 2 -> remainingBytes = reader.varint();
-        case 3 -> {
-          int length = Math.toIntExact(reader.segment().byteSize());
-          blob = ByteBuffer.wrap(message, Math.toIntExact(reader.position()) - length, length);
+    CodedInputStream in = CodedInputStream.newInstance(message);
+    for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
+      switch (tag) {
+        case REMAINING_TAG -> remainingBytes = in.readUInt64();
+        case BLOB_TAG -> {
+          int length = in.readRawVarint32();
+          in.skipRawBytes(length);
+          blob = ByteBuffer.wrap(message, in.getTotalBytesRead() - length, length);
         }
-        case 4 -> version = reader.utf8();
-        default -> reader.skip();
+        case VERSION_TAG -> version = in.readStringRequireUtf8();
+        default -> in.skipField(tag);
       }
     }
     return new SnapshotPiece(blob, remainingBytes, version);

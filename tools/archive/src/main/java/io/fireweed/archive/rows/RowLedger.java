@@ -216,6 +216,13 @@ public final class RowLedger implements AutoCloseable {
     return OptionalInt.of(crc);
   }
 
+  /// Does the larger part of the work of [#hash] in advance, for a caller that waits for a member.
+  public void prepareHash(long revision) {
+    if (compactRevision > 1) {
+      BitSet _ = living(revision);
+    }
+  }
+
   /// {@return the checksum of all its rows up to a revision, as [RowChecksum] gives that of a db}
   public int checksum(long revision) {
     int crc = 0;

@@ -9,7 +9,6 @@ import io.fireweed.archive.object.HistoryRecord;
 import io.fireweed.archive.object.Position;
 import io.fireweed.archive.object.Witness;
 import io.fireweed.archive.rows.LastWrites;
-import io.fireweed.archive.rows.RowLedger;
 import io.fireweed.backup.check.attempt.AttemptCheck;
 import io.fireweed.backup.check.continuity.Continuity;
 import io.fireweed.backup.check.continuity.HistoryEnds;
@@ -256,7 +255,7 @@ final class SnapshotSaver {
     try (ExecutorService other = Executors.newSingleThreadExecutor()) {
       Future<Optional<Witness>> hash =
           other.submit(() -> MemberHashCheck.ask(member, taken.revision()));
-      RowLedger _ = taken.ledger();
+      taken.ledger().prepareHash(taken.revision());
       return Waiting.on(hash);
     } catch (IOException interrupted) {
       throw new UnavailableException("interrupted while waiting for the HashKV of " + member);
