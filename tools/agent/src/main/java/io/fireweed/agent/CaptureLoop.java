@@ -65,6 +65,7 @@ final class CaptureLoop {
   private final LoopContext context;
   private final RepositoryLoop repositoryLoop;
   private final Worker steps = new Worker("steps", this::step, this::finish);
+  private final TickPace pace = new TickPace(System.nanoTime());
   private final Worker ticks = new Worker("ticks", this::tick, this::tickForTheLastTime);
   private final Worker copies = new Worker("copies", this::copyIfSilent, this::copyUntilTheEnd);
   private final Queue<Mailbox.Letter> letters = new ConcurrentLinkedQueue<>();
@@ -254,9 +255,10 @@ final class CaptureLoop {
     long start = System.nanoTime();
     Optional<Duration> every = context.settings().agent().tick();
     Optional<Open> now = every.isPresent() ? open : Optional.empty();
+    long storedBytes = 0;
     try {
       if (now.isPresent()) {
-        now.get().capture().tick();
+        storedBytes = now.get().capture().tick();
       }
       boolean _ =
           ticking.succeeded(
@@ -275,7 +277,8 @@ final class CaptureLoop {
         steps.wake();
       }
     }
-    return every.orElse(LONGEST_RETRY).minusNanos(System.nanoTime() - start);
+    return pace.intervalAfter(start, storedBytes, every.orElse(LONGEST_RETRY))
+        .minusNanos(System.nanoTime() - start);
   }
 
   private void tickForTheLastTime() {

@@ -295,10 +295,14 @@ public final class ContinuousCapture implements AutoCloseable {
   /// holds the upload lease, or if the settings allow all new writes to wait for the next backup
   /// run. Neither exception applies to the spool, or to revisions that no agent has stored when the
   /// watch ends.
-  public void tick() throws IOException {
+  ///
+  /// @return the size of the rows that were stored, before compression
+  public long tick() throws IOException {
     ticking.lock();
     try {
+      long before = writer.storedBytes();
       tick(false);
+      return writer.storedBytes() - before;
     } catch (IOException failure) {
       throw WorkDiskErrors.explained(job.workspace(), failure);
     } finally {

@@ -31,6 +31,7 @@ public final class TickWriter {
   private final Path scratch;
   private final KeyValueView view = new KeyValueView();
   private Optional<Place> place = Optional.empty();
+  private long storedBytes;
 
   /// Where the ticks end.
   ///
@@ -45,6 +46,11 @@ public final class TickWriter {
   /// {@return where segments and ticks end, counting from the given start}
   public Position reached(TickStart tickStart) {
     return from(tickStart).position();
+  }
+
+  /// {@return the size of all rows that it has stored, before compression}
+  public long storedBytes() {
+    return storedBytes;
   }
 
   /// Stores all that the watch buffer has now.
@@ -130,6 +136,7 @@ public final class TickWriter {
         }
       }
     }
+    storedBytes += rows.size();
     return after;
   }
 }
