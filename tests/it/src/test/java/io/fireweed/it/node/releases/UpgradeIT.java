@@ -1,0 +1,181 @@
+package io.fireweed.it.node.releases;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fireweed.fixtures.EarlierRelease;
+import io.fireweed.fixtures.Eventually;
+import io.fireweed.fixtures.LoggedProcess;
+import io.fireweed.fixtures.Slow;
+import io.fireweed.it.backup.RunningAgent;
+import io.fireweed.it.node.site.Box;
+import io.fireweed.it.node.site.Call;
+import io.fireweed.it.node.site.Scenarios;
+import io.fireweed.it.node.site.Site;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+
+/// The last release sets three machines up, and its agents fill an encrypted repository. This
+/// release then takes over their configurations and work directories, one machine after the other.
+@Slow
+class UpgradeIT extends Scenarios {
+  /// The commit of 0.4.0.
+  private static final String LAST_RELEASE = "c7f02c95";
+
+  private static EarlierRelease last;
+
+  private final Map<Box, LoggedProcess> agents = new HashMap<>();
+
+  @BeforeAll
+  static void buildTheLastRelease() throws IOException {
+    last = EarlierRelease.assume(LAST_RELEASE);
+  }
+
+  @AfterEach
+  void stopAgents() {
+    agents.values().forEach(LoggedProcess::close);
+  }
+
+  @Test
+  void backupsGoOnInTheSameHistoryAndRecoverTheCluster() throws IOException {
+    site.all().forEach(Box::start);
+    site.write("base");
+    Map<Box, String> configurations = new HashMap<>();
+    for (Box box : site.all()) {
+      setUpWithTheLastRelease(box);
+      configurations.put(box, Files.readString(configuration(box)));
+      startAgentOfTheLastRelease(box);
+    }
+    long before = writeAndAwaitBackup("before");
+    runLast(m1, "pin @rev:" + before + " --name kept" + withKit()).ends(0);
+    List<Path> histories = histories();
+
+    for (Box box : site.all()) {
+      upgrade(box);
+      long _ = writeAndAwaitBackup("upgraded-" + box.name);
+    }
+
+    for (Box box : site.all()) {
+      Eventually.within(Site.PATIENCE, site::lastWords, () -> isCoveredByItsAgent(box));
+      assertThat(configuration(box)).hasContent(configurations.get(box));
+    }
+    assertThat(histories()).isEqualTo(histories).hasSize(3);
+    run(m1, "doctor" + withKit()).ends(0);
+    run(m1, "verify" + withKit()).ends(0);
+    run(m1, "get @pin:kept last" + withKit()).ends(0, "before");
+    runLast(m1, "get @latest last" + withKit()).ends(0, "upgraded-m3");
+
+    agents.values().forEach(agent -> agent.signal("KILL"));
+    site.lose(m1, m2, m3);
+    site.finish(site.all().stream().map(box -> run(box, "node recover" + withKit())).toList(), 0);
+    site.requireRecovered();
+  }
+
+  private void setUpWithTheLastRelease(Box box) {
+    List<String> words =
+        List.of(
+            "init",
+            site.store().toString(),
+            "--discover",
+            "--cluster=prod",
+            "--machine-id=" + box.id,
+            "--data-dir=" + box.data,
+            "--start=sh " + box.home.resolve("start"),
+            "--stop=sh " + box.home.resolve("stop"),
+            (box.equals(m1) ? "--output=" : "--identity=") + kit());
+    runLast(box, words).ends(0);
+  }
+
+  private void startAgentOfTheLastRelease(Box box) {
+    agents.put(
+        box,
+        LoggedProcess.start(
+            commandOfTheLastRelease(box, List.of("run")),
+            box.home.resolve("last-agent.log"),
+            box.home,
+            environment(box)));
+  }
+
+  private void upgrade(Box box) {
+    agents.remove(box).stop();
+    agents.put(box, RunningAgent.process(configuration(box), environment(box)));
+  }
+
+  /// {@return the revision of the write}
+  private long writeAndAwaitBackup(String word) {
+    long revision = site.write(word);
+    Eventually.within(
+        Site.PATIENCE,
+        site::lastWords,
+        () -> run(m1, "get @rev:" + revision + " last" + withKit()).exitCode() == 0);
+    return revision;
+  }
+
+  private boolean isCoveredByItsAgent(Box box) {
+    Call status = run(box, "status");
+    return status.exitCode() == 0 && status.text().contains("covered, says this machine's agent");
+  }
+
+  /// {@return the folder of each history of each machine}
+  private List<Path> histories() throws IOException {
+    try (Stream<Path> files = Files.walk(site.store())) {
+      return files
+          .filter(file -> String.valueOf(file.getFileName()).startsWith("base-"))
+          .map(file -> file.resolveSibling(""))
+          .distinct()
+          .sorted()
+          .toList();
+    }
+  }
+
+  private Call run(Box box, String words) {
+    return box.process(
+        List.of("env", "STATE_DIRECTORY=" + stateDirectory(box)),
+        words + " -c " + configuration(box));
+  }
+
+  private Call runLast(Box box, String words) {
+    return runLast(box, List.of(words.split(" ")));
+  }
+
+  private Call runLast(Box box, List<String> words) {
+    return site.call(
+        box.name + ", last release: " + words,
+        Call.process(commandOfTheLastRelease(box, words), environment(box)));
+  }
+
+  private static List<String> commandOfTheLastRelease(Box box, List<String> words) {
+    return Stream.of(List.of(last.launcher()), words, List.of("-c", configuration(box)))
+        .flatMap(List::stream)
+        .map(Object::toString)
+        .toList();
+  }
+
+  private static Map<String, String> environment(Box box) {
+    return Map.of(
+        "FIREWEED_BUILD", "off", "FIREWEED_ARCHIVE", "off", "STATE_DIRECTORY", stateDirectory(box));
+  }
+
+  private static String stateDirectory(Box box) {
+    return box.home.resolve("state").toString();
+  }
+
+  private static Path configuration(Box box) {
+    return box.home.resolve("discovered.yaml");
+  }
+
+  private Path kit() {
+    return site.folder.resolve("kit.txt");
+  }
+
+  private String withKit() {
+    return " --identity " + kit();
+  }
+}
