@@ -279,6 +279,8 @@ public final class Plans {
                 + other.id(),
             "name that one: --plan " + other.id());
       }
+    }
+    for (Plan other : others) {
       other.note(Step.CANCELLED, "");
     }
     return chosen;
