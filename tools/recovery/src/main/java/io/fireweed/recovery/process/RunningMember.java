@@ -25,16 +25,34 @@ import java.util.stream.Stream;
 public record RunningMember(long pid, MemberDir place, Path openDb, boolean isDeleted) {
   private static final Path PROC = Path.of("/proc");
   private static final String DELETED = " (deleted)";
+  private static final String OWN_SERVER = "io.fireweed.cli.etcd.Etcd";
+
+  /// Other Java programs may embed a member, but some have a hundred thousand open files.
   private static final int MAX_OPEN_FILES = 2000;
+
   private static final Pattern UNIT =
       Pattern.compile("(?m)/system\\.slice/(?:[^/\\n]+\\.slice/)?([^/\\n]+\\.service)$");
 
   /// {@return the members among the processes that this user may inspect}
   public static List<RunningMember> all() {
-    return processes(PROC)
+    return all(PROC, MAX_OPEN_FILES);
+  }
+
+  /// @param javaLimit how many descriptors are read of a Java program that is not Fireweed's server
+  static List<RunningMember> all(Path proc, int javaLimit) {
+    return processes(proc)
         .filter(process -> EtcdFlags.text(process.resolve("comm")).matches("(?s)(etcd|java).*"))
-        .flatMap(process -> find(process, openFiles(process, MAX_OPEN_FILES)).stream())
+        .flatMap(
+            process ->
+                find(process, openFiles(process, isServer(process) ? Long.MAX_VALUE : javaLimit))
+                    .stream())
         .toList();
+  }
+
+  /// A busy server's newest files have descriptors behind those of its clients, so all are read.
+  private static boolean isServer(Path process) {
+    return EtcdFlags.text(process.resolve("comm")).startsWith("etcd")
+        || EtcdFlags.text(process.resolve("cmdline")).contains(OWN_SERVER);
   }
 
   /// {@return the members in processes of any name, such as k3s} This search is too slow to repeat
