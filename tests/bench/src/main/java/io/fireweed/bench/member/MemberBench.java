@@ -18,8 +18,8 @@ import java.util.Set;
 ///
 /// One driver calls both members over eight gRPC connections, and each client has one call in
 /// flight. The first round only warms up. Streams go through grpc-java, and all other calls through
-/// `bench.http2`. `FIREWEED_ETCD_37` names a folder with etcd 3.7, which then takes the place of
-/// 3.5. `FIREWEED_INSTALLATION` names an unpacked package to run in place of the checkout.
+/// `bench.http2`. `FIREWEED_INSTALLATION` names an unpacked package to run in place of the
+/// checkout.
 public final class MemberBench {
   private static final Duration WARM_UP = Duration.ofSeconds(4);
   private static final Set<String> APART = Set.of("new", "memory", "big");
