@@ -2,6 +2,7 @@ package io.fireweed.recovery.directory;
 
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.wal.LenientWal;
+import io.fireweed.format.wal.WalSurvey;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -45,8 +46,11 @@ final class LogEnds {
     if (known.isPresent()) {
       return known.get().lastIndex();
     }
-    long lastIndex = LenientWal.scan(disk, walDir).log().lastIndex();
-    if (!stamps.isEmpty()
+    WalSurvey survey = LenientWal.scan(disk, walDir);
+    long lastIndex = survey.log().lastIndex();
+    // A disk may fail or give wrong bytes for a while, and no stamp changes when that ends.
+    if (survey.isWhole()
+        && !stamps.isEmpty()
         && stamps.stream().allMatch(stamp -> stamp.changed().compareTo(settled) < 0)) {
       last = Optional.of(new Known(stamps, lastIndex));
     }

@@ -36,6 +36,7 @@ class LogEndsTest {
   private Path wal;
   private WalWriter log;
   private int openCount;
+  private boolean isDiskFailing;
 
   private final Disk disk =
       new LayeredDisk(new LocalDisk()) {
@@ -43,6 +44,14 @@ class LogEndsTest {
         protected DiskFile layered(DiskFile file) {
           openCount++;
           return file;
+        }
+
+        @Override
+        public DiskFile openRead(Path path) throws IOException {
+          if (isDiskFailing) {
+            throw new IOException("Input/output error");
+          }
+          return super.openRead(path);
         }
       };
 
@@ -95,6 +104,17 @@ class LogEndsTest {
 
     assertThat(endOf(ends)).isEqualTo(1);
     assertThat(openCount).isPositive();
+  }
+
+  @Test
+  void aLogThatCouldNotBeReadIsReadAgain() throws IOException {
+    LogEnds ends = new LogEnds(disk, AN_HOUR_LATER);
+    isDiskFailing = true;
+    assertThat(endOf(ends)).isZero();
+
+    isDiskFailing = false;
+
+    assertThat(endOf(ends)).isEqualTo(1);
   }
 
   /// The test's clock is an hour ahead, but the file system's may not have moved at all.
