@@ -27,7 +27,8 @@ import java.util.stream.Stream;
 /// The ticks that one machine has in one place. Its folder is listed once for each history; from
 /// then on this keeps count. Safe for several threads.
 public final class OwnTicks {
-  /// Twenty minutes of them. Where they cannot be deleted, they would soon fill every list.
+  /// Twenty minutes of them at the usual pace. Where they cannot be deleted, they would soon fill
+  /// every list.
   private static final int MAX_UNDELETED = 2400;
 
   private final Repository repository;
@@ -36,6 +37,9 @@ public final class OwnTicks {
 
   /// Those that segments held at the last sweep. A reader that listed them before may still ask.
   private final Set<ObjectName> replaced = new HashSet<>();
+
+  /// Whether the last sweep failed to delete one. Otherwise the replaced ones only wait.
+  private volatile boolean isDeletionFailing;
 
   private List<Span> inSegments = List.of();
   private String history = "";
@@ -104,7 +108,7 @@ public final class OwnTicks {
 
   /// A tick counts before it is stored: a request that fails may have taken effect.
   private synchronized void count(String of, ObjectName tick) {
-    if (replaced.size() > MAX_UNDELETED) {
+    if (isDeletionFailing && replaced.size() > MAX_UNDELETED) {
       throw new RefusedException(
           Code.STORAGE_MISCONFIGURED,
           "cannot delete "
@@ -194,7 +198,7 @@ public final class OwnTicks {
       }
     }
     for (ObjectName tick : due.stream().sorted(ObjectName.ORDER).toList()) {
-      repository.store().delete(path + tick);
+      deleteReplaced(path + tick);
       synchronized (this) {
         ticks.remove(tick);
         replaced.remove(tick);
@@ -202,6 +206,16 @@ public final class OwnTicks {
     }
     synchronized (this) {
       return ticks.isEmpty();
+    }
+  }
+
+  private void deleteReplaced(String path) throws IOException {
+    boolean isDeleted = false;
+    try {
+      repository.store().delete(path);
+      isDeleted = true;
+    } finally {
+      isDeletionFailing = !isDeleted;
     }
   }
 }
