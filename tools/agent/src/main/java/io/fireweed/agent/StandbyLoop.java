@@ -3,6 +3,7 @@ package io.fireweed.agent;
 import io.fireweed.agent.status.AgentAlarm;
 import io.fireweed.agent.status.Coverage;
 import io.fireweed.archive.catalog.Catalog;
+import io.fireweed.archive.object.ObjectKind;
 import io.fireweed.archive.object.Repository;
 import io.fireweed.archive.standby.Standby;
 import io.fireweed.archive.standby.StandbyFolder;
@@ -122,14 +123,18 @@ final class StandbyLoop {
     long began = System.nanoTime();
     Instant asked = context.now();
     try {
+      StandbyFolder folder = new StandbyFolder(dir, context.cluster());
       if (standby.isEmpty()) {
-        standby = Optional.of(new Standby(new StandbyFolder(dir, context.cluster())));
+        standby = Optional.of(new Standby(folder));
       }
-      Catalog catalog = Catalog.readRecent(repository(), context.cluster() + "/").requireAny();
+      Catalog catalog = Catalog.readRecent(repository(), context.cluster() + "/");
+      if (awaitsFirstBackup(folder, catalog)) {
+        return RETRY;
+      }
       // Pause at least as long as the listing took, so that listing takes at most half the time.
       Duration listing = since(began);
       Optional<Standby.State> usable =
-          follow(standby.get(), catalog).filter(Standby.State::isUsable);
+          follow(standby.get(), catalog.requireAny()).filter(Standby.State::isUsable);
       usable.ifPresent(state -> reached = Optional.of(new Coverage.Mark(state.revision(), asked)));
       Duration round = usable.isPresent() ? context.settings().agent().standbyEvery() : RETRY;
       return Collections.max(List.of(round.minus(since(began)), listing));
@@ -139,6 +144,12 @@ final class StandbyLoop {
       }
       return RETRY;
     }
+  }
+
+  /// A new agent makes its first backup beside this loop. If that never ends, [#findStall] says so.
+  private static boolean awaitsFirstBackup(StandbyFolder folder, Catalog catalog) {
+    return !folder.hasDb()
+        && catalog.folders().stream().allMatch(backups -> backups.all(ObjectKind.BASE).isEmpty());
   }
 
   /// Advances the standby to the newest point, or rebuilds it. Returns nothing if that has to wait

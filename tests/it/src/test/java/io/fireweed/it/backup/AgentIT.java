@@ -158,6 +158,9 @@ class AgentIT {
                   coverage.standby().filter(kept -> kept.revision() == revision).isPresent());
         }
 
+        assertThat(agent.log())
+            .as("the wait for the first backup")
+            .doesNotContain("standby failed");
         assertThat(saver.fireweed("status", "-c", saver.configuration()).out())
             .contains("standby   revision 3");
         assertThat(restoreWithBump(saver, "@latest")).contains("the db comes from the standby");

@@ -79,6 +79,11 @@ public final class StandbyFolder {
     return path.resolve("db");
   }
 
+  /// {@return whether a standby was ever built here, usable or not}
+  public boolean hasDb() {
+    return Files.exists(db());
+  }
+
   private Path mark() {
     return path.resolve("mark");
   }
