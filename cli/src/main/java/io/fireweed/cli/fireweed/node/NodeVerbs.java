@@ -33,7 +33,6 @@ import io.fireweed.recovery.check.WaitGoal;
 import io.fireweed.recovery.context.ClientNotes;
 import io.fireweed.recovery.context.NodeOptions;
 import io.fireweed.recovery.kubeadm.KubeadmSettings;
-import io.fireweed.recovery.kubeadm.Units;
 import io.fireweed.recovery.machine.Machine;
 import io.fireweed.recovery.machine.Waiter;
 import io.fireweed.recovery.node.MemberWait;
@@ -393,7 +392,7 @@ public final class NodeVerbs {
                         .name("warnings")
                         .values(after.warnings().stream().map(Advice::text).toList())
                         .name("next")
-                        .values(after.next())
+                        .values(after.next(AgentCalls.isKnownToRun(machine)))
                         .end());
         outcome.findCode().ifPresent(code -> FindingJson.addCode(json, code));
         json.name("problems").beginArray();
@@ -425,9 +424,7 @@ public final class NodeVerbs {
   private static void print(Machine machine, ClientNotes after, PrintStream out) {
     out.println("clients   started");
     after.lost().forEach(text -> out.println("lost      " + StoredText.shown(text)));
-    after.next().stream()
-        .filter(text -> !(text.equals(Units.START_AGENT) && AgentCalls.isKnownToRun(machine)))
-        .forEach(text -> out.println("next      " + text));
+    after.next(AgentCalls.isKnownToRun(machine)).forEach(text -> out.println("next      " + text));
   }
 
   /// {@return nothing if the store does not answer}

@@ -78,7 +78,7 @@ record KubernetesReview(
                   : "")
               + "; no backup or disk shows any such write");
     }
-    return new ClientNotes(lost, warnings, next());
+    return new ClientNotes(lost, warnings, next(), new Units(folder).findAgentAdvice());
   }
 
   private boolean hasQuorumOfLogs() throws IOException {
@@ -90,7 +90,6 @@ record KubernetesReview(
     List<String> next = new ArrayList<>(List.of(KubernetesRestarts.KUBELETS));
     next.add(
         "restart the pods that watch the API, such as operators and the network plugin, if they show old objects");
-    new Units(folder).findAgentAdvice().ifPresent(next::add);
     if (!plan.definition().moved().isEmpty()) {
       next.add(
           "put the new addresses into the load balancer; without one, into the kubeconfigs of the other nodes and the ConfigMaps cluster-info and kube-proxy");

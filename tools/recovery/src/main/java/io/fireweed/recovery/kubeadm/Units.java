@@ -26,7 +26,7 @@ import java.util.stream.Stream;
 public record Units(KubeadmFolder folder) {
   public static final String GUARD = "fireweed-kubelet-guard.service";
 
-  public static final String START_AGENT =
+  private static final String START_AGENT =
       "unless a DaemonSet backs this machine up, start the agent: systemctl enable --now fireweed-agent";
 
   /// The links that enable the agent or the backup timer. If both exist, the agent is started.

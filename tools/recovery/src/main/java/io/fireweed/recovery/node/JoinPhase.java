@@ -72,9 +72,11 @@ record JoinPhase(CommandContext context, LearnerJoin.Wait waiting) {
               new ClientNotes(
                   List.of(),
                   List.of(),
-                  context.machine().findKubeadm().stream()
-                      .flatMap(folder -> new Units(folder).findAgentAdvice().stream())
-                      .toList()));
+                  List.of(),
+                  context
+                      .machine()
+                      .findKubeadm()
+                      .flatMap(folder -> new Units(folder).findAgentAdvice())));
     }
     directories.finish();
     context.updateGuard();
