@@ -71,7 +71,7 @@ public final class WatchBuffer {
 
   /// Adds whole revisions that follow the newest.
   ///
-  /// @param seen when the last of them had arrived
+  /// @param seen when the last of them was known to exist
   public void append(List<Row> rows, Instant seen) throws IOException {
     Chunk chunk = chunkWithRoom();
     ByteBuffer bytes = ByteBuffer.allocate(rows.stream().mapToInt(Row::sizeBytes).sum());

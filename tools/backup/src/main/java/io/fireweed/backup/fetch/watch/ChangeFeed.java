@@ -67,6 +67,7 @@ public final class ChangeFeed implements AutoCloseable {
   private final WatchBuffer buffer;
   private final InstantSource clock;
   private final TickLeases leases;
+  private final LateRows lateRows = new LateRows(System.nanoTime());
   private final Consumer<String> whenEnded;
   private final CountDownLatch ended = new CountDownLatch(1);
   private final AtomicBoolean isEnding = new AtomicBoolean();
@@ -194,10 +195,17 @@ public final class ChangeFeed implements AutoCloseable {
       }
     } finally {
       if (!rows.isEmpty()) {
-        Instant seen = clock.instant().plusNanos(999_999).truncatedTo(ChronoUnit.MILLIS);
-        requireWhole(firstLate);
-        buffer.append(rows, seen);
+        append(rows, firstLate);
       }
+    }
+  }
+
+  private void append(List<Row> rows, long firstLate) throws IOException {
+    List<LateRows.Dated> parts = lateRows.date(rows, System.nanoTime());
+    Instant arrived = clock.instant().plusNanos(999_999);
+    requireWhole(firstLate);
+    for (LateRows.Dated part : parts) {
+      buffer.append(part.rows(), arrived.minus(part.age()).truncatedTo(ChronoUnit.MILLIS));
     }
   }
 
@@ -253,6 +261,7 @@ public final class ChangeFeed implements AutoCloseable {
     if (revision < known) {
       throw new MemberFailure("the revision went back from " + known + " to " + revision);
     }
+    lateRows.shown(revision, System.nanoTime());
     reads.put(revision, asked);
     if (reads.size() > MAX_READS) {
       reads.pollFirstEntry();
