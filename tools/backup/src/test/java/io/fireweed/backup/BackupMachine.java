@@ -66,6 +66,7 @@ final class BackupMachine {
   InstantSource clock = InstantSource.system();
   Settings.Schedule schedule = Settings.Schedule.USUAL;
   volatile Duration ahead = Duration.ZERO;
+  Progress progress = Progress.NONE;
   RecoveryRecords elsewhere = RecoveryRecords.NOTHING;
 
   /// The machines of one folder share a repository.
@@ -78,7 +79,7 @@ final class BackupMachine {
 
   BackupReport backup() throws IOException {
     try (ObjectStore opened = open()) {
-      return Backup.run(job(opened), () -> clock.instant().plus(ahead), Progress.NONE);
+      return Backup.run(job(opened), () -> clock.instant().plus(ahead), progress);
     }
   }
 

@@ -227,6 +227,23 @@ final class EtcdSite implements AutoCloseable {
     Eventually.within(PATIENCE, member(index)::logText, () -> status(index).hasHeader());
   }
 
+  /// Removes a member other than the first, and adds it again as a learner.
+  void turnIntoLearner(int index) throws IOException {
+    lead(0);
+    String remove = Long.toHexString(id(index));
+    // etcd refuses a change of members during the first seconds.
+    Eventually.within(
+        PATIENCE,
+        member(0)::logText,
+        () -> member(0).etcdctl("member", "remove", remove).exitCode() == 0);
+    member(index).close();
+    new LocalDisk().deleteTree(member(index).dataDirectory());
+    ClusterPlan.Member place = plan.members().get(index);
+    etcdctl("member add " + place.name() + " --learner --peer-urls=" + place.peerUrl());
+    launch(index, "--initial-cluster-state=existing");
+    Eventually.within(PATIENCE, member(index)::logText, () -> status(index).getIsLearner());
+  }
+
   /// Changes the bucket `key` of a member behind its back.
   void change(int index, Consumer<WriteBucket> change) throws IOException {
     catchUp(index);

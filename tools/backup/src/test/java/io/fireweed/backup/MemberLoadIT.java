@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
 import java.nio.file.Path;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongPredicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -50,6 +51,25 @@ class MemberLoadIT {
         .hasMessageContaining("was broken off");
 
     assertThat(folder).isDirectoryNotContaining("glob:**stalled*");
+  }
+
+  @Test
+  @Slow
+  void snapshotThatWasBrokenOffIsToldThoughTheNextOneSucceeds() throws IOException {
+    IntStream.range(0, 30).forEach(i -> site.put("k" + i, "v".repeat(1 << 20)));
+    BackupMachine saver = new BackupMachine(folder, site.urls());
+    AtomicBoolean isFirst = new AtomicBoolean(true);
+    saver.progress =
+        (_, done, _, _) -> {
+          if (done > 0 && isFirst.getAndSet(false)) {
+            Eventually.within(EtcdSite.PATIENCE, site.member(0)::logText, this::hasEndedASnapshot);
+          }
+        };
+
+    BackupReport report = saver.backup();
+
+    assertThat(report.base()).isPresent();
+    assertThat(report.notes()).map(Advice::text).anyMatch(note -> note.contains("was broken off"));
   }
 
   /// A compaction makes room that the new rows take, so that the db does not grow.

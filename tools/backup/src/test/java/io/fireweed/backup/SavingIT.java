@@ -12,6 +12,7 @@ import io.fireweed.archive.object.Witness;
 import io.fireweed.archive.rows.ClusterMetadata;
 import io.fireweed.backup.job.BackupReport;
 import io.fireweed.client.Rpc;
+import io.fireweed.client.UserLogin;
 import io.fireweed.fixtures.FreePorts;
 import io.fireweed.fixtures.GateCases;
 import io.fireweed.fixtures.Slow;
@@ -43,6 +44,21 @@ class SavingIT {
       site.etcdctl("member add late --learner --peer-urls=http://127.0.0.1:" + FreePorts.one());
 
       assertThat(saver.backup().notes()).isEmpty();
+    }
+  }
+
+  @Test
+  @Slow
+  void learnerThatLetsNobodyLogInIsNamedAsTheCause() throws IOException {
+    try (EtcdSite site = new EtcdSite(folder, "3.5", 2)) {
+      site.turnIntoLearner(1);
+      site.etcdctl("user add root:secret");
+      site.etcdctl("user grant-role root root");
+      site.etcdctl("auth enable");
+      BackupMachine saver = new BackupMachine(folder, site.urls().subList(1, 2));
+      saver.client = saver.client.withLogin(new UserLogin("root", "secret"));
+
+      assertThatThrownBy(saver::backup).hasMessageContaining("a learner lets nobody log in");
     }
   }
 

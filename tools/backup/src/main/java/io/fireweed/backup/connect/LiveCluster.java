@@ -155,9 +155,17 @@ public final class LiveCluster {
           new UnavailableException(
               refusal.get().code(), refusal.get().message(), refusal.get().hint()));
     }
+    if (!failures.isEmpty() && failures.stream().allMatch(LiveCluster::isOfLearner)) {
+      return new MemberFailure(
+          new UnavailableException(
+              Code.WRONG_SETTING,
+              "a learner lets nobody log in, so it cannot name the other members: "
+                  + FailureText.of(failures.getFirst()),
+              "add the client URL of a voting member to the endpoints"));
+    }
     return AnsweringMember.translated(
         failures.stream()
-            .filter(fault -> !CallWords.isOutOfReach(fault))
+            .filter(fault -> !CallWords.isOutOfReach(fault) && !isOfLearner(fault))
             .findFirst()
             .orElseGet(
                 () ->
@@ -178,6 +186,10 @@ public final class LiveCluster {
                                 .run(
                                     "etcdctl endpoint status "
                                         + EtcdctlFlags.of(options, options.endpoints())))));
+  }
+
+  private static boolean isOfLearner(Fault fault) {
+    return CallWords.isAbout(fault, EtcdError.NOT_SUPPORTED_FOR_LEARNER);
   }
 
   private boolean hasHungUp(Endpoint endpoint) {

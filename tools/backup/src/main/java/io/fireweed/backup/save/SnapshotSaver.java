@@ -41,6 +41,7 @@ import io.fireweed.backup.workdir.FailedBases;
 import io.fireweed.backup.workdir.KeptUsers;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.CorruptException;
+import io.fireweed.format.fault.FailureText;
 import io.fireweed.format.fault.Finding;
 import io.fireweed.format.fault.UnavailableException;
 import io.fireweed.host.Room;
@@ -164,6 +165,8 @@ final class SnapshotSaver {
                 Code.MEMBERS_DIFFER,
                 "the snapshot of " + now.member() + " was damaged",
                 BackupHints.compareMembers(observed.cluster())));
+      } else {
+        run.note("a full snapshot was not received whole: " + FailureText.of(failure));
       }
       throw failure;
     }

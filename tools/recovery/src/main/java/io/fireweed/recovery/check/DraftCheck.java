@@ -99,7 +99,8 @@ public record DraftCheck(BackupView backups, Plans plans) {
           Code.WRONG_MEMBERS,
           "cannot write a plan: the founder %s is not among the members %s"
               .formatted(definition.founder().orElseThrow(), String.join(", ", names)),
-          Advice.of("correct member.founder or member.name; for other members: ")
+          Advice.of(
+                  "correct member.founder or member.name. A learner is a member only if you name it; to choose the members: ")
               .run("fireweed recover REPO --members members.yaml --founder NAME"));
     }
   }
