@@ -11,6 +11,7 @@ import io.fireweed.recovery.saved.OtherRepository;
 import io.fireweed.restore.plan.Address;
 import io.fireweed.restore.plan.Peer;
 import java.io.IOException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
@@ -29,6 +30,9 @@ record Background(
     PlanFacts otherPlans,
     OwnDisk disk,
     Optional<KeptHead> kept) {
+  /// How far the last backups of two machines that both still make them may lie apart.
+  private static final Duration BACKUPS_APART = Duration.ofMinutes(5);
+
   PlanFacts ownPlans() {
     return stored.map(SavedFacts::planFacts).orElse(PlanFacts.NONE);
   }
@@ -132,6 +136,20 @@ record Background(
         .max(Comparator.comparing(Head::reached))
         .map(head -> head.notes(Head.VOTER).stream().sorted().toList())
         .orElse(List.of());
+  }
+
+  /// {@return the members that were making backups at the end, and are not among the voters} The
+  /// backups of a removed member end earlier than those of the others.
+  List<String> learners(List<Peer> voters) {
+    Instant end =
+        heads().stream().map(Head::reached).max(Comparator.naturalOrder()).orElse(Instant.EPOCH);
+    return heads().stream()
+        .filter(head -> !voters.isEmpty() && head.reached().plus(BACKUPS_APART).isAfter(end))
+        .flatMap(head -> head.notes(Head.MEMBER).stream())
+        .filter(name -> !Peer.names(voters).contains(name))
+        .distinct()
+        .sorted()
+        .toList();
   }
 
   /// {@return the state of a voter's disk, as the last backup run on its machine has recorded it}

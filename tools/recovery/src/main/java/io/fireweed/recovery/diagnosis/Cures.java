@@ -66,11 +66,17 @@ final class Cures {
       unknown.add("whether a recovery is under way, or has replaced this cluster");
     }
     List<CureStep> all = steps.toList();
-    boolean readsBackups =
-        all.stream()
-            .flatMap(step -> step.findCommand().stream())
-            .anyMatch(
-                command -> command.call().matches("\\S+ (node recover|node join|changes)\\b.*"));
+    boolean readsBackups = runsAny(all, "node recover|node join|changes");
+    // An open plan names the machines that it waits for by itself.
+    if (runsAny(all, "node recover") && seen.plan().isEmpty()) {
+      seen.learners()
+          .forEach(
+              name ->
+                  cautions.add(
+                      "if "
+                          + name
+                          + " is a learner, run the recovery there too, because its disk may have the last writes"));
+    }
     return new Diagnosis(
         situation,
         summary,
@@ -80,6 +86,12 @@ final class Cures {
         all,
         readsBackups && seen.isEncrypted(),
         seen.isPlanInSecondRepository());
+  }
+
+  private static boolean runsAny(List<CureStep> steps, String verbs) {
+    return steps.stream()
+        .flatMap(step -> step.findCommand().stream())
+        .anyMatch(command -> command.call().matches("\\S+ (" + verbs + ")\\b.*"));
   }
 
   private String memberStopped() {

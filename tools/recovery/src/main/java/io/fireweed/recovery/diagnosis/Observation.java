@@ -9,6 +9,7 @@ import java.util.Optional;
 /// The result of a [Survey]: the facts for [Triage], and further details that [Cures] needs for its
 /// texts.
 ///
+/// @param learners the members that make backups and do not vote
 /// @param cause why the cluster contradicts the backups, or refuses access
 /// @param earlierHistory the history to recover, if the running cluster has begun backups of its
 ///     own beside it
@@ -18,6 +19,7 @@ import java.util.Optional;
 record Observation(
     Facts facts,
     List<Peer> voters,
+    List<String> learners,
     Diagnosis.Saved saved,
     boolean isEncrypted,
     Optional<PlanFacts.Open> plan,

@@ -221,6 +221,7 @@ public final class Survey {
     return new Observation(
         facts,
         voters,
+        known.learners(voters),
         earlier
             .<Diagnosis.Saved>map(
                 one -> new Diagnosis.Saved.UpTo(one.lastRevision(), one.reached()))

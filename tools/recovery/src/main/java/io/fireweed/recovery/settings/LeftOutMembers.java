@@ -29,7 +29,7 @@ public record LeftOutMembers(SortedMap<String, String> namesByUrl) {
       Advice.of("when it is back, run on its machine: ")
           .runAnywhere("fireweed node join")
           .and(
-              ". Use that machine's own configuration. If the machine is gone for good, remove it from cluster.endpoints");
+              ". Use that machine's own configuration, and add --peer-urls for a former learner. If the machine is gone for good, remove it from cluster.endpoints");
 
   /// The note in a head that holds an endpoint and its member's name. With it, later runs need not
   /// read the plans, which may be unreachable.

@@ -42,6 +42,7 @@ class CuresTest {
         new Observation(
             facts,
             List.of(),
+            List.of(),
             new Diagnosis.Saved.UpTo(9, Instant.EPOCH),
             true,
             Optional.empty(),

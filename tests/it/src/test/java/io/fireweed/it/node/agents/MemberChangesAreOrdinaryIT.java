@@ -219,6 +219,9 @@ class MemberChangesAreOrdinaryIT extends Scenarios {
     assertThat(status.getIsLearner()).isTrue();
     assertThat(status.getHeader().getRevision()).isEqualTo(missed);
     m2.node("wait --timeout 1s").ends(6, Code.MEMBER_NOT_READY, "to vote");
+
+    m1.wipe();
+    m1.fireweed("doctor").ends(3, "node recover", "if m2 is a learner, run the recovery there too");
   }
 
   @Test
