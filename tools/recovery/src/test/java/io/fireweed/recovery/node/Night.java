@@ -26,6 +26,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -288,7 +289,7 @@ final class Night {
           tell(machine + ": " + line);
           if (line.text().startsWith("the backups reach revision")
               || line.text().startsWith("the plan goes back to revision")) {
-            reported.put(newest() + machine.host, held(machine));
+            reported.put(newest() + machine.host, toReport(machine));
           }
           if (line.text().startsWith("the old cluster cannot have a quorum")) {
             assertThat(world.serves(machine))
@@ -339,6 +340,17 @@ final class Night {
                     && !one.getKey().startsWith("/stage"))
         .flatMap(one -> one.getValue().holding.writes().stream())
         .collect(Collectors.toSet());
+  }
+
+  /// {@return the writes that a machine's report must cover} A member of a recovered cluster
+  /// reports on that cluster. The older directories beside it are left to [#judge].
+  private static Set<Integer> toReport(ModelMachine machine) {
+    Set<Integer> writes = new HashSet<>(held(machine));
+    ModelMachine.Folder own = machine.folders.get(ModelMachine.DATA);
+    if (own != null && own.holding.life().startsWith("plan")) {
+      writes.retainAll(own.holding.writes());
+    }
+    return writes;
   }
 
   private void beforeStore() {
