@@ -33,6 +33,10 @@ final class ClusterSteps {
         .contains("permission denied");
   }
 
+  void printUsage() {
+    new ContainerUsage(namespace, writes).print();
+  }
+
   void upgrade() {
     assertThat(namespace.refusal(UPGRADE + " --set replicas=1")).contains("lose the quorum");
     assertThat(namespace.refusal(UPGRADE + " --set tls.secret=")).contains("members' addresses");

@@ -24,7 +24,9 @@ class OtherServersIT extends ChartStory {
     steps.put("openPage", existing::openPage);
     steps.put("moveIn", existing::moveIn);
     steps.put("install", cluster::install);
+    steps.put("printUsage", cluster::printUsage);
     steps.put("switchToOurServer", cluster::switchToOurServer);
+    steps.put("printUsageWithOurServer", cluster::printUsage);
     steps.put("requireNoAlarm", cluster::requireNoAlarm);
     steps.put("runOurServer", cluster::runOurServer);
   }

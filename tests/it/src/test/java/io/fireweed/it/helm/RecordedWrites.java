@@ -30,6 +30,11 @@ record RecordedWrites(Namespace namespace) {
         .getLast();
   }
 
+  void awaitMore(int count) {
+    long goal = Long.parseLong(namespace.run("wc -l <acknowledged")) + count;
+    namespace.await("test $(wc -l <acknowledged) -ge " + goal);
+  }
+
   /// {@return a new write, once the agent in a pod says that the repository has it}
   Write awaitStored(String pod) {
     Write write = awaitNext();
