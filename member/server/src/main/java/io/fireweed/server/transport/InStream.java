@@ -34,6 +34,9 @@ final class InStream {
   interface Listener {
     void heard(PeerMessage message);
 
+    /// The stream has shown that it is alive, which it does every few seconds.
+    void pulsed();
+
     /// Nothing came for so long that the network, or the other member, must be standing still.
     void silent();
 
@@ -229,6 +232,7 @@ final class InStream {
       Frames.Received next = frames.read(body);
       if (next.message().isEmpty()) {
         beatBytes.add(next.sizeBytes());
+        listener.pulsed();
         continue;
       }
       receivedBytes.add(next.sizeBytes());

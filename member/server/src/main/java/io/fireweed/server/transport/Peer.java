@@ -26,6 +26,9 @@ import org.slf4j.LoggerFactory;
 /// That a stream is open does not prove that anybody reads it. It is given up when what this member
 /// reads from there falls silent, and when heartbeats stay unanswered for too long; then the
 /// pipeline, which is answered, takes over until the other side opens the next stream.
+///
+/// A request can fail long after the streams have taken over, as one to a member's former address
+/// does. So streams that live in both directions make the member active again.
 final class Peer {
   private static final Logger LOG = LoggerFactory.getLogger(Peer.class);
 
@@ -73,6 +76,13 @@ final class Peer {
           public void heard(PeerMessage message) {
             noteAnswer(message);
             here.inbox().receive(message);
+          }
+
+          @Override
+          public void pulsed() {
+            if (hasStreams()) {
+              status.succeeded();
+            }
           }
 
           @Override

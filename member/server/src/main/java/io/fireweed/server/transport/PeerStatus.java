@@ -13,6 +13,7 @@ final class PeerStatus {
   private final MemberId member;
   private final TransportContext here;
   private boolean isActive;
+  private boolean isGone;
 
   /// Since when it is as it is.
   private long sinceNanos = System.nanoTime();
@@ -23,7 +24,7 @@ final class PeerStatus {
   }
 
   synchronized void succeeded() {
-    if (isActive) {
+    if (isActive || isGone) {
       return;
     }
     isActive = true;
@@ -52,6 +53,7 @@ final class PeerStatus {
   }
 
   synchronized void gone() {
+    isGone = true;
     isActive = false;
     gauge(0);
   }

@@ -15,6 +15,7 @@ import io.fireweed.raft.message.LogMessage.Heartbeat;
 import io.fireweed.raft.message.Message;
 import io.fireweed.raft.message.PeerMessage;
 import io.fireweed.server.transport.Forwarder.Mode;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -146,6 +147,40 @@ class PeerTransportTest {
         two.inbox.messages.clear();
       }
       untilBothSpeak(one, two);
+    }
+  }
+
+  /// A pod comes back at another address, while a request to its old one has not yet failed.
+  @Test
+  void aLateFailureDoesNotLeaveAConnectedMemberInactive() throws Exception {
+    try (Speaker one = Speaker.of(1, work).begin();
+        Speaker two = Speaker.of(2, work).begin();
+        ServerSocket old = new ServerSocket(FreePorts.one(), 0, InetAddress.getLoopbackAddress())) {
+      one.transport.put(2, List.of("http://127.0.0.1:" + old.getLocalPort()));
+      one.transport.send(List.of(beat(2, 1)));
+      try (Socket _ = acceptPost(old)) {
+        one.meet(two);
+        two.meet(one);
+        Eventually.within(SOON, () -> "streams", one.transport.peer(2).orElseThrow()::hasStreams);
+        Eventually.within(SOON, () -> "streams", two.transport.peer(1).orElseThrow()::hasStreams);
+        untilBothSpeak(one, two);
+      }
+      Eventually.within(SOON, () -> "the failure", () -> one.inbox.unreachable.get() > 0);
+      Eventually.within(SOON, () -> "active", () -> one.transport.activeFor(2).isPresent());
+    }
+  }
+
+  /// {@return the connection of the first POST} All others are closed, and so is the port.
+  private static Socket acceptPost(ServerSocket port) throws IOException {
+    try (port) {
+      port.setSoTimeout((int) SOON.toMillis());
+      while (true) {
+        Socket caller = port.accept();
+        if (caller.getInputStream().read() == 'P') {
+          return caller;
+        }
+        caller.close();
+      }
     }
   }
 
