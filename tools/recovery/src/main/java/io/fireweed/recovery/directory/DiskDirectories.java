@@ -31,6 +31,7 @@ import io.fireweed.format.wal.WalWriter;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.host.MountTable;
 import io.fireweed.host.Room;
+import io.fireweed.host.time.FileClock;
 import io.fireweed.recovery.process.RunningMember;
 import io.fireweed.restore.plan.Peer;
 import io.fireweed.restore.plan.Roster;
@@ -41,7 +42,6 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Instant;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -81,7 +81,7 @@ public final class DiskDirectories implements Directories {
     this.disk = disk;
     this.place = place;
     this.skipped = skipped;
-    this.logEnds = new LogEnds(disk, InstantSource.system());
+    this.logEnds = new LogEnds(disk, new FileClock());
   }
 
   private boolean hasSeparateWalDir() {
