@@ -38,7 +38,7 @@ record ContainerUsage(Namespace namespace, RecordedWrites writes) {
         });
   }
 
-  /// {@return a metric by pod and container}
+  /// {@return a metric by pod and container} Of several samples with one name, the newest counts.
   private Map<String, Sample> sample(String metric) {
     Map<String, Sample> samples = new TreeMap<>();
     Pattern.compile(
@@ -50,9 +50,10 @@ record ContainerUsage(Namespace namespace, RecordedWrites writes) {
         .results()
         .forEach(
             line ->
-                samples.put(
+                samples.merge(
                     line.group(2) + "/" + line.group(1),
-                    new Sample(Double.parseDouble(line.group(3)), Long.parseLong(line.group(4)))));
+                    new Sample(Double.parseDouble(line.group(3)), Long.parseLong(line.group(4))),
+                    (one, other) -> one.millis() > other.millis() ? one : other));
     return samples;
   }
 }
