@@ -1,16 +1,17 @@
 package io.fireweed.recovery.backup;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.fireweed.archive.object.HistoryRecord;
-import io.fireweed.format.disk.AtomicFile;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.text.RawWords;
-import io.fireweed.format.wire.Bytes;
 import io.fireweed.settings.Settings;
+import io.fireweed.store.file.PartFile;
 import java.io.IOException;
-import java.nio.file.FileAlreadyExistsException;
+import java.nio.channels.Channels;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -64,12 +65,13 @@ public final class ThisMachine {
       disk.createDirectories(workDir(settings));
       String id =
           "%.54s-%.8s\n".formatted(settings.member().orElseThrow().name(), HistoryRecord.newId());
-      try (AtomicFile fresh = AtomicFile.create(disk, file)) {
-        fresh.file().write(Bytes.ofUtf8(id).buffer(), 0);
-        fresh.publish();
-      } catch (FileAlreadyExistsException drawn) {
-        // Another command has stored an id first, and that id is used.
+      try (PartFile fresh = PartFile.create(workDir(settings))) {
+        Channels.newOutputStream(fresh.channel()).write(id.getBytes(UTF_8));
+        fresh.channel().force(true);
+        // If another command has stored an id first, that id is used.
+        boolean _ = fresh.publishIfAbsent(disk, file);
       }
+      disk.forceDirectory(workDir(settings));
     }
     return Optional.of(Files.readString(file).strip());
   }

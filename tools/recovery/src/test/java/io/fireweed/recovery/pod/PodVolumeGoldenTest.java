@@ -26,9 +26,15 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CyclicBarrier;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
@@ -80,6 +86,29 @@ class PodVolumeGoldenTest {
     assertThat(drawn).matches("etcd-0-[0-9a-f]{8}");
     assertThat(file).hasContent(drawn);
     assertThat(ThisMachine.findConfiguredId(settings("start: a"))).isEmpty();
+  }
+
+  /// A probe or `kubectl exec` can run a command in the moment in which the container starts.
+  @Test
+  void commandsThatStartTogetherOnABlankVolumeGetOneId() throws Exception {
+    Settings settings = settings(PODS);
+    Path file = volume.resolve("machine-id");
+    CyclicBarrier start = new CyclicBarrier(4);
+    Callable<String> command =
+        () -> {
+          start.await();
+          return ThisMachine.findConfiguredId(settings).orElseThrow();
+        };
+    try (ExecutorService threads = Executors.newFixedThreadPool(start.getParties())) {
+      for (int round = 0; round < 20; round++) {
+        for (Future<String> id :
+            threads.invokeAll(Collections.nCopies(start.getParties(), command))) {
+          assertThat(file).hasContent(id.get());
+        }
+        Files.delete(file);
+      }
+    }
+    assertThat(DISK.list(volume)).containsExactly(volume.resolve("fireweed.yaml"));
   }
 
   @Test

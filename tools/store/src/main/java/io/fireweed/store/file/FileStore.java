@@ -26,7 +26,6 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.FileAlreadyExistsException;
-import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -279,25 +278,16 @@ public final class FileStore implements ObjectStore {
 
   /// Gives a finished file its name, and says whether that name now has its content.
   private interface Naming {
-    boolean give(Path part, Path target) throws IOException;
+    boolean give(PartFile part, Path target) throws IOException;
   }
 
-  private boolean replace(Path part, Path target) throws IOException {
-    disk.replace(part, target);
+  private boolean replace(PartFile part, Path target) throws IOException {
+    disk.replace(part.path(), target);
     return true;
   }
 
-  private boolean link(Path part, Path target) throws IOException {
-    try {
-      Files.createLink(target, part);
-      return true;
-    } catch (FileAlreadyExistsException taken) {
-      return Files.mismatch(part, target) < 0;
-    } catch (NoSuchFileException raced) {
-      throw raced;
-    } catch (FileSystemException noLinksHere) {
-      return disk.exists(target) ? Files.mismatch(part, target) < 0 : replace(part, target);
-    }
+  private boolean link(PartFile part, Path target) throws IOException {
+    return part.publishIfAbsent(disk, target) || Files.mismatch(part.path(), target) < 0;
   }
 
   private boolean write(String name, Content content, Naming naming) throws IOException {
@@ -314,7 +304,7 @@ public final class FileStore implements ObjectStore {
           handOver(part.path(), folder);
           content.writeTo(Channels.newOutputStream(part.channel()));
           part.channel().force(true);
-          boolean ours = naming.give(part.path(), target);
+          boolean ours = naming.give(part, target);
           disk.forceDirectory(folder);
           return ours;
         }

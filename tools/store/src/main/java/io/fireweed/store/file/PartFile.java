@@ -1,11 +1,15 @@
 package io.fireweed.store.file;
 
+import io.fireweed.format.disk.Disk;
 import io.fireweed.store.Names;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.DirectoryStream;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -36,6 +40,27 @@ public record PartFile(Path path, FileChannel channel) implements AutoCloseable 
       // Others then go by its age.
     }
     return new PartFile(path, channel);
+  }
+
+  /// Gives the finished file the name `target`, unless another writer has been first. On a file
+  /// system without hard links, two writers can both succeed.
+  ///
+  /// @return whether this file has got the name
+  public boolean publishIfAbsent(Disk disk, Path target) throws IOException {
+    try {
+      Files.createLink(target, path);
+      return true;
+    } catch (FileAlreadyExistsException taken) {
+      return false;
+    } catch (NoSuchFileException folderIsGone) {
+      throw folderIsGone;
+    } catch (FileSystemException noLinksHere) {
+      if (disk.exists(target)) {
+        return false;
+      }
+      disk.replace(path, target);
+      return true;
+    }
   }
 
   /// Removes what killed writers left in a folder, as far as it can.
