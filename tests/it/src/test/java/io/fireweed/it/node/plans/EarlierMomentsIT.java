@@ -8,6 +8,7 @@ import io.fireweed.it.node.site.Scenarios;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -78,7 +79,8 @@ class EarlierMomentsIT extends Scenarios {
 
     m1.kill();
     m1.node("recover").ends(0, "warning: " + told, "revision 5", "fireweed recover cancel");
-    assertThat(m1.fireweed("status").text()).doesNotContain(told);
+    assertThat(m1.fireweed("status").ends(0).text()).doesNotContain(told);
+    site.forgetAllBut(Map.of("base", "base", "last", "base"));
   }
 
   @Test
