@@ -32,8 +32,12 @@ public final class Head {
   public static final String VOTER = "voter";
 
   /// The key of the [#notes] about members that were properly removed. Each holds a time in
-  /// milliseconds, a space and the member's address. The machine's next history inherits them.
+  /// milliseconds, a space and the member's address.
   public static final String REMOVED_ADDRESS = "removed-address";
+
+  /// The key of the [#notes] that each hold a member's hexadecimal id, a space and one of its URLs,
+  /// as the last check of the machine's settings saw them.
+  public static final String CHECKED_URL = "checked-url";
 
   private static final Duration LAG_MEMORY = Duration.ofDays(1);
 
@@ -74,6 +78,12 @@ public final class Head {
       label = label.with(field, 0);
     }
     return new Head(label);
+  }
+
+  /// {@return a copy with the notes that a machine carries from one history into its next}
+  public Head inheriting(Head earlier) {
+    return withNotes(REMOVED_ADDRESS, earlier.notes(REMOVED_ADDRESS))
+        .withNotes(CHECKED_URL, earlier.notes(CHECKED_URL));
   }
 
   /// {@return a copy whose backups end with a newly stored base or segment}

@@ -7,6 +7,7 @@ import io.fireweed.backup.connect.MemberListing;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Finding;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -23,9 +24,6 @@ public final class SettingAlarms {
   /// The note with the time, in milliseconds, at which a run last saw the member list change.
   private static final String CHANGED = "members-changed";
 
-  /// The note with a member's id and one of its URLs, as the last check saw them.
-  private static final String CHECKED_URL = "checked-url";
-
   /// The note with a wrong setting that is no alarm yet.
   private static final String PENDING = "pending-setting";
 
@@ -40,7 +38,7 @@ public final class SettingAlarms {
     List<String> urls = seen.urls();
     boolean hasChanged =
         (!before.isEmpty() && !before.equals(ids))
-            || (!head.notes(CHECKED_URL).isEmpty() && !head.notes(CHECKED_URL).equals(urls));
+            || haveUrlsChanged(head.notes(Head.CHECKED_URL), urls);
     long nowMillis = head.reached().toEpochMilli();
     List<String> recent =
         hasChanged
@@ -57,11 +55,31 @@ public final class SettingAlarms {
             .toList();
     return head.withNotes(CHANGED, recent)
         .withNotes(PENDING, pending)
-        .withNotes(CHECKED_URL, urls)
+        .withNotes(Head.CHECKED_URL, urls)
         .withNotes(Alarm.EMPTY_DATA_DIR, messages(flaws, Code.DATA_DIR_EMPTY))
         .withNotes(Alarm.LEFT_OUT, messages(flaws, Code.MEMBER_LEFT_OUT))
         .withAlarms(
             Alarm.Kind.SETTING, wrong.stream().filter(text -> !pending.contains(text)).toList());
+  }
+
+  /// A recovery gives all members new ids. It counts as a change only if it brings a new URL, so
+  /// that the alarm about a member that it has left out comes at once.
+  ///
+  /// @param checked each member's id with each of its URLs, as the last check saw them
+  private static boolean haveUrlsChanged(List<String> checked, List<String> now) {
+    if (checked.isEmpty()) {
+      return false;
+    }
+    boolean isRecovered = Collections.disjoint(ids(checked), ids(now));
+    return isRecovered ? !urls(checked).containsAll(urls(now)) : !checked.equals(now);
+  }
+
+  private static List<String> ids(List<String> notes) {
+    return notes.stream().map(note -> note.split(" ", 2)[0]).toList();
+  }
+
+  private static List<String> urls(List<String> notes) {
+    return notes.stream().map(note -> note.substring(note.indexOf(' ') + 1)).toList();
   }
 
   private static List<String> messages(List<Finding> flaws, Code code) {

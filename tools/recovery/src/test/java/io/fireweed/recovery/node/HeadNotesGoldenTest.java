@@ -114,6 +114,22 @@ class HeadNotesGoldenTest {
         .isEqualTo(isAlarm);
   }
 
+  /// A recovery gives all members new ids, which alone requires no change of the settings.
+  @ParameterizedTest
+  @CsvSource({"h1, true", "h4, false"})
+  void aRecoveryGivesTimeToEditTheSettingsOnlyIfItBringsANewUrl(String host, boolean isAlarm)
+      throws IOException {
+    Member member = Member.newBuilder().setID(0xc).addPeerURLs("http://" + host + ":2380").build();
+    assertThat(
+            SettingAlarms.raise(
+                    Head.begin("00000000000000bb", 2)
+                        .inheriting(head("/head-with-left-out-member.txt")),
+                    new MemberListing(2, List.of(member), List.of()),
+                    List.of(new Finding(Code.WRONG_SETTING, "c is missing", "")))
+                .has(Alarm.Kind.SETTING))
+        .isEqualTo(isAlarm);
+  }
+
   @Test
   void aMemberThatWasLeftOutIsRememberedWithoutThePlans() throws IOException {
     Head head = head("/head-with-left-out-member.txt");

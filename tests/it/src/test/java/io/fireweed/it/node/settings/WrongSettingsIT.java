@@ -22,6 +22,7 @@ import io.fireweed.settings.Settings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -408,6 +409,32 @@ public class WrongSettingsIT extends Scenarios {
             .inspect(Head.begin("any", seen.clusterId()), seen);
 
     assertThat(SettingAlarms.withPending(head)).isEmpty();
+  }
+
+  @Test
+  @Slow
+  void aRecoveryOntoNewMachinesGivesTimeToEditTheEndpoints() throws IOException {
+    site.begin();
+    site.lose(m2, m3);
+    List<Box> recovered = List.of(m1, site.add("m4"), site.add("m5"));
+    for (Box box : recovered) {
+      box.listed = Optional.of(recovered);
+      box.founding = box.listed;
+    }
+    site.awaitStaleBackup();
+    m1.fireweed("recover --lost m2,m3 --members " + site.initialCluster(m1)).ends(0);
+    site.onEach(recovered, "recover", 0);
+    m1.node("wait --all").ends(0);
+    backUpEverywhere(recovered.subList(1, 3));
+
+    m1.listed = Optional.of(site.all());
+    String mistake = "cluster.endpoints has no address for m4, m5";
+    m1.fireweed("backup").ends(0, mistake);
+    monitor().ends(0);
+
+    site.clock.pass(site.now().plus(Duration.ofMinutes(11)));
+    site.backup(m1);
+    monitor().ends(3, mistake);
   }
 
   @Test

@@ -561,11 +561,7 @@ public final class HistoryWriter {
     Head start =
         base.begun()
             .map(record -> Head.begin(record.id(), record.clusterId()))
-            .map(
-                first ->
-                    first.withNotes(
-                        Head.REMOVED_ADDRESS,
-                        before.map(last -> last.notes(Head.REMOVED_ADDRESS)).orElse(List.of())))
+            .map(first -> before.map(first::inheriting).orElse(first))
             .orElseGet(this::head);
     String path = machinePath + start.history() + "/";
     Label label =
