@@ -262,7 +262,7 @@ public final class Agent {
         if (round == 0) {
           clusters().forEach(ServedCluster::recreateWorkDirectoryIfGone);
         }
-        clusters().forEach(ServedCluster::answerMail);
+        clusters().forEach(cluster -> cluster.answerMail(this::loadEditsAtOnce));
         if (mustBackUp.getAndSet(false)) {
           clusters().forEach(ServedCluster::stepNow);
           clusters().forEach(ServedCluster::startCapture);
@@ -270,7 +270,7 @@ public final class Agent {
         if (mustReload.getAndSet(false)) {
           load(Renewal.ALL_CLUSTERS);
         } else if (round == 0 && configurationWatch.hasChanged()) {
-          load(settingsAlarms.isEmpty() ? Renewal.CHANGED_CLUSTERS : Renewal.ALL_CLUSTERS);
+          loadEdits();
         }
         if (round == 0) {
           followFolder();
@@ -280,6 +280,18 @@ public final class Agent {
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
+    }
+  }
+
+  private void loadEdits() {
+    load(settingsAlarms.isEmpty() ? Renewal.CHANGED_CLUSTERS : Renewal.ALL_CLUSTERS);
+  }
+
+  /// Whoever edits the configuration and then asks for a backup expects the new settings. That
+  /// command has just read the file, so there is no need to wait until the editor has finished.
+  private void loadEditsAtOnce() {
+    if (configurationWatch.differsNow()) {
+      loadEdits();
     }
   }
 

@@ -121,7 +121,9 @@ final class ClusterLoops {
   /// Answers the commands that have left a request in the [Mailbox].
   ///
   /// @param status supplies the answer to `fireweed status`
-  void answerMail(Supplier<Coverage> status) {
+  ///
+  /// @param beforeBackup runs before a request for a backup is passed on
+  void answerMail(Supplier<Coverage> status, Runnable beforeBackup) {
     try {
       for (Mailbox.Letter letter : mailbox.collect(answering::failed)) {
         if (letter.request() == Mailbox.Request.STATUS) {
@@ -132,6 +134,7 @@ final class ClusterLoops {
                       ? Answers.of(forOperator(status.get()))
                       : Answers.declined());
         } else if (capture.isPresent()) {
+          beforeBackup.run();
           capture.get().answer(letter);
         } else {
           letter.answer().accept(Answers.declined());

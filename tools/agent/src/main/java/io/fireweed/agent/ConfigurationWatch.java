@@ -33,6 +33,11 @@ final class ConfigurationWatch {
     return watch.hasChanged();
   }
 
+  /// Like [#hasChanged], but does not wait until the files are steady.
+  boolean differsNow() {
+    return watch.differsNow(named);
+  }
+
   /// Records the present state of the files, so that only later changes count. Returns the contents
   /// of the files that concern all clusters.
   FileContents noteReading() {

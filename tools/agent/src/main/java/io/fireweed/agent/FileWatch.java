@@ -10,7 +10,11 @@ import java.util.Optional;
 /// An editor does not write a file in one instant, and a certificate and its key are not replaced
 /// together. So a change counts only when two calls of [#look] in a row have seen the same files.
 final class FileWatch {
-  private record Look(List<Path> files, List<FileStamp> stamps) {}
+  private record Look(List<Path> files, List<FileStamp> stamps) {
+    static Look at(List<Path> files) {
+      return new Look(List.copyOf(files), FileStamp.of(files));
+    }
+  }
 
   private Optional<Look> read = Optional.empty();
   private Optional<Look> last = Optional.empty();
@@ -20,7 +24,7 @@ final class FileWatch {
   /// too.
   void look(List<Path> files) {
     Optional<Look> before = last;
-    last = Optional.of(new Look(List.copyOf(files), FileStamp.of(files)));
+    last = Optional.of(Look.at(files));
     isSteady = last.equals(before);
   }
 
@@ -32,6 +36,11 @@ final class FileWatch {
   /// {@return whether the files are steady, and have changed since [#noteReading]}
   boolean hasChanged() {
     return isSteady && !last.equals(read);
+  }
+
+  /// {@return whether the files have changed since [#noteReading], steady or not}
+  boolean differsNow(List<Path> files) {
+    return !read.equals(Optional.of(Look.at(files)));
   }
 
   /// Records that the caller is about to read the files, as [#look] last saw them.

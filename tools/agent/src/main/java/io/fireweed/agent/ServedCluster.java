@@ -239,8 +239,8 @@ final class ServedCluster {
     return certificates.ends();
   }
 
-  void answerMail() {
-    loops.forEach(one -> one.answerMail(() -> coverage(one)));
+  void answerMail(Runnable beforeBackup) {
+    loops.forEach(one -> one.answerMail(() -> coverage(one), beforeBackup));
   }
 
   /// Creates the work directory again if it was deleted, and makes the loops start afresh in it.

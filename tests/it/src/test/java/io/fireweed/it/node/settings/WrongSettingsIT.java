@@ -9,6 +9,7 @@ import io.fireweed.backup.connect.MemberListing;
 import io.fireweed.client.EtcdClient;
 import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.FreePorts;
+import io.fireweed.fixtures.LoggedProcess;
 import io.fireweed.fixtures.Slow;
 import io.fireweed.format.fault.Code;
 import io.fireweed.it.node.site.Box;
@@ -435,6 +436,26 @@ public class WrongSettingsIT extends Scenarios {
     site.clock.pass(site.now().plus(Duration.ofMinutes(11)));
     site.backup(m1);
     monitor().ends(3, mistake);
+  }
+
+  @Test
+  @Slow
+  void aBackupRightAfterAnEditMakesTheAgentUseTheNewSettings() throws IOException {
+    site.size = 1;
+    site.every = "1h";
+    site.begin();
+    try (LoggedProcess agent = m1.agentProcess()) {
+      agent.awaitLog("watching");
+
+      for (String words :
+          List.of("user add root:" + Site.PASSWORD, "user grant-role root root", "auth enable")) {
+        m1.etcdctl(words).requireSuccess();
+      }
+      m1.fireweed("backup").ends(4, Code.LOGIN_REFUSED);
+
+      site.clusterSettings = ", user: root, password: " + Site.PASSWORD;
+      m1.fireweed("backup").ends(0, "the agent of this machine has made this backup");
+    }
   }
 
   @Test
