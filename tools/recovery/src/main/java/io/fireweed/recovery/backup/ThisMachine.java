@@ -8,6 +8,7 @@ import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.text.RawWords;
+import io.fireweed.host.NamedOutput;
 import io.fireweed.settings.Settings;
 import io.fireweed.store.file.PartFile;
 import java.io.IOException;
@@ -70,6 +71,8 @@ public final class ThisMachine {
         fresh.channel().force(true);
         // If another command has stored an id first, that id is used.
         boolean _ = fresh.publishIfAbsent(disk, file);
+      } catch (IOException failure) {
+        throw NamedOutput.named(file, failure);
       }
       disk.forceDirectory(workDir(settings));
     }
