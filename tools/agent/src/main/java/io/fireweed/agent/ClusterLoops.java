@@ -121,7 +121,6 @@ final class ClusterLoops {
   /// Answers the commands that have left a request in the [Mailbox].
   ///
   /// @param status supplies the answer to `fireweed status`
-  ///
   /// @param beforeBackup runs before a request for a backup is passed on
   void answerMail(Supplier<Coverage> status, Runnable beforeBackup) {
     try {

@@ -63,7 +63,7 @@ public final class SettingAlarms {
   }
 
   /// A recovery gives all members new ids. It counts as a change only if it brings a new URL, so
-  /// that the alarm about a member that it has left out comes at once.
+  /// that a member which the recovery has left out raises its alarm at once.
   ///
   /// @param checked each member's id with each of its URLs, as the last check saw them
   private static boolean haveUrlsChanged(List<String> checked, List<String> now) {
