@@ -433,9 +433,12 @@ public class WrongSettingsIT extends Scenarios {
     m1.fireweed("backup").ends(0, mistake);
     monitor().ends(0);
 
-    site.clock.pass(site.now().plus(Duration.ofMinutes(11)));
-    site.backup(m1);
-    monitor().ends(3, mistake);
+    // Separate machines run in real time, and cannot skip the ten minutes.
+    if (site.form == Site.Form.LOOPBACK) {
+      site.clock.pass(site.now().plus(Duration.ofMinutes(11)));
+      site.backup(m1);
+      monitor().ends(3, mistake);
+    }
   }
 
   @Test
