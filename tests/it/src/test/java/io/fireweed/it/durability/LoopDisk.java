@@ -1,5 +1,6 @@
 package io.fireweed.it.durability;
 
+import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.ProgramRun;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -152,7 +153,7 @@ public final class LoopDisk implements AutoCloseable {
 
   /// The power is back. Nobody may hold a file on it.
   public void mountAgain() {
-    run(List.of("umount", at.toString())).requireSuccess();
+    unmount();
     // The mount namespace of another test may have a copy of the mount, and the kernel would then
     // reuse the file system that is shut down. Removing the mount point ends all such copies.
     run(List.of("rmdir", at.toString())).requireSuccess();
@@ -162,8 +163,17 @@ public final class LoopDisk implements AutoCloseable {
 
   @Override
   public void close() throws IOException {
-    run(List.of("umount", at.toString())).requireSuccess();
+    unmount();
     Files.deleteIfExists(image);
+  }
+
+  /// The kernel may hold the image of a disk inside this one for a while after that disk is
+  /// unmounted. A file that stays open still fails the test.
+  private void unmount() {
+    Eventually.within(
+        LIMIT,
+        () -> "the end of every use of " + at,
+        () -> run(List.of("umount", at.toString())).exitCode() == 0);
   }
 
   private static ProgramRun run(List<String> command) {
