@@ -158,10 +158,11 @@ final class AuthScript implements Script {
     };
   }
 
+  /// Root always gets a password, because nobody could change users or ask for a hash otherwise.
   private Step userAdd(String name) {
     AuthUserAddRequest.Builder add =
         AuthUserAddRequest.newBuilder().setName(name).setPassword(name);
-    if (one(15)) {
+    if (one(15) && !name.equals("root")) {
       add.setPassword("").setOptions(UserAddOptions.newBuilder().setNoPassword(true));
     }
     return Step.of(AuthGrpc.getUserAddMethod(), add.build());
