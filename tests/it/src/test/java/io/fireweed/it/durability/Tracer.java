@@ -25,7 +25,8 @@ public final class Tracer implements AutoCloseable {
     this.words = words;
   }
 
-  /// Returns when the process is watched.
+  /// Returns when the process is watched, or has already died of the disturbance: a call that it
+  /// makes in the background can come at once.
   ///
   /// @param calls names with commas between
   /// @param how as `strace` has it, such as `signal=KILL:when=3`
@@ -53,20 +54,26 @@ public final class Tracer implements AutoCloseable {
                   .redirectOutput(words.toFile())
                   .start(),
               words);
-      tracer.awaitAttached();
+      tracer.awaitAttached(pid);
       return tracer;
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
   }
 
-  private void awaitAttached() {
+  private void awaitAttached(long pid) {
     Eventually.within(
         LIMIT,
         () -> "strace attached: " + said(),
         () -> said().contains(" attached") || !process.isAlive());
-    if (!process.isAlive()) {
+    if (!said().contains(" attached")) {
       throw new AssertionError("strace ended: " + said());
+    }
+    if (!process.isAlive()) {
+      Eventually.within(
+          LIMIT,
+          () -> "end of the process that strace has left: " + said(),
+          () -> ProcessHandle.of(pid).filter(ProcessHandle::isAlive).isEmpty());
     }
   }
 
