@@ -28,6 +28,7 @@ import io.fireweed.format.wal.WalLocks;
 import io.fireweed.format.wal.WalWriter;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.format.wire.ProtoWriter;
+import io.fireweed.it.node.site.Site;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -50,6 +51,8 @@ final class NewerFiles {
   private NewerFiles() {}
 
   static void edit(Path db, Consumer<WriteTx> change) throws IOException {
+    // The kernel may release the lock of a killed member only after its other files.
+    Site.run("flock", "--wait", Site.PATIENCE.toSeconds(), db, "true");
     try (Db opened = Db.open(DISK, db, DbOptions.existing());
         WriteTx tx = opened.begin()) {
       change.accept(tx);
