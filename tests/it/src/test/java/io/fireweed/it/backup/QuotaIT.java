@@ -42,8 +42,8 @@ class QuotaIT {
           for (int key = 0; key < 20; key++) {
             site.client().put("key" + key, "x".repeat(5000));
           }
-          // A hash commits the db, whose size would otherwise lag behind the writes.
-          site.etcdctl("endpoint hashkv");
+          // A snapshot commits the db, whose size would otherwise lag behind the writes.
+          site.etcdctl("snapshot save " + folder.resolve("committed.db"));
           saver.command().requireSuccess();
         }
         agent.await(RunningAgent.raising());

@@ -2,14 +2,10 @@ package io.fireweed.it.node.disks;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.GateCases;
 import io.fireweed.fixtures.Slow;
-import io.fireweed.format.bbolt.DbFile;
-import io.fireweed.format.bbolt.ReadTx;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.fault.Code;
-import io.fireweed.format.schema.EtcdBucket;
 import io.fireweed.format.wal.LenientWal;
 import io.fireweed.it.cluster.Kind;
 import io.fireweed.it.node.site.Box;
@@ -17,13 +13,11 @@ import io.fireweed.it.node.site.Call;
 import io.fireweed.it.node.site.Scenarios;
 import io.fireweed.it.node.site.Site;
 import java.io.IOException;
-import java.lang.foreign.ValueLayout;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -45,32 +39,7 @@ class LostEntriesIT extends Scenarios {
 
   private void putIntoDb(Box box, String key) {
     put(box, key);
-    awaitInDb(box, key);
-  }
-
-  private void awaitInDb(Box box, String key) {
-    // A hash commits the batch.
-    box.ask(client -> client.hashKv(box.endpoint(), 0));
-    Eventually.within(Site.PATIENCE, () -> key, () -> isCommittedInDb(box, key));
-  }
-
-  /// The file has the bytes of a key a moment before the commit that makes it part of the db.
-  private static boolean isCommittedInDb(Box box, String key) throws IOException {
-    Path copy = box.home.resolve("db-copy");
-    Files.copy(box.db(), copy, StandardCopyOption.REPLACE_EXISTING);
-    StringBuilder rows = new StringBuilder();
-    try (DbFile file = DbFile.open(new LocalDisk(), copy);
-        ReadTx tx = file.read()) {
-      tx.requireBucket(EtcdBucket.KEY.bytes())
-          .forEachLeaf(
-              page -> {
-                for (int i = 0; i < page.count(); i++) {
-                  byte[] row = page.value(i).toArray(ValueLayout.JAVA_BYTE);
-                  rows.append(new String(row, StandardCharsets.ISO_8859_1));
-                }
-              });
-    }
-    return rows.indexOf(key) >= 0;
+    box.awaitWritesInDb();
   }
 
   /// The last write before the forced start is in the db alone, and the last of all in the log.

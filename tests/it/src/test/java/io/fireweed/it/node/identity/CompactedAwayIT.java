@@ -53,8 +53,7 @@ class CompactedAwayIT extends Scenarios {
     IntStream.range(0, 4).forEach(i -> m1.put("paid-" + i));
     m1.put("beat");
     m1.noteCommitted();
-    // A hash commits the batch.
-    m1.ask(client -> client.hashKv(m1.endpoint(), 0));
+    m1.awaitWritesInDb();
     if (isSaved) {
       site.backup(m2);
     }

@@ -19,9 +19,15 @@ import io.fireweed.fixtures.LoggedProcess;
 import io.fireweed.fixtures.OwnJvm;
 import io.fireweed.fixtures.PrintedHint;
 import io.fireweed.fixtures.ProgramRun;
+import io.fireweed.format.bbolt.Cursor;
+import io.fireweed.format.bbolt.DbFile;
+import io.fireweed.format.bbolt.ReadTx;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.fault.Fault;
+import io.fireweed.format.schema.EtcdBucket;
+import io.fireweed.format.schema.RevisionKey;
 import io.fireweed.format.wire.Bytes;
+import io.fireweed.format.wire.Origin;
 import io.fireweed.it.backup.RunningAgent;
 import io.fireweed.it.cluster.Kind;
 import io.fireweed.it.durability.LoopDisk;
@@ -484,6 +490,27 @@ public final class Box {
   /// With another entry, the logs note that all before it are committed.
   public void noteCommitted() {
     ask(client -> client.grantLease(0, Duration.ofHours(1)));
+  }
+
+  /// Waits until its db file has the current revision. etcd commits the db only every 100 ms.
+  public void awaitWritesInDb() {
+    long revision = header().getRevision();
+    Eventually.within(
+        Site.PATIENCE,
+        () -> "revision " + revision + " in the db of " + name,
+        () -> lastRevisionInDb() >= revision);
+  }
+
+  private long lastRevisionInDb() throws IOException {
+    Path copy = home.resolve("db-copy");
+    Files.copy(db(), copy, StandardCopyOption.REPLACE_EXISTING);
+    try (DbFile file = DbFile.open(new LocalDisk(), copy);
+        ReadTx tx = file.read()) {
+      Cursor keys = tx.requireBucket(EtcdBucket.KEY.bytes()).cursor();
+      return keys.last()
+          ? RevisionKey.decode(keys.key(), new Origin(copy.toString(), 0)).revision().main()
+          : 0;
+    }
   }
 
   /// Up to its revision.
