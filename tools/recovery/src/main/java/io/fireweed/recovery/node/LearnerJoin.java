@@ -1,5 +1,6 @@
 package io.fireweed.recovery.node;
 
+import io.fireweed.api.error.EtcdError;
 import io.fireweed.api.rpc.Member;
 import io.fireweed.api.rpc.MemberAddRequest;
 import io.fireweed.api.rpc.MemberPromoteRequest;
@@ -114,7 +115,7 @@ final class LearnerJoin {
             checks.beforeRemovingTheFormerMember(formerMember, former.get(), probe);
           }
           try {
-            return replace(serving.orElseThrow(), former);
+            return replace(probe, serving.orElseThrow(), former);
           } catch (Fault refused) {
             ClientProbe.requireLoginAccepted(refused);
             cause = Code.MEMBER_NOT_READY;
@@ -151,7 +152,7 @@ final class LearnerJoin {
     return condition.run("etcdctl member remove " + id);
   }
 
-  private long replace(ClientProbe.Responder serving, Optional<Member> former) {
+  private long replace(ClientProbe probe, ClientProbe.Responder serving, Optional<Member> former) {
     if (former.isPresent()) {
       var _ =
           serving.ask(
@@ -162,15 +163,47 @@ final class LearnerJoin {
               + Long.toHexString(former.get().getID())
               + ", whose votes this machine no longer has");
     }
-    long id =
-        serving
-            .ask(
-                Rpc.MEMBER_ADD,
-                MemberAddRequest.newBuilder().addAllPeerURLs(peerUrls).setIsLearner(true).build())
-            .getMember()
-            .getID();
+    long id = addThroughAnyVoter(probe, serving);
     waiter.say("added " + machine.name() + " as the learner " + Long.toHexString(id));
     return id;
+  }
+
+  /// Each member judges the cluster's health by its own connections. Upstream's etcd can count a
+  /// connected peer as inactive for good, if a request to the peer's former address fails late. So
+  /// the other voters are asked too, which is safe because a learner does not change the quorum.
+  private long addThroughAnyVoter(ClientProbe probe, ClientProbe.Responder serving) {
+    ClientProbe.Responder asked = serving;
+    for (ClientProbe.Responder next : otherVoters(probe, serving)) {
+      try {
+        return addThrough(asked);
+      } catch (Fault refused) {
+        if (!CallWords.isAbout(refused, EtcdError.UNHEALTHY)) {
+          throw refused;
+        }
+        asked = next;
+      }
+    }
+    return addThrough(asked);
+  }
+
+  /// A member that was forced to be a cluster of its own has the same cluster id, but another
+  /// leader.
+  private List<ClientProbe.Responder> otherVoters(
+      ClientProbe probe, ClientProbe.Responder serving) {
+    return probe.responders().stream()
+        .filter(other -> other.clusterId() == cluster && other.id() != serving.id())
+        .filter(other -> other.status().getLeader() == serving.status().getLeader())
+        .filter(other -> !other.status().getIsLearner())
+        .toList();
+  }
+
+  private long addThrough(ClientProbe.Responder voter) {
+    return voter
+        .ask(
+            Rpc.MEMBER_ADD,
+            MemberAddRequest.newBuilder().addAllPeerURLs(peerUrls).setIsLearner(true).build())
+        .getMember()
+        .getID();
   }
 
   /// Promotes a learner that has caught up.
