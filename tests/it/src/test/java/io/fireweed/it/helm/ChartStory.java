@@ -26,6 +26,16 @@ import org.junit.jupiter.api.io.TempDir;
 abstract class ChartStory {
   private static final Path MINIO = Checkout.root().resolve(".fireweed/minio/bin/minio");
 
+  /// The nodes end with the test, so a failure would otherwise leave no logs.
+  private static final String PRINT_PODS =
+      """
+      kubectl get pods -A -o wide
+      for namespace in $(kubectl get namespaces -o name | cut -d/ -f2 | grep -v ^kube-); do
+        kubectl -n $namespace get events --field-selector type=Warning | tail -20
+        kubectl -n $namespace logs -l app.kubernetes.io/name=fireweed --all-containers --prefix --ignore-errors --tail 30
+      done
+      """;
+
   @TempDir Path folder;
 
   void play() throws IOException {
@@ -41,7 +51,12 @@ abstract class ChartStory {
         if (!name.equals("boot")) {
           deliverFiles(room);
         }
-        steps.get(name).run();
+        try {
+          steps.get(name).run();
+        } catch (AssertionError failure) {
+          IO.println(room.machine(1).attempt(PRINT_PODS).out());
+          throw failure;
+        }
         IO.println(
             name + " passed in " + Duration.between(began, Instant.now()).toSeconds() + " s");
       }
