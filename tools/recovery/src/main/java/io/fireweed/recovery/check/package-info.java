@@ -13,6 +13,7 @@
 /// | May a drafted plan be written? | [DraftCheck] |
 /// | Does a plan fit this machine and its command line? | [PlanFit] |
 /// | Is a recovery plan left from an earlier outage? | [ForgottenPlan] |
+/// | Does an outage meet a plan that goes back in time? | [RewindCheck] |
 /// | Do the newest backups come from a clone? | [CloneBackups] |
 /// | What is this machine's role now, and is the restore point fixed? | [CurrentPlan] |
 /// | Can the old cluster still have a quorum? | [FenceWait], with the package `fence` |

@@ -2,6 +2,7 @@ package io.fireweed.recovery.node;
 
 import io.fireweed.archive.object.Label;
 import io.fireweed.recovery.check.CurrentPlan;
+import io.fireweed.recovery.check.RewindCheck;
 import io.fireweed.recovery.context.CommandContext;
 import io.fireweed.recovery.evidence.DiskReporter;
 import io.fireweed.recovery.evidence.EarlierReports;
@@ -31,6 +32,7 @@ final class ReportPhase {
   private final Plan plan;
   private final CurrentPlan current;
   private final PossibleMembers possibleMembers;
+  private final RewindCheck rewind;
   private final ReportingChecks checks;
 
   ReportPhase(CommandContext context, Plan plan) throws IOException {
@@ -38,7 +40,8 @@ final class ReportPhase {
     this.plan = plan;
     this.current = new CurrentPlan(context, plan);
     this.possibleMembers = new PossibleMembers(context, plan.definition());
-    this.checks = new ReportingChecks(context, current, possibleMembers);
+    this.rewind = new RewindCheck(context, plan);
+    this.checks = new ReportingChecks(context, current, possibleMembers, rewind);
   }
 
   /// {@return this machine's role, once the restore point is chosen}
@@ -51,7 +54,7 @@ final class ReportPhase {
       // A reboot may have started the clients again.
       context.stopClients();
     } else {
-      checks.ifThisMachineMustReport();
+      checks.ifThisMachineMustReport(role);
       if (context.machine().isPod()) {
         // Pods with blank volumes take part only once the plan calls their members lost.
         context.options().decisions().record(plan);
@@ -128,7 +131,8 @@ final class ReportPhase {
             Plan.stopping(
                     new ClientBarrier(context, plan)
                         .inRequiredFormat(
-                            new RestartedMembers(context, plan).stamped(report.label())),
+                            new RestartedMembers(context, plan)
+                                .stamped(rewind.noteIn(report.label()))),
                     current.role().voter())
                 .withAll(DiskReporter.BEFORE_TICKS, end.stream().map(String::valueOf).toList())
                 .with(EarlierReports.SAVED, saved.revision())

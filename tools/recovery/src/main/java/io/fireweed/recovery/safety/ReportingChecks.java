@@ -11,6 +11,7 @@ import io.fireweed.recovery.check.RecoveryPointCheck;
 import io.fireweed.recovery.check.ReportWait;
 import io.fireweed.recovery.check.ReportsCheck;
 import io.fireweed.recovery.check.ReturnedCluster;
+import io.fireweed.recovery.check.RewindCheck;
 import io.fireweed.recovery.context.CommandContext;
 import io.fireweed.recovery.directory.LinkTargets;
 import io.fireweed.recovery.evidence.DeletedFiles;
@@ -55,14 +56,19 @@ public final class ReportingChecks {
   private final Plan plan;
   private final PossibleMembers possibleMembers;
   private final FenceWait fence;
+  private final RewindCheck rewind;
 
   public ReportingChecks(
-      CommandContext context, CurrentPlan current, PossibleMembers possibleMembers) {
+      CommandContext context,
+      CurrentPlan current,
+      PossibleMembers possibleMembers,
+      RewindCheck rewind) {
     this.context = context;
     this.current = current;
     this.plan = current.plan();
     this.possibleMembers = possibleMembers;
     this.fence = new FenceWait(context, current, possibleMembers);
+    this.rewind = rewind;
   }
 
   /// {@return this machine's role in the plan}
@@ -103,10 +109,11 @@ public final class ReportingChecks {
   }
 
   /// Runs in the usual case, in which this machine has not reported and no point is chosen.
-  public void ifThisMachineMustReport() throws IOException {
+  public void ifThisMachineMustReport(PlanRole role) throws IOException {
     if (plan.definition().at().isEmpty()) {
       CHECKS.run("backups of a clone", new CloneBackups(context)::requireNone);
     }
+    CHECKS.run("a plan that goes back, met in an outage", () -> rewind.requireNoOwnOutage(role));
   }
 
   /// Waits until the old cluster cannot have a quorum. This is the fence.
@@ -219,6 +226,7 @@ public final class ReportingChecks {
     CHECKS.run(
         "a first backup that the plan did not know of",
         new ForgottenPlan(context, plan)::requireNoFirstBackup);
+    CHECKS.run("a plan that goes back, met in an outage", rewind::requireNoOutage);
     CHECKS.run("writes that an earlier plan has undone", point::requireNotUndone);
     long saved = context.backups().read(plan.definition()).revision();
     CHECKS.run("backups beyond the point", () -> point.requireAllSaved(saved));

@@ -166,6 +166,34 @@ class PodsIT {
   }
 
   @Test
+  void aLostVolumeDoesNotCarryOutAPlanThatWasGivenUp() throws Exception {
+    install(3);
+    Files.copy(kit, release.identity);
+    long revision = verify("good");
+    release.pod(0).exec("backup").requireSuccess();
+    release.pod(0).exec("recover --at rev:" + revision).requireSuccess();
+    verify("an order");
+    release.pod(0).exec("backup").requireSuccess();
+    release.loseVolumes(release.pods().subList(1, 3));
+    String recover = "node recover --lost etcd-1,etcd-2 --timeout 4m";
+    release.pod(0).awaitAlarm(Code.RECOVERY_NEEDED, "--lost etcd-1,etcd-2");
+
+    ProgramRun running = release.pod(0).exec(recover);
+    assertThat(running.exitCode()).isEqualTo(4);
+    assertThat(running.out()).contains("etcd-0 was not stopped", "recover cancel", "--plan");
+
+    // The other pods follow now, and their reports show the outage.
+    release.pod(0).exec("node stop").requireSuccess();
+    ProgramRun stopped = release.pod(0).exec(recover);
+    assertThat(stopped.exitCode()).isEqualTo(4);
+    assertThat(stopped.out()).contains("the data of etcd-2 is lost");
+
+    release.pod(0).exec("recover cancel").requireSuccess();
+    release.pod(0).exec(recover).requireSuccess();
+    verify("recovered to the newest point");
+  }
+
+  @Test
   void intactMembersNeedNeitherFireweedNorTheRepository() throws Exception {
     install(3);
     release.stop(release.pods());
