@@ -195,10 +195,9 @@ public final class RestoreVerb implements Action {
                     !found.configured().areSeveral()
                         || !found.configured().isTenant(call.text(RepositoryFlags.CLUSTER)))
             .flatMap(Settings::member);
-    if (own.isPresent() && search.isPresent() && !call.isGiven("evidence")) {
-      restore.compareWith(own.get(), search.get());
-    }
-    return restore;
+    return own.isPresent() && search.isPresent() && !call.isGiven("evidence")
+        ? restore.comparedWith(own.get(), search.get())
+        : restore;
   }
 
   private PointRestore prepare(Invocation call, PointOpener opener, Path given) throws IOException {

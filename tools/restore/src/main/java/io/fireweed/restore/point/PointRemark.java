@@ -71,7 +71,7 @@ public sealed interface PointRemark {
   /// A directory among the evidence leads to no state, so later writes in it would not show.
   record UncomparedEvidence(Path directory, String cause) implements PointRemark {}
 
-  /// The stopped member of this machine has later writes than the point.
+  /// The running member of this machine has later writes than the point.
   record LaterOnDisk(Advice text) implements PointRemark {}
 
   /// The bump goes beyond what the remains of the lost cluster prove.

@@ -29,6 +29,7 @@ import io.fireweed.restore.cluster.Restore;
 import io.fireweed.restore.cluster.RestorePlan;
 import io.fireweed.restore.cluster.RestorePreview;
 import io.fireweed.restore.cluster.RestoreReport;
+import io.fireweed.restore.compare.RestoreGraph;
 import io.fireweed.restore.directory.RevisionCeiling;
 import io.fireweed.restore.locks.LockPolicy;
 import io.fireweed.restore.locks.LockSearch;
@@ -195,9 +196,15 @@ public final class PointRestore implements AutoCloseable {
         : Optional.empty();
   }
 
-  /// Tells if a member has later writes than the point of a repository. Nobody has named it
-  /// as evidence, so that changes nothing.
-  public void compareWith(Settings.Member member, LaterWrites.Search search) {
+  /// {@return this restore, with the later writes of a stopped member among its losses} The result
+  /// closes in place of this one. A running member is always ahead, which is no loss.
+  public PointRestore comparedWith(Settings.Member member, LaterWrites.Search search) {
+    List<Advice> later = findLater(member, search);
+    later.forEach(text -> opener.listener().hear(new PointRemark.Missing(text)));
+    return new PointRestore(opener, plan, saved.map(point -> point.lacking(later)), leftOut);
+  }
+
+  private List<Advice> findLater(Settings.Member member, LaterWrites.Search search) {
     RepositoryPoint point = saved.orElseThrow();
     MemberDir place =
         member
@@ -207,40 +214,49 @@ public final class PointRestore implements AutoCloseable {
     PointListener listener = opener.listener();
     try {
       if (!search.concerns(point.built().generation()) || !Files.isReadable(place.db())) {
-        return;
+        return List.of();
       }
       if (place.inUse(opener.disk()) instanceof InUse.Held) {
         compareWithRunning(place, point.built().revision());
-      } else {
+      } else if (!isOfUnchosenHistory(place, point.built().revision())) {
         RestoreSource.Evidence own =
             new RestoreSource.Evidence(
                 Optional.of(List.of(place.dataDir())),
                 member.walDir().stream().map(Path::toString).toList());
-        new RestoreSource(opener.disk(), point.built().file(), own, listener)
-            .beyond(point, listener)
-            .forEach(text -> listener.hear(new PointRemark.LaterOnDisk(text)));
+        return new RestoreSource(opener.disk(), point.built().file(), own, listener)
+            .beyond(point, listener);
       }
     } catch (Fault | IOException unread) {
       listener.hear(
           new PointRemark.UncomparedEvidence(place.dataDir(), String.valueOf(unread.getMessage())));
     }
+    return List.of();
+  }
+
+  /// Whoever names a history has chosen to leave out the cluster that was restored from it.
+  private boolean isOfUnchosenHistory(MemberDir place, long restored) throws IOException {
+    return opener.history().isPresent() && RestoreGraph.isBumpBetween(restored, revisionOf(place));
+  }
+
+  private long revisionOf(MemberDir place) throws IOException {
+    try (DbFile db = DbFile.open(opener.disk(), place.db());
+        ReadTx tx = db.read()) {
+      return HashKv.currentRevision(tx);
+    }
   }
 
   /// It may have lost its quorum, so that no backup reads from it.
   private void compareWithRunning(MemberDir place, long restored) throws IOException {
-    try (DbFile db = DbFile.open(opener.disk(), place.db());
-        ReadTx tx = db.read()) {
-      long revision = HashKv.currentRevision(tx);
-      if (revision > restored) {
-        opener
-            .listener()
-            .hear(
-                new PointRemark.LaterOnDisk(
-                    Advice.of(
-                            "the member on %s runs at revision %d, and this point is %d. If its quorum is lost, this keeps those writes, on each machine: "
-                                .formatted(place.dataDir(), revision, restored))
-                        .runAnywhere("fireweed node recover")));
-      }
+    long revision = revisionOf(place);
+    if (revision > restored) {
+      opener
+          .listener()
+          .hear(
+              new PointRemark.LaterOnDisk(
+                  Advice.of(
+                          "the member on %s runs at revision %d, and this point is %d. If its quorum is lost, this keeps those writes, on each machine: "
+                              .formatted(place.dataDir(), revision, restored))
+                      .runAnywhere("fireweed node recover")));
     }
   }
 

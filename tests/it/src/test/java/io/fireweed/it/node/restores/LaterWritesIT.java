@@ -76,7 +76,7 @@ class LaterWritesIT extends Scenarios {
   }
 
   @Test
-  void theMemberOfThisMachineIsAWarningIfItHasLaterWrites() throws IOException {
+  void laterWritesOfThisMachinesMemberAreMissingOnceItIsStopped() throws IOException {
     begin();
     assertThat(restore(m1, "@latest --plan").ends(0).text()).doesNotContain(m1.data.toString());
     site.write("paid");
@@ -86,7 +86,9 @@ class LaterWritesIT extends Scenarios {
         () -> restore(m1, "@latest --plan").ends(0).text().contains("runs at revision 13"));
     m1.kill();
 
-    restore(m1, "@latest --plan").ends(0, "warning: " + m1.data + " has revision 13", "salvage");
+    for (String point : List.of("@latest --plan", "@latest", "@now")) {
+      restore(m1, point).ends(3, "missing: " + m1.data + " has revision 13", "salvage");
+    }
     assertThat(restore(m1, "@rev:9 --plan").ends(0).text()).doesNotContain(m1.data.toString());
   }
 
