@@ -37,8 +37,12 @@ class DeadDirectoryTest {
     assertThat(FireweedRun.of("get", member, "b").requireExit(0).out()).contains("revision 107");
     Path old = member.resolve("member/snap/db");
     for (FireweedRun run :
-        new FireweedRun[] {FireweedRun.of("ls", old), FireweedRun.of("verify", old)}) {
-      assertThat(run.requireExit(0).err()).contains("a newer db lies beside it");
+        new FireweedRun[] {
+          FireweedRun.of("ls", old).requireExit(3),
+          FireweedRun.of("verify", old).requireExit(0),
+          restore(old, "--skip-hash-check").requireExit(4)
+        }) {
+      assertThat(run.err()).contains("a newer db lies beside it");
     }
   }
 
@@ -114,12 +118,32 @@ class DeadDirectoryTest {
   void aLogBesideANamedDbIsTold() {
     Path member = Fixtures.copyTree("v34-dirty", scratch.resolve("m1"));
     Path db = member.resolve("member/snap/db");
-    assertThat(FireweedRun.of("get", db, "k1").requireExit(5).err())
+    assertThat(FireweedRun.of("get", db, "k1").requireExit(3).err())
         .contains("the WAL with entry 10");
     assertThat(FireweedRun.of("verify", db).requireExit(0).err()).contains("the WAL with entry 10");
-    assertThat(restore(db, "--skip-hash-check").requireExit(0).err())
-        .contains("warning: only the db is restored")
-        .contains("the WAL with entry 10");
+  }
+
+  @Test
+  void aNamedDbIsNotRestoredWithoutTheWritesInItsLog() throws IOException {
+    Path member = Fixtures.copyTree("v34-dirty", scratch.resolve("m1"));
+    Path db = member.resolve("member/snap/db");
+    for (FireweedRun run :
+        new FireweedRun[] {
+          restore(db, "--skip-hash-check"),
+          FireweedRun.of("extract", db, "--output", scratch.resolve("extract.db"))
+        }) {
+      assertThat(run.requireExit(4).err())
+          .contains("the WAL with entry 10", "fireweed salvage " + member, "copy");
+    }
+    restore(Files.copy(db, scratch.resolve("copy.db")), "--skip-hash-check").requireExit(0);
+  }
+
+  @Test
+  void aDbThatIsBehindItsLogIsIncompleteExceptAtANamedRevision() {
+    Path member = Fixtures.copyTree("v34-dirty", scratch.resolve("m1"));
+    assertThat(FireweedRun.of("ls", member).requireExit(3).err()).contains("fireweed salvage");
+    FireweedRun.of("diff", member + "@rev:1", member).requireExit(3);
+    FireweedRun.of("ls", member + "@rev:1").requireExit(0);
   }
 
   @Test

@@ -136,7 +136,7 @@ class HistoryVerbsTest {
   @Test
   void theDbOfADirectoryIsReadAndItsNewerLogIsTold() {
     Path directory = Fixtures.copyTree("v34-dirty", scratch.resolve("m1"));
-    FireweedRun run = FireweedRun.of("ls", directory).requireExit(0);
+    FireweedRun run = FireweedRun.of("ls", directory).requireExit(3);
     assertThat(run.out()).isEmpty();
     assertThat(run.err())
         .contains("the WAL with entry 10")

@@ -33,6 +33,9 @@ import java.util.OptionalLong;
 ///     waits to take its place
 /// @param beyond what the log adds
 public record DirectoryState(MemberDir place, Path db, Beyond beyond) {
+  private static final String COPY =
+      "; to lose the later writes, copy the db out of the directory, and name the copy";
+
   /// Looks at the directory of a member that does not run, without changing it.
   ///
   /// @throws NotFoundException if it is no data directory, or has no db
@@ -126,6 +129,24 @@ public record DirectoryState(MemberDir place, Path db, Beyond beyond) {
                     + place.dataDir()));
   }
 
+  /// {@return whether the directory is known to hold, or to have held, writes that one of its dbs
+  /// lacks} A log that is absent or damaged does not show that.
+  public boolean hasWritesBeyond(Path file) {
+    return !isSame(file, db) || beyond instanceof Beyond.Writes || beyond instanceof Beyond.Gap;
+  }
+
+  /// Refuses a db that was named by itself, if its directory has later writes.
+  public void requireNoWritesBeyond(Path file) {
+    if (!isSame(file, db)) {
+      throw new RefusedException(
+          file + ": a newer db lies beside it: " + db,
+          "name the directory " + place.dataDir() + " instead" + COPY);
+    }
+    if (hasWritesBeyond(file)) {
+      requireNothingBeyond();
+    }
+  }
+
   /// {@return what a person should know who only looks at the db, if anything}
   public Optional<Advice> caveat() {
     return switch (beyond) {
@@ -160,6 +181,7 @@ public record DirectoryState(MemberDir place, Path db, Beyond beyond) {
     String found = place.dataDir() + ": the db alone may not hold every write of this member: ";
     String flag = beyond instanceof Beyond.DamagedDb ? "--accept-damage" : "--skip-hash-check";
     Advice alone =
+        hasWritesBeyond(db) ? Advice.of(COPY) :
         Advice.of("; the db by itself: ")
             .run(
                 "fireweed restore "

@@ -17,6 +17,7 @@ import java.util.Set;
 /// @param taken which file it is and when that was taken, if it is of a folder of snapshots
 /// @param clusterIds those that the repository knows for its cluster, and for those restored from
 ///     it
+/// @param isBehindDirectory whether it is the newest state of a db whose directory has later writes
 /// @param owned what closes with this: the history, if no other point reads it
 public record OpenPoint(
     History history,
@@ -24,6 +25,7 @@ public record OpenPoint(
     Optional<BuiltPoint> built,
     Optional<TakenFile> taken,
     Set<Long> clusterIds,
+    boolean isBehindDirectory,
     Closeable owned)
     implements AutoCloseable {
   public OpenPoint {
@@ -32,13 +34,13 @@ public record OpenPoint(
 
   /// {@return whether it is all that was asked for; if not, an absent key may be in the rest}
   public boolean isComplete() {
-    return built.map(BuiltPoint::isComplete).orElse(true)
+    return !isBehindDirectory && built.map(BuiltPoint::isComplete).orElse(true)
         && taken.map(TakenFile::isComplete).orElse(true);
   }
 
   /// {@return whether lost or damaged files may be why it is not complete}
   public boolean hasMetDamage() {
-    return built.map(BuiltPoint::hasMetDamage).orElse(!isComplete());
+    return built.map(BuiltPoint::hasMetDamage).orElse(!isComplete() && !isBehindDirectory);
   }
 
   @Override

@@ -101,6 +101,7 @@ public record PointOpener(
             Optional.empty(),
             Optional.empty(),
             Set.of(),
+            lookAtLog(onDisk, _ -> {}),
             () -> {})
         : open(name, trust);
   }
@@ -389,6 +390,7 @@ public record PointOpener(
           Optional.of(point.built()),
           Optional.empty(),
           point.clusterIds(),
+          false,
           db::close);
     }
   }
@@ -397,9 +399,9 @@ public record PointOpener(
     History db = History.open(disk, name.file(), trust);
     try {
       db.caveats().forEach(text -> listener.hear(new PointRemark.DbInDoubt(text)));
-      remarkOnLog(name);
+      boolean isBehind = lookAtLog(name, listener);
       return new OpenPoint(
-          db, readable(db, name), Optional.empty(), Optional.empty(), Set.of(), db::close);
+          db, readable(db, name), Optional.empty(), Optional.empty(), Set.of(), isBehind, db::close);
     } catch (IOException | RuntimeException refused) {
       db.close();
       throw refused;
@@ -416,6 +418,7 @@ public record PointOpener(
           Optional.empty(),
           Optional.of(fetched.taken()),
           Set.of(),
+          point.isBehindDirectory(),
           () -> {
             try (fetched) {
               point.close();
@@ -437,7 +440,7 @@ public record PointOpener(
     if (name.isDirectory()) {
       MemberDir.of(name.given()).requireFree(disk);
     }
-    remarkOnLog(name);
+    boolean _ = lookAtLog(name, listener);
     VerifyReport report = Verification.of(disk, name.file());
     if (name.revision().isEmpty() || report.hashKv().isEmpty()) {
       return report;
@@ -456,25 +459,29 @@ public record PointOpener(
   }
 
   /// A db is often behind the log of its member: what is only there is not shown.
-  private void remarkOnLog(PointName.OnDisk name) throws IOException {
+  ///
+  /// @return whether the newest state was asked for, and the directory has later writes
+  private boolean lookAtLog(PointName.OnDisk name, PointListener told) throws IOException {
     Optional<MemberDir> place =
         name.isDirectory()
             ? Optional.of(MemberDir.of(name.given()))
             : DirectoryState.around(disk, name.file());
     if (place.isEmpty()) {
-      return;
+      return false;
     }
     try {
       DirectoryState state = DirectoryState.look(disk, place.get());
       if (name.isDirectory() && state.isReceived()) {
-        listener.hear(new PointRemark.DbReceived(state.receivedTold()));
+        told.hear(new PointRemark.DbReceived(state.receivedTold()));
       }
       Optional<Advice> caveat =
           name.isDirectory() ? state.caveat() : state.caveatBeside(name.file());
-      caveat.ifPresent(text -> listener.hear(new PointRemark.LogNotShown(text)));
+      caveat.ifPresent(text -> told.hear(new PointRemark.LogNotShown(text)));
+      return name.revision().isEmpty() && state.hasWritesBeyond(name.file());
     } catch (Fault unreadable) {
-      listener.hear(
+      told.hear(
           new PointRemark.LogNotShown(Advice.of(String.valueOf(unreadable.getMessage()))));
+      return false;
     }
   }
 }

@@ -64,7 +64,7 @@ public final class RestoreSource {
 
   /// @param given a snapshot, a db, or the data directory of a dead member
   /// @throws io.fireweed.format.fault.RefusedException if it is a directory whose log holds more
-  ///     than its db, or that has no log
+  ///     than its db, or that has no log; or a db whose directory has later writes
   /// @throws BadRequestException if there are more logs than directories for them
   public RestoreSource(Disk disk, Path given, Evidence evidence, PointListener listener)
       throws IOException {
@@ -250,8 +250,9 @@ public final class RestoreSource {
     if (disk.kind(given) != FileKind.DIRECTORY) {
       Optional<MemberDir> around = DirectoryState.around(disk, given);
       if (around.isPresent()) {
-        DirectoryState.look(disk, around.get())
-            .caveatBeside(given)
+        DirectoryState state = DirectoryState.look(disk, around.get());
+        state.requireNoWritesBeyond(given);
+        state.caveatBeside(given)
             .ifPresent(text -> listener.hear(new PointRemark.LogNotRestored(text)));
       }
       return given;
