@@ -25,8 +25,8 @@ import java.util.Optional;
 /// machine, unless `--lost` names the member.
 ///
 /// The new machine may report the old member as stopped in two cases: a backup or a plan has seen
-/// that member run on this machine, or this machine has the member's disk and no backup or plan has
-/// seen the member elsewhere.
+/// that member run on this machine, or this machine has the member's disk, no backup or plan has
+/// seen the member elsewhere, and the machine has the old address or `--lost` names the member.
 ///
 /// @param name the name under which this machine writes its steps
 /// @param voter the voter of the old cluster that this machine may report as stopped
@@ -55,7 +55,7 @@ public record PlanRole(String name, Optional<Peer> voter) {
     }
     PlanRole role =
         definition.moved().contains(name)
-            ? ofMoved(context, named.orElseThrow(), definition.findMember(name).orElseThrow(), held)
+            ? ofMoved(context, plan, named.orElseThrow(), definition.findMember(name).orElseThrow(), held)
             : new PlanRole(name, named);
     if (role.voter().isPresent() && !plan.has(Step.POINT, "") && !plan.isLost(name)) {
       new MovedMember(context).requireHere(definition);
@@ -101,20 +101,19 @@ public record PlanRole(String name, Optional<Peer> voter) {
 
   /// If a plan moves a member, two machines may have its name. The new machine must not report the
   /// old one's member as stopped.
-  private static PlanRole ofMoved(CommandContext context, Peer old, Peer fresh, Optional<Peer> held)
+  private static PlanRole ofMoved(CommandContext context, Plan plan, Peer old, Peer fresh, Optional<Peer> held)
       throws IOException {
     IdentityCheck check = new IdentityCheck(context);
     MemberHosts hosts = MemberHosts.of(context);
     boolean hasDisk = held.equals(Optional.of(old));
-    // A disk from another machine may be a copy, whose original is still running.
-    boolean wasHere = hosts.wasHere(old) || (hasDisk && !hosts.wasElsewhere(old));
+    // A disk may be a copy, whose original is still running. A machine that has got a new address
+    // looks the same, so only the old address or the operator can vouch for the disk.
+    boolean isVouchedFor =
+        context.network().isLocal(old)
+            || context.options().decisions().callsLost(old)
+            || plan.isLost(old.name());
+    boolean wasHere = hosts.wasHere(old) || (hasDisk && isVouchedFor && !hosts.wasElsewhere(old));
     if (check.isHere(fresh) || (!wasHere && !hasDisk && !check.isHere(old))) {
-      if (wasHere
-          && !hosts.wasHere(old)
-          && !context.network().isLocal(old)
-          && !context.options().decisions().callsLost(old)) {
-        warnOfPossibleCopy(context, old);
-      }
       return new PlanRole(fresh.name(), Optional.of(old).filter(_ -> wasHere));
     }
     if (check.isHere(old)) {
@@ -126,17 +125,6 @@ public record PlanRole(String name, Optional<Peer> voter) {
             .formatted(
                 old.name(), String.join(", ", old.peerUrls()), String.join(", ", fresh.peerUrls())),
         "say which is this machine's: run the command again with --peer-urls URL");
-  }
-
-  /// A machine that has got a new address looks the same as another machine with a copy of its
-  /// disk.
-  private static void warnOfPossibleCopy(CommandContext context, Peer old) {
-    context
-        .waiter()
-        .warn(
-            Code.OLD_CLUSTER_MAY_BE_RUNNING,
-            "%s counts as stopped only because its data directory is here; if that is a copy, make sure that etcd is off at %s"
-                .formatted(old.name(), String.join(", ", old.peerUrls())));
   }
 
   /// A disk that is rescued may be read on any machine, as long as no member is built there.

@@ -227,9 +227,8 @@ class MovedMembersTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"0, false", "2, true"})
-  void aCopyThatNoBackupExposesCountsOnlyWithAWarning(int saver, boolean counts)
-      throws IOException {
+  @CsvSource({"0", "2"})
+  void aCopyDoesNotSpeakForItsOriginalWhicheverMachineBacksUp(int saver) throws IOException {
     Sites few = new Sites(3);
     List<ModelMachine> old = few.site(0);
     few.backUp(List.of(old.get(saver)));
@@ -241,12 +240,7 @@ class MovedMembersTest {
     assertThat(few.command(copy, NodeOptions.Verb.RECOVER, few.lost(), List.of()))
         .get()
         .asString()
-        .contains(counts ? "from m2, m3, which" : "from m1, m2, m3, which");
-    assertThat(few.world.story)
-        .filteredOn(
-            line ->
-                line.contains("if that is a copy, make sure that etcd is off at http://h1:2380"))
-        .hasSize(counts ? 1 : 0);
+        .contains("from m1, m2, m3, which");
   }
 
   @Test

@@ -112,12 +112,10 @@ final class Relocations {
     }
   }
 
-  /// A copy from a machine that has made no backup passes for that machine with a new address. That
-  /// is a documented limitation, and [MovedMembersTest] checks its warning.
   private void copyOrMove(ModelMachine from) {
     ModelMachine to =
         any(world.living().stream().filter(one -> one.name.equals(from.name)).toList());
-    if (to.folders.isEmpty() && sites.backedUp.contains(from)) {
+    if (to.folders.isEmpty()) {
       world.story.add(from + " is copied to " + to);
       to.folders.put(ModelMachine.DATA, from.folders.get(ModelMachine.DATA).copy());
     } else if (from.running.isEmpty()) {

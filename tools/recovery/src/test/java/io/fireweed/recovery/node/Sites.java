@@ -39,9 +39,6 @@ final class Sites {
   /// The machines that have ever been in a quorum.
   final Set<ModelMachine> served = new HashSet<>();
 
-  /// The machines that have ever made a backup.
-  final Set<ModelMachine> backedUp = new HashSet<>();
-
   /// Directories that were put back or moved aside. They may come too late, or have been outvoted.
   final Set<ModelMachine.Folder> displaced = new HashSet<>();
 
@@ -144,7 +141,6 @@ final class Sites {
   /// Minutes pass before and after it.
   void backUp(List<ModelMachine> from) throws IOException {
     world.story.add(from + " back up");
-    backedUp.addAll(from);
     pass(Duration.ofMinutes(2));
     world.backups.save(ModelWorld.holding(from.getFirst()), from);
     pass(Duration.ofMinutes(2));
