@@ -251,7 +251,7 @@ class SecretKeysIT extends SuccessorScenarios {
   }
 
   @Test
-  void aScheduledDrillWarnsUntilTheKeyIsSaved() throws IOException {
+  void aScheduledDrillFailsUntilTheKeyIsSaved() throws IOException {
     begin();
     put(SECRET, KEY);
     site.backup(m1);
@@ -261,11 +261,12 @@ class SecretKeysIT extends SuccessorScenarios {
     agents.add(m1.agent());
 
     agents.getLast().await(all -> all.drill().isPresent() && !all.warnings().isEmpty());
-    assertThat(m1.fireweed("status").says(MISSING).text()).doesNotContain("drill-not-passed");
+    m1.fireweed("status").ends(3, MISSING, "drill-not-passed");
     agents.removeLast().close();
     saveKeys(KEY);
     agents.add(m1.agent());
     agents.getLast().await(all -> all.drill().isPresent() && all.warnings().isEmpty());
+    assertThat(m1.fireweed("status").text()).doesNotContain("drill-not-passed");
   }
 
   /// {@return the command that puts a deleted Secret back}
