@@ -16,9 +16,9 @@ import io.fireweed.format.fault.Finding;
 import io.fireweed.host.Progress;
 import io.fireweed.restore.drill.DrillPlan;
 import io.fireweed.restore.drill.DrillReport;
-import io.fireweed.restore.secrets.SecretsReport;
 import io.fireweed.restore.repository.OpenRepository;
 import io.fireweed.restore.secrets.SavedKeys;
+import io.fireweed.restore.secrets.SecretsReport;
 import io.fireweed.settings.AgentSettings;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -73,7 +73,9 @@ record ScheduledDrill(
         failure =
             trial
                 .findFailure(report)
-                .or(() -> report.findSecrets().flatMap(SecretsReport::findLack).map(Finding::message))
+                .or(
+                    () ->
+                        report.findSecrets().flatMap(SecretsReport::findLack).map(Finding::message))
                 .or(
                     () ->
                         Optional.of("the newest point is known to lack something")

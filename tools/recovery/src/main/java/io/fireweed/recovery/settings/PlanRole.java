@@ -55,7 +55,8 @@ public record PlanRole(String name, Optional<Peer> voter) {
     }
     PlanRole role =
         definition.moved().contains(name)
-            ? ofMoved(context, plan, named.orElseThrow(), definition.findMember(name).orElseThrow(), held)
+            ? ofMoved(
+                context, plan, named.orElseThrow(), definition.findMember(name).orElseThrow(), held)
             : new PlanRole(name, named);
     if (role.voter().isPresent() && !plan.has(Step.POINT, "") && !plan.isLost(name)) {
       new MovedMember(context).requireHere(definition);
@@ -101,7 +102,8 @@ public record PlanRole(String name, Optional<Peer> voter) {
 
   /// If a plan moves a member, two machines may have its name. The new machine must not report the
   /// old one's member as stopped.
-  private static PlanRole ofMoved(CommandContext context, Plan plan, Peer old, Peer fresh, Optional<Peer> held)
+  private static PlanRole ofMoved(
+      CommandContext context, Plan plan, Peer old, Peer fresh, Optional<Peer> held)
       throws IOException {
     IdentityCheck check = new IdentityCheck(context);
     MemberHosts hosts = MemberHosts.of(context);

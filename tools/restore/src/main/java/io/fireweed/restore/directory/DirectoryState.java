@@ -181,14 +181,15 @@ public record DirectoryState(MemberDir place, Path db, Beyond beyond) {
     String found = place.dataDir() + ": the db alone may not hold every write of this member: ";
     String flag = beyond instanceof Beyond.DamagedDb ? "--accept-damage" : "--skip-hash-check";
     Advice alone =
-        hasWritesBeyond(db) ? Advice.of(COPY) :
-        Advice.of("; the db by itself: ")
-            .run(
-                "fireweed restore "
-                    + ShellWord.of(db)
-                    + " "
-                    + flag
-                    + " --members MEMBERS --output-dir NEW");
+        hasWritesBeyond(db)
+            ? Advice.of(COPY)
+            : Advice.of("; the db by itself: ")
+                .run(
+                    "fireweed restore "
+                        + ShellWord.of(db)
+                        + " "
+                        + flag
+                        + " --members MEMBERS --output-dir NEW");
     switch (beyond) {
       case Beyond.Nothing _ -> {}
       case Beyond.UnreadableDb(var cause) ->

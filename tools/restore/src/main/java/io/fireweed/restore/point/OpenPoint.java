@@ -34,7 +34,8 @@ public record OpenPoint(
 
   /// {@return whether it is all that was asked for; if not, an absent key may be in the rest}
   public boolean isComplete() {
-    return !isBehindDirectory && built.map(BuiltPoint::isComplete).orElse(true)
+    return !isBehindDirectory
+        && built.map(BuiltPoint::isComplete).orElse(true)
         && taken.map(TakenFile::isComplete).orElse(true);
   }
 

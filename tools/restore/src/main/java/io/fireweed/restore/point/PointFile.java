@@ -80,8 +80,7 @@ public final class PointFile implements AutoCloseable {
   /// Refuses what a restore refuses: a directory whose log has, or may have, more than its db, and
   /// a db whose directory has later writes. An earlier revision of either lacks nothing.
   public static void requireWhole(PointOpener opener, PointName name) throws IOException {
-    if (name instanceof PointName.OnDisk given
-        && given.revision().isEmpty()) {
+    if (name instanceof PointName.OnDisk given && given.revision().isEmpty()) {
       RestoreSource _ =
           new RestoreSource(
               opener.disk(),

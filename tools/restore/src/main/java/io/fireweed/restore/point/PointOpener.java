@@ -401,7 +401,13 @@ public record PointOpener(
       db.caveats().forEach(text -> listener.hear(new PointRemark.DbInDoubt(text)));
       boolean isBehind = lookAtLog(name, listener);
       return new OpenPoint(
-          db, readable(db, name), Optional.empty(), Optional.empty(), Set.of(), isBehind, db::close);
+          db,
+          readable(db, name),
+          Optional.empty(),
+          Optional.empty(),
+          Set.of(),
+          isBehind,
+          db::close);
     } catch (IOException | RuntimeException refused) {
       db.close();
       throw refused;
@@ -479,8 +485,7 @@ public record PointOpener(
       caveat.ifPresent(text -> told.hear(new PointRemark.LogNotShown(text)));
       return name.revision().isEmpty() && state.hasWritesBeyond(name.file());
     } catch (Fault unreadable) {
-      told.hear(
-          new PointRemark.LogNotShown(Advice.of(String.valueOf(unreadable.getMessage()))));
+      told.hear(new PointRemark.LogNotShown(Advice.of(String.valueOf(unreadable.getMessage()))));
       return false;
     }
   }

@@ -252,7 +252,8 @@ public final class RestoreSource {
       if (around.isPresent()) {
         DirectoryState state = DirectoryState.look(disk, around.get());
         state.requireNoWritesBeyond(given);
-        state.caveatBeside(given)
+        state
+            .caveatBeside(given)
             .ifPresent(text -> listener.hear(new PointRemark.LogNotRestored(text)));
       }
       return given;

@@ -159,6 +159,38 @@ class UnreadEvidenceIT extends Scenarios {
     m2.fireweed("extract @latest --output " + m2.home.resolve("latest.db")).ends(3, told);
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aDiskThatOnlyFstabKnowsIsNotTakenForWiped(boolean comesBack) throws IOException {
+    site.size = 1;
+    site.begin();
+    site.write("paid");
+    m1.kill();
+    Path away = Files.createDirectories(site.folder.resolve("far/away/from")).resolve("here");
+    Files.move(m1.data.resolve("member"), away);
+    Path fstab =
+        Files.writeString(
+            site.folder.resolve("fstab"),
+            """
+            UUID=1 / ext4 defaults 0 1
+            # UUID=2 %s ext4 defaults 0 2
+            UUID=3\t%s/  ext4 nofail 0 2
+            """
+                .formatted(site.folder, m1.data));
+    List<String> table = List.of("env", "LIBMOUNT_FSTAB=" + fstab);
+    site.awaitStaleBackup();
+
+    m1.process(table, "node recover").ends(4, Code.DISK_NOT_MOUNTED, "lists a disk at " + m1.data);
+
+    if (comesBack) {
+      Files.move(away, m1.data.resolve("member"));
+    } else {
+      site.expectLost("paid");
+    }
+    m1.process(table, "node recover" + (comesBack ? "" : " --directory use")).ends(0);
+    assertThat(m1.keys().containsKey("paid")).isEqualTo(comesBack);
+  }
+
   @Test
   void aMemberBehindALinkThatLeadsNowhereIsNotTakenForWiped() throws IOException {
     site.size = 1;
