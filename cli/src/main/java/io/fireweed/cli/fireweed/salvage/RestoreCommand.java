@@ -1,5 +1,7 @@
 package io.fireweed.cli.fireweed.salvage;
 
+import io.fireweed.format.schema.DbMembers;
+import io.fireweed.restore.v2.LoggedMembers;
 import io.fireweed.format.bbolt.DbFile;
 import io.fireweed.format.bbolt.ReadTx;
 import io.fireweed.format.datadir.MemberDir;
@@ -60,14 +62,17 @@ public final class RestoreCommand {
   }
 
   private static String members(Disk disk, SalvageReport report) {
-    List<MemberRow> rows;
+    DbMembers members;
     try (DbFile file = DbFile.open(disk, report.output());
         ReadTx tx = file.read()) {
-      rows = StoredMembership.of(tx).members();
+      members = DbMembers.of(tx);
+      for (Survivor survivor : report.survivors()) {
+        members = LoggedMembers.correct(members, disk, survivor.place());
+      }
     } catch (Fault | IOException unreadable) {
       return UNKNOWN_MEMBERS;
     }
-    return members(rows, report.plan().electorate().voters());
+    return members(members.rows(), report.plan().electorate().voters());
   }
 
   /// @param voters empty if the rows alone tell

@@ -84,9 +84,12 @@ public final class Tail implements AutoCloseable {
   private final ReadTx tx;
   private final long revision;
   private final long compactRevision;
+  private final List<MemberRow> members;
 
   /// @param tx reads the salvaged db, and is closed with this object
-  public Tail(Disk disk, BuiltPoint point, ReadTx tx) throws IOException {
+  /// @param members those of the salvaged db, as the cluster has described them
+  public Tail(Disk disk, BuiltPoint point, ReadTx tx, List<MemberRow> members) throws IOException {
+    this.members = List.copyOf(members);
     this.point = point;
     this.pointImage = SnapshotImage.open(disk, point.file());
     this.pointTx = pointImage.db().read();
@@ -201,7 +204,7 @@ public final class Tail implements AutoCloseable {
   }
 
   public List<MemberRow> members() {
-    return ClusterMetadata.of(tx).members();
+    return members;
   }
 
   /// {@return a short digest of the changes of each revision in a span that is not compacted}
@@ -289,7 +292,7 @@ public final class Tail implements AutoCloseable {
               scratch.disk(),
               folder));
     }
-    ClusterMetadata around = ClusterMetadata.of(tx);
+    ClusterMetadata around = ClusterMetadata.of(tx).withMembers(members);
     if (revision == point.revision() && around.leases().equals(point.metadata().leases())) {
       return Optional.empty();
     }
@@ -341,7 +344,7 @@ public final class Tail implements AutoCloseable {
     Label label =
         Chain.tip(keys, new DbRows(tx), revision, () -> compactRevision)
             .withLink(keys.digest("base", content))
-            .into(start)
+            .into(BaseRest.withMembers(start, members, tx))
             .with("history", point.chain().folder().history())
             .with("keys", status.userKeyCount())
             .with("bytes", Files.size(snapshot))

@@ -1,5 +1,9 @@
 package io.fireweed.archive.rows;
 
+import io.fireweed.format.schema.DbMembers;
+import io.fireweed.format.schema.MemberRow;
+import io.fireweed.format.wire.Origin;
+import java.util.List;
 import io.fireweed.archive.object.Label;
 import io.fireweed.archive.object.ObjectName;
 import io.fireweed.format.bbolt.ReadTx;
@@ -31,6 +35,23 @@ public record BaseRest(
 
   /// Twice this, in hexadecimal digits, leaves room in a label.
   private static final int MAX_LABELLED_BYTES = 128 << 10;
+
+  /// The field of a label with the members as the cluster listed them, if the db has other rows.
+  private static final String LISTED = "listed-member";
+
+  /// {@return the label of a base with the members as the cluster listed them, unless its db agrees}
+  public static Label withMembers(Label label, List<MemberRow> listed, ReadTx tx) {
+    return listed.equals(DbMembers.of(tx).rows())
+        ? label
+        : label.withAll(LISTED, listed.stream().map(row -> row.value().toHex()).toList());
+  }
+
+  private static List<MemberRow> listedIn(Label label, ObjectName name) {
+    Origin where = new Origin(name.text(), 0);
+    return label.all(LISTED).stream()
+        .map(hex -> MemberRow.decode(label.with(LISTED, hex).bytes(LISTED).segment(), where))
+        .toList();
+  }
 
   public static BaseRest of(ObjectName name, Label label, ReadTx tx) {
     return of(name, label, ClusterMetadata.of(tx), bucketsOf(tx));
@@ -71,12 +92,13 @@ public record BaseRest(
       Label label,
       ClusterMetadata metadata,
       SortedMap<Bytes, BucketContent> buckets) {
+    List<MemberRow> listed = listedIn(label, name);
     return new BaseRest(
         name,
         label.number("member"),
         label.text("accounts"),
         label.text("version"),
-        metadata,
+        listed.isEmpty() ? metadata : metadata.withMembers(listed),
         buckets);
   }
 

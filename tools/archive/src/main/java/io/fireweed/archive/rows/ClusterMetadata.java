@@ -1,5 +1,6 @@
 package io.fireweed.archive.rows;
 
+import io.fireweed.format.schema.DbMembers;
 import io.fireweed.format.bbolt.Bucket;
 import io.fireweed.format.bbolt.Cursor;
 import io.fireweed.format.bbolt.ReadTx;
@@ -54,7 +55,7 @@ public record ClusterMetadata(
     return new ClusterMetadata(
         leases,
         rows(tx, EtcdBucket.ALARM, row -> AlarmRow.decode(row.key(), row.value(), where)),
-        rows(tx, EtcdBucket.MEMBERS, row -> MemberRow.decode(row.value(), where)),
+        DbMembers.of(tx).rows(),
         new TreeMap<>(),
         Math.max(0, MetaRows.of(tx).compactMain()));
   }
@@ -116,6 +117,10 @@ public record ClusterMetadata(
 
   public ClusterMetadata withLeases(SortedMap<Long, Long> others) {
     return new ClusterMetadata(others, alarms, members, versions, compactRevision);
+  }
+
+  public ClusterMetadata withMembers(List<MemberRow> others) {
+    return new ClusterMetadata(leases, alarms, others, versions, compactRevision);
   }
 
   /// {@return these as they may stand beside the rows up to a revision}

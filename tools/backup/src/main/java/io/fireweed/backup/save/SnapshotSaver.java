@@ -1,5 +1,6 @@
 package io.fireweed.backup.save;
 
+import io.fireweed.format.schema.MemberRow;
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.object.Alarm;
 import io.fireweed.archive.object.BaseUsers;
@@ -297,7 +298,7 @@ final class SnapshotSaver {
                 now,
                 taken.revision(),
                 Instant.EPOCH,
-                _ -> taken.metadata(),
+                _ -> taken.metadata(observed.metadata().members()),
                 taken::compactRevision,
                 observed.watch().notes()));
       }
@@ -353,14 +354,15 @@ final class SnapshotSaver {
         begun.map(ConflictingHistories::of).orElseGet(() -> writer.head().rivals());
     Position position = isLinked ? writer.head().position() : taken.start(run.keys());
 
-    observed.takeMetadata(taken.metadata());
+    List<MemberRow> listed = observed.metadata().members();
+    observed.takeMetadata(taken.metadata(listed));
     LastWrites written = LastWrites.of(run.keys(), taken.ledger(), 0, taken.revision());
     FailedBases failed = new FailedBases(run.workspace());
     failed.tried(run.clock().instant());
     writer.saveBase(
         new HistoryWriter.Base(
             (haveAccountsMoved ? freshness.withoutRoster() : freshness)
-                .into(users.into(taken.label(position)))
+                .into(users.into(taken.label(position, listed)))
                 .with("member", now.member().id())
                 .with("version", now.status().getVersion()),
             taken.file(),

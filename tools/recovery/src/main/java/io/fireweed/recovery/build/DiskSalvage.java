@@ -1,5 +1,7 @@
 package io.fireweed.recovery.build;
 
+import io.fireweed.format.schema.DbMembers;
+import io.fireweed.restore.v2.LoggedMembers;
 import io.fireweed.archive.compare.Budget;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.Keys;
@@ -383,10 +385,19 @@ final class DiskSalvage {
       Instant now)
       throws IOException {
     List<Loss> losses = trial.replay(how);
+    DbMembers members;
     try (ReadTx tx = trial.read()) {
       noteUsers(tx);
+      members = DbMembers.of(tx);
     }
-    try (Tail tail = new Tail(disk, point, trial.read())) {
+    if (members.mayBeOutdated()) {
+      // The log knows better than the backups, but may be lost.
+      members =
+          members
+              .correctedBy(point.metadata().members())
+              .correctedBy(LoggedMembers.read(disk, inquest.survivors().getFirst().place()));
+    }
+    try (Tail tail = new Tail(disk, point, trial.read(), members.rows())) {
       highestRevision = Math.max(highestRevision, tail.revision());
       Tail.Relation relation = continuity.judge(tail, inquest, how, losses);
       if (relation != Tail.Relation.CONTINUES) {

@@ -1,5 +1,8 @@
 package io.fireweed.recovery.directory;
 
+import io.fireweed.format.schema.DbMembers;
+import io.fireweed.restore.v2.LoggedMembers;
+import java.util.concurrent.ConcurrentHashMap;
 import io.fireweed.archive.compare.GracePeriods;
 import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.object.Label;
@@ -69,6 +72,10 @@ public final class DiskDirectories implements Directories {
   private final MemberDir place;
   private final Consumer<String> skipped;
   private final LogEnds logEnds;
+
+  /// Correcting the members of a db reads its whole log, and a command asks for them many times.
+  private final Map<Map.Entry<MemberDir, DbMembers>, DbMembers> correctedMembers =
+      new ConcurrentHashMap<>();
 
   /// Creates a reader that gives no warnings. That is enough for callers that read only the
   /// member's identity and locks, because those methods throw on every failure.
@@ -143,15 +150,21 @@ public final class DiskDirectories implements Directories {
               identity.get().clusterId(),
               HashKv.currentRevision(tx),
               MetaRows.of(tx).consistentIndex().orElse(0L),
-              votersOf(tx)));
+              votersOf(tx, place)));
     } catch (Fault unreadable) {
       reportUnreadableDb(place, FailureText.of(unreadable));
       return Optional.empty();
     }
   }
 
-  static List<Peer> votersOf(ReadTx tx) {
-    return votersOf(ClusterMetadata.of(tx).members());
+  private List<Peer> votersOf(ReadTx tx, MemberDir at) throws IOException {
+    DbMembers stored = DbMembers.of(tx);
+    DbMembers known = correctedMembers.get(Map.entry(at, stored));
+    if (known == null) {
+      known = LoggedMembers.correct(stored, disk, at);
+      correctedMembers.put(Map.entry(at, stored), known);
+    }
+    return votersOf(known.rows());
   }
 
   public static List<Peer> votersOf(List<MemberRow> members) {
@@ -171,7 +184,7 @@ public final class DiskDirectories implements Directories {
     }
     try (DbFile file = DbFile.open(disk, at.db());
         ReadTx tx = file.read()) {
-      return votersOf(tx);
+      return votersOf(tx, at);
     } catch (Fault unreadable) {
       reportUnreadableDb(at, FailureText.of(unreadable));
       return List.of();

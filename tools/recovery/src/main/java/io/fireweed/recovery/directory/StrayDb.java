@@ -1,5 +1,6 @@
 package io.fireweed.recovery.directory;
 
+import io.fireweed.format.schema.DbMembers;
 import io.fireweed.archive.compare.Budget;
 import io.fireweed.format.bbolt.DbFile;
 import io.fireweed.format.bbolt.ReadTx;
@@ -51,8 +52,8 @@ public record StrayDb(Path file, long revision) {
                         search,
                         file,
                         tx ->
-                            DiskDirectories.votersOf(tx).stream()
-                                .map(Peer::id)
+                            DbMembers.of(tx).voters().stream()
+                                .map(row -> row.id().value())
                                 .anyMatch(ids::contains))
                         .stream());
     return Stream.concat(inside, beside).max(Comparator.comparingLong(StrayDb::revision));

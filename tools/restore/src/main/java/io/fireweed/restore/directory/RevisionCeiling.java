@@ -1,5 +1,6 @@
 package io.fireweed.restore.directory;
 
+import io.fireweed.format.schema.DbMembers;
 import io.fireweed.format.bbolt.Bucket;
 import io.fireweed.format.bbolt.Cursor;
 import io.fireweed.format.bbolt.DbFile;
@@ -235,17 +236,7 @@ public record RevisionCeiling(
 
   static Set<MemberId> voters(ReadTx tx) {
     Set<MemberId> voters = new TreeSet<>();
-    Optional<Bucket> bucket = tx.findBucket(EtcdBucket.MEMBERS.bytes());
-    if (bucket.isPresent()) {
-      Cursor rows = bucket.get().cursor();
-      Origin where = new Origin(tx.file() + ": bucket members", 0);
-      while (rows.next()) {
-        MemberRow row = MemberRow.decode(rows.key(), rows.value(), where);
-        if (row.role() == MemberRow.Role.VOTER) {
-          voters.add(row.id());
-        }
-      }
-    }
+    DbMembers.of(tx).voters().forEach(row -> voters.add(row.id()));
     return voters;
   }
 }

@@ -1,5 +1,6 @@
 package io.fireweed.restore.salvage;
 
+import io.fireweed.format.schema.DbMembers;
 import io.fireweed.format.bbolt.Bucket;
 import io.fireweed.format.bbolt.CheckReport;
 import io.fireweed.format.bbolt.Checker;
@@ -197,8 +198,7 @@ final class DbTriage {
 
   private static ConfState voters(ReadTx tx) {
     return ConfState.ofVoters(
-        StoredMembership.of(tx).members().stream()
-            .filter(member -> member.role() == MemberRow.Role.VOTER)
+        DbMembers.of(tx).voters().stream()
             .map(member -> member.id().value())
             .sorted(Long::compareUnsigned)
             .toList());

@@ -95,8 +95,11 @@ public final class TreeRecovery {
   /// {@return whether a member's directory has any key or directory of clients} The member may be
   /// running, and its db is not read.
   public static boolean hasKeys(Disk disk, MemberDir place) throws IOException {
-    Inquest inquest = inquest(new RunningDisk(disk, place), List.of(place));
-    return !of(inquest, UncommittedTail.KEEP).store().keys().children().isEmpty();
+    return !currentStore(disk, place).keys().children().isEmpty();
+  }
+
+  static Store currentStore(Disk disk, MemberDir place) throws IOException {
+    return of(inquest(new RunningDisk(disk, place), List.of(place)), UncommittedTail.KEEP).store();
   }
 
   static Salvage salvage(Disk disk) {

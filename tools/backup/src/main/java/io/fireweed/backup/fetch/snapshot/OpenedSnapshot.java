@@ -1,5 +1,8 @@
 package io.fireweed.backup.fetch.snapshot;
 
+import io.fireweed.format.schema.DbMembers;
+import io.fireweed.format.schema.MemberRow;
+import java.util.List;
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.catalog.SurvivingRowCheck;
@@ -220,6 +223,16 @@ public final class OpenedSnapshot implements AutoCloseable {
 
   public ClusterMetadata metadata() {
     return ClusterMetadata.of(tx);
+  }
+
+  /// {@return the snapshot's metadata, with its members as the cluster has listed them}
+  public ClusterMetadata metadata(List<MemberRow> listed) {
+    return metadata().withMembers(DbMembers.of(tx).correctedBy(listed).rows());
+  }
+
+  /// {@return the label of this snapshot as a base, with its members as the cluster has listed them}
+  public Label label(Position position, List<MemberRow> listed) {
+    return BaseRest.withMembers(label(position), DbMembers.of(tx).correctedBy(listed).rows(), tx);
   }
 
   public Position tip(Keys keys, long revision) throws IOException {
