@@ -18,6 +18,7 @@ import io.fireweed.backup.state.agent.DeletionBurst;
 import io.fireweed.backup.state.agent.DivergedMember;
 import io.fireweed.backup.state.agent.SnapshotSlots;
 import io.fireweed.backup.state.agent.SpooledTickCopies;
+import io.fireweed.backup.state.agent.UserWatch;
 import io.fireweed.backup.state.run.RunState;
 import io.fireweed.backup.workdir.Workspace;
 import io.fireweed.format.fault.Fault;
@@ -43,8 +44,8 @@ import java.util.stream.Stream;
 ///
 /// One thread makes the regular backup runs with [#step], which get their rows from a
 /// [SharedWatch]. A second thread stores temporary increments between the runs with [#tick]. Both
-/// threads block when the store hangs, so a third calls [#copyToSpool]. Any thread may call
-/// [#standing].
+/// threads block when the store hangs, so a third calls [#copyToSpool]. A fourth calls
+/// [#lookAtUsers]. Any thread may call [#standing].
 public final class ContinuousCapture implements AutoCloseable {
   /// The file in the [Workspace] that is not empty while the store may hold ticks of this machine.
   static final String TICKED = "ticked";
@@ -142,7 +143,8 @@ public final class ContinuousCapture implements AutoCloseable {
               own,
               settings,
               new SpooledTickCopies(session.spool(), job.machinePath(), spare),
-              slots);
+              slots,
+              new UserWatch(job.cluster().client(), workspace));
       this.writer = new TickWriter(own);
       this.owner = workspace.owner();
       this.claim = newClaim("");
@@ -160,6 +162,7 @@ public final class ContinuousCapture implements AutoCloseable {
   /// the failure is still thrown.
   public BackupReport step(BackupJob.Scope scope) throws IOException {
     settleCopies();
+    boolean _ = agentState.users().takeUnrecorded();
     RunState run = session.run(scope, HistoryWriter.Place.STORE, Optional.of(agentState));
     try {
       BackupReport report = session.step(run);
@@ -378,6 +381,30 @@ public final class ContinuousCapture implements AutoCloseable {
   /// Saves the remaining revisions as a segment before the process ends, if the watch is still
   /// open. The thread that makes the backup runs calls this after its last run.
   public void finish() throws IOException {
+    boolean _ = saveFromWatch(OwnTicks.Haste.AT_ONCE);
+  }
+
+  /// Asks the watched member whether users or roles have changed since the last backup run.
+  public UserWatch.Result lookAtUsers() throws IOException {
+    Optional<AgentState.Joined> joined =
+        agentState.findJoined().filter(one -> one.feed().isAlive());
+    return joined.isEmpty()
+        ? UserWatch.Result.NOTHING_NEW
+        : agentState
+            .users()
+            .look(joined.get().feed().connection(), joined.get().tickStart().head());
+  }
+
+  /// Stores a segment which records that users have changed, and takes no snapshot. Only the thread
+  /// that makes the backup runs may call this.
+  ///
+  /// @return false if a whole backup run is needed for that
+  public boolean recordUsers() throws IOException {
+    boolean _ = agentState.users().takeUnrecorded();
+    return saveFromWatch(OwnTicks.Haste.AT_THE_NEXT_SWEEP);
+  }
+
+  private boolean saveFromWatch(OwnTicks.Haste haste) throws IOException {
     Optional<TickStart> tickStart = agentState.findJoined().map(AgentState.Joined::tickStart);
     Optional<Head> last = findLastHead();
     if (tickStart.isPresent() && last.isPresent() && isWatching()) {
@@ -387,11 +414,13 @@ public final class ContinuousCapture implements AutoCloseable {
         job.requireMounted();
       }
       RunState run = session.run(BackupJob.Scope.WHAT_IS_DUE, place, Optional.of(agentState));
-      if (session.stepWatchOnly(run, last.get(), OwnTicks.Haste.AT_ONCE)
-          && place == HistoryWriter.Place.STORE) {
+      boolean isSaved = session.stepWatchOnly(run, last.get(), haste);
+      if (isSaved && place == HistoryWriter.Place.STORE) {
         head = run.writer().findHead();
       }
+      return isSaved;
     }
+    return false;
   }
 
   /// Stores a last tick, even if another agent is in charge of the ticks, and lets other agents

@@ -1,19 +1,18 @@
 package io.fireweed.cli.fireweed.salvage;
 
-import io.fireweed.format.schema.DbMembers;
-import io.fireweed.restore.v2.LoggedMembers;
 import io.fireweed.format.bbolt.DbFile;
 import io.fireweed.format.bbolt.ReadTx;
 import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.fault.Fault;
+import io.fireweed.format.schema.DbMembers;
 import io.fireweed.format.schema.MemberRow;
 import io.fireweed.format.text.ShellWord;
 import io.fireweed.restore.directory.RevisionCeiling;
 import io.fireweed.restore.salvage.LogEvidence;
 import io.fireweed.restore.salvage.SalvageReport;
 import io.fireweed.restore.salvage.Survivor;
-import io.fireweed.storage.membership.StoredMembership;
+import io.fireweed.restore.v2.LoggedMembers;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -15,14 +15,16 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The rows are those of etcd 3.5.16, with shorter ids. Member 2 was promoted, and member 3 was not.
+/// The rows are those of etcd 3.5.16, with shorter ids. Member 2 was promoted, and member 3 was
+/// not.
 class DbMembersTest {
   private static final List<String> ROWS =
       List.of(
           "{\"id\":1,\"peerURLs\":[\"http://h1:2380\"],\"name\":\"m1\"}",
           "{\"id\":2,\"peerURLs\":[\"http://h2:2380\"],\"isLearner\":true}",
           "{\"id\":3,\"peerURLs\":[\"http://h3:2380\"],\"isLearner\":true}");
-  private static final String CONF_STATE = "{\"voters\":[1,2],\"learners\":[3],\"auto_leave\":false}";
+  private static final String CONF_STATE =
+      "{\"voters\":[1,2],\"learners\":[3],\"auto_leave\":false}";
 
   @TempDir Path folder;
 

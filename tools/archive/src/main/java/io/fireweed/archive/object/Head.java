@@ -681,6 +681,11 @@ public final class Head {
         || findBaseUsers().filter(users -> !users.areBeyond(0)).isPresent();
   }
 
+  /// {@return whether the last run found authentication on} Only etcd 3.5 and later report that.
+  public boolean hasSeenAuthentication() {
+    return accountsSeen().contains(":on");
+  }
+
   public Head withOpenBase() {
     return new Head(label.with("open-base", label.text("base")));
   }

@@ -1,17 +1,17 @@
 package io.fireweed.archive.rows;
 
-import io.fireweed.format.schema.DbMembers;
-import io.fireweed.format.schema.MemberRow;
-import io.fireweed.format.wire.Origin;
-import java.util.List;
 import io.fireweed.archive.object.Label;
 import io.fireweed.archive.object.ObjectName;
 import io.fireweed.format.bbolt.ReadTx;
 import io.fireweed.format.checksum.Sha256Trailer;
+import io.fireweed.format.schema.DbMembers;
 import io.fireweed.format.schema.EtcdBucket;
+import io.fireweed.format.schema.MemberRow;
 import io.fireweed.format.wire.Bytes;
+import io.fireweed.format.wire.Origin;
 import io.fireweed.format.wire.ProtoReader;
 import io.fireweed.format.wire.ProtoWriter;
+import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -39,7 +39,8 @@ public record BaseRest(
   /// The field of a label with the members as the cluster listed them, if the db has other rows.
   private static final String LISTED = "listed-member";
 
-  /// {@return the label of a base with the members as the cluster listed them, unless its db agrees}
+  /// {@return the label of a base with the members as the cluster listed them, unless its db
+  /// agrees}
   public static Label withMembers(Label label, List<MemberRow> listed, ReadTx tx) {
     return listed.equals(DbMembers.of(tx).rows())
         ? label

@@ -1,6 +1,5 @@
 package io.fireweed.archive.rows;
 
-import io.fireweed.format.schema.DbMembers;
 import io.fireweed.format.bbolt.Bucket;
 import io.fireweed.format.bbolt.Cursor;
 import io.fireweed.format.bbolt.ReadTx;
@@ -8,6 +7,7 @@ import io.fireweed.format.checksum.Sha256Trailer;
 import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.UnsupportedException;
 import io.fireweed.format.schema.AlarmRow;
+import io.fireweed.format.schema.DbMembers;
 import io.fireweed.format.schema.EtcdBucket;
 import io.fireweed.format.schema.LeaseRow;
 import io.fireweed.format.schema.MemberRow;

@@ -19,7 +19,8 @@ class BaseRestGoldenTest {
 
   /// `{"id":2,"peerURLs":["p"],"name":"m2","clientURLs":["c"]}`
   private static final String LISTED =
-      "7b226964223a322c227065657255524c73223a5b2270225d2c226e616d65" + "223a226d32222c22636c69656e7455524c73223a5b2263225d7d";
+      "7b226964223a322c227065657255524c73223a5b2270225d2c226e616d65"
+          + "223a226d32222c22636c69656e7455524c73223a5b2263225d7d";
 
   private static final MemberRow STORED =
       new MemberRow(new MemberId(2), List.of("p"), MemberRow.Role.LEARNER, MemberAttributes.NONE);

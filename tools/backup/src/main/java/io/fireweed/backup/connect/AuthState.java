@@ -99,7 +99,7 @@ public final class AuthState {
     if (revision != savedRevision) {
       return revision < savedRevision;
     }
-    if (head.accountsSeen().contains(":on") && now.endsWith(":off")) {
+    if (head.hasSeenAuthentication() && now.endsWith(":off")) {
       return true;
     }
     Optional<String> savedRoster = head.findRoster();
@@ -152,9 +152,15 @@ public final class AuthState {
   public static Optional<Long> findRevisionInMetrics(
       String accounts, LiveCluster cluster, AnsweringMember member) {
     return isFromLists(accounts)
-        ? new MemberMetrics(member.endpoint(), cluster.options().tls())
-            .find("etcd_debugging_auth_revision").stream().mapToObj(Math::round).findFirst()
+        ? findRevisionInMetrics(cluster.options(), member)
         : Optional.empty();
+  }
+
+  /// {@return the auth revision from the member's metrics, which cost no entry in the raft log}
+  public static Optional<Long> findRevisionInMetrics(
+      ClientOptions options, AnsweringMember member) {
+    return new MemberMetrics(member.endpoint(), options.tls())
+        .find("etcd_debugging_auth_revision").stream().mapToObj(Math::round).findFirst();
   }
 
   /// {@return a digest of the lists of users and roles, for a cluster whose users are otherwise
@@ -231,9 +237,13 @@ public final class AuthState {
     if (member.client().holdsToken()) {
       return true;
     }
-    if (options.login().isPresent() || options.tls().identity().isEmpty()) {
-      return false;
-    }
+    return options.login().isEmpty()
+        && options.tls().identity().isPresent()
+        && refusesEmptyLogin(member);
+  }
+
+  /// {@return whether a member checks logins} The attempt costs no entry in the raft log.
+  public static boolean refusesEmptyLogin(AnsweringMember member) {
     try {
       AuthenticateResponse _ =
           member

@@ -1,6 +1,5 @@
 package io.fireweed.backup.save;
 
-import io.fireweed.format.schema.MemberRow;
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.object.Alarm;
 import io.fireweed.archive.object.BaseUsers;
@@ -45,6 +44,7 @@ import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.FailureText;
 import io.fireweed.format.fault.Finding;
 import io.fireweed.format.fault.UnavailableException;
+import io.fireweed.format.schema.MemberRow;
 import io.fireweed.host.Room;
 import io.fireweed.host.Waiting;
 import java.io.IOException;

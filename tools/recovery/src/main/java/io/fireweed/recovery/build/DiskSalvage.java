@@ -1,7 +1,5 @@
 package io.fireweed.recovery.build;
 
-import io.fireweed.format.schema.DbMembers;
-import io.fireweed.restore.v2.LoggedMembers;
 import io.fireweed.archive.compare.Budget;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.Keys;
@@ -19,6 +17,7 @@ import io.fireweed.format.fault.FailureText;
 import io.fireweed.format.fault.NewerEtcdException;
 import io.fireweed.format.fault.UnsupportedException;
 import io.fireweed.format.schema.ClusterId;
+import io.fireweed.format.schema.DbMembers;
 import io.fireweed.format.schema.EtcdRelease;
 import io.fireweed.format.schema.MemberRow;
 import io.fireweed.format.schema.SnapshotImage;
@@ -45,6 +44,7 @@ import io.fireweed.restore.salvage.Loss;
 import io.fireweed.restore.salvage.Salvage;
 import io.fireweed.restore.salvage.SalvagePlan;
 import io.fireweed.restore.salvage.UncommittedTail;
+import io.fireweed.restore.v2.LoggedMembers;
 import io.fireweed.storage.auth.BcryptHasher;
 import java.io.IOException;
 import java.security.SecureRandom;

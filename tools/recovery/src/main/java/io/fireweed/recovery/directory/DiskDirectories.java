@@ -1,13 +1,9 @@
 package io.fireweed.recovery.directory;
 
-import io.fireweed.format.schema.DbMembers;
-import io.fireweed.restore.v2.LoggedMembers;
-import java.util.concurrent.ConcurrentHashMap;
 import io.fireweed.archive.compare.GracePeriods;
 import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.object.Label;
 import io.fireweed.archive.point.replay.Scratch;
-import io.fireweed.archive.rows.ClusterMetadata;
 import io.fireweed.format.bbolt.DbFile;
 import io.fireweed.format.bbolt.ReadTx;
 import io.fireweed.format.datadir.InUse;
@@ -23,6 +19,7 @@ import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.FailureText;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.RefusedException;
+import io.fireweed.format.schema.DbMembers;
 import io.fireweed.format.schema.EtcdBucket;
 import io.fireweed.format.schema.MemberRow;
 import io.fireweed.format.schema.MetaRows;
@@ -38,6 +35,7 @@ import io.fireweed.host.time.FileClock;
 import io.fireweed.recovery.process.RunningMember;
 import io.fireweed.restore.plan.Peer;
 import io.fireweed.restore.plan.Roster;
+import io.fireweed.restore.v2.LoggedMembers;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
@@ -51,6 +49,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 

@@ -1,12 +1,12 @@
 package io.fireweed.recovery.directory;
 
-import io.fireweed.format.schema.DbMembers;
 import io.fireweed.archive.compare.Budget;
 import io.fireweed.format.bbolt.DbFile;
 import io.fireweed.format.bbolt.ReadTx;
 import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.fault.Fault;
+import io.fireweed.format.schema.DbMembers;
 import io.fireweed.restore.plan.Peer;
 import java.io.IOException;
 import java.nio.file.FileSystemException;

@@ -1,8 +1,5 @@
 package io.fireweed.restore.directory;
 
-import io.fireweed.format.schema.DbMembers;
-import io.fireweed.format.bbolt.Bucket;
-import io.fireweed.format.bbolt.Cursor;
 import io.fireweed.format.bbolt.DbFile;
 import io.fireweed.format.bbolt.ReadTx;
 import io.fireweed.format.datadir.MemberDir;
@@ -10,9 +7,8 @@ import io.fireweed.format.disk.Disk;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.raftlog.EntryType;
-import io.fireweed.format.schema.EtcdBucket;
+import io.fireweed.format.schema.DbMembers;
 import io.fireweed.format.schema.MemberId;
-import io.fireweed.format.schema.MemberRow;
 import io.fireweed.format.schema.MetaRows;
 import io.fireweed.format.schema.SnapshotImage;
 import io.fireweed.format.schema.hash.KeyHistory;
@@ -21,7 +17,6 @@ import io.fireweed.format.wal.EntryCursor;
 import io.fireweed.format.wal.LogPiece;
 import io.fireweed.format.wal.WalMetadata;
 import io.fireweed.format.wal.WalSurvey;
-import io.fireweed.format.wire.Origin;
 import io.fireweed.host.verify.Examination;
 import io.fireweed.restore.salvage.HiddenBump;
 import io.fireweed.restore.salvage.Inquest;

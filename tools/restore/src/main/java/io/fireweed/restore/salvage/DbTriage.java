@@ -1,6 +1,5 @@
 package io.fireweed.restore.salvage;
 
-import io.fireweed.format.schema.DbMembers;
 import io.fireweed.format.bbolt.Bucket;
 import io.fireweed.format.bbolt.CheckReport;
 import io.fireweed.format.bbolt.Checker;
@@ -15,10 +14,10 @@ import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.FailureText;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.raftlog.ConfState;
+import io.fireweed.format.schema.DbMembers;
 import io.fireweed.format.schema.EtcdBucket;
 import io.fireweed.format.schema.KeyValueView;
 import io.fireweed.format.schema.MemberId;
-import io.fireweed.format.schema.MemberRow;
 import io.fireweed.format.schema.MetaRows;
 import io.fireweed.format.schema.Revision;
 import io.fireweed.format.schema.RevisionKey;
@@ -30,7 +29,6 @@ import io.fireweed.format.schema.hash.KeyHistory;
 import io.fireweed.format.text.ShellWord;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.host.verify.Examination;
-import io.fireweed.storage.membership.StoredMembership;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

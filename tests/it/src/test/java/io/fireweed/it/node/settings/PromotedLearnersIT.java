@@ -2,10 +2,9 @@ package io.fireweed.it.node.settings;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fireweed.archive.catalog.ClusterGeneration;
-import java.io.IOException;
 import io.fireweed.agent.status.ClusterMembers;
 import io.fireweed.archive.catalog.Catalog;
+import io.fireweed.archive.catalog.ClusterGeneration;
 import io.fireweed.archive.catalog.ClusterGenerations;
 import io.fireweed.fixtures.Slow;
 import io.fireweed.format.bbolt.Db;
@@ -22,6 +21,7 @@ import io.fireweed.it.node.site.Box;
 import io.fireweed.it.node.site.Call;
 import io.fireweed.it.node.site.Scenarios;
 import io.fireweed.storage.membership.StoredMembership;
+import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -121,7 +121,13 @@ class PromotedLearnersIT extends Scenarios {
     site.call(
             "salvage",
             Call.inside(
-                List.of("salvage", m1.data.toString(), "--output", m1.home + "/salvaged.db", "--uncommitted", "keep"),
+                List.of(
+                    "salvage",
+                    m1.data.toString(),
+                    "--output",
+                    m1.home + "/salvaged.db",
+                    "--uncommitted",
+                    "keep"),
                 Map.of()))
         .says("m1=%s,m2=%s,m3=%s".formatted(m1.peerUrl, m2.peerUrl, m3.peerUrl));
   }

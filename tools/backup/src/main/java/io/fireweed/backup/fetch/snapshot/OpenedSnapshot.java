@@ -1,8 +1,5 @@
 package io.fireweed.backup.fetch.snapshot;
 
-import io.fireweed.format.schema.DbMembers;
-import io.fireweed.format.schema.MemberRow;
-import java.util.List;
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.catalog.SurvivingRowCheck;
@@ -27,9 +24,11 @@ import io.fireweed.backup.workdir.Workspace;
 import io.fireweed.format.bbolt.ReadTx;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.schema.BumpRecord;
+import io.fireweed.format.schema.DbMembers;
 import io.fireweed.format.schema.EtcdBucket;
 import io.fireweed.format.schema.EtcdRelease;
 import io.fireweed.format.schema.MemberId;
+import io.fireweed.format.schema.MemberRow;
 import io.fireweed.format.schema.MetaRows;
 import io.fireweed.format.schema.Revision;
 import io.fireweed.format.schema.SnapshotImage;
@@ -37,6 +36,7 @@ import io.fireweed.host.verify.Examination;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -230,7 +230,8 @@ public final class OpenedSnapshot implements AutoCloseable {
     return metadata().withMembers(DbMembers.of(tx).correctedBy(listed).rows());
   }
 
-  /// {@return the label of this snapshot as a base, with its members as the cluster has listed them}
+  /// {@return the label of this snapshot as a base, with its members as the cluster has listed
+  /// them}
   public Label label(Position position, List<MemberRow> listed) {
     return BaseRest.withMembers(label(position), DbMembers.of(tx).correctedBy(listed).rows(), tx);
   }

@@ -345,6 +345,11 @@ public final class ChangeFeed implements AutoCloseable {
     return member.id();
   }
 
+  /// {@return the watched member, over the watch's own connection}
+  public AnsweringMember connection() {
+    return member;
+  }
+
   public WatchBuffer buffer() {
     return buffer;
   }

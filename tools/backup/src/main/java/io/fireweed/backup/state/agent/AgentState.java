@@ -23,6 +23,7 @@ public final class AgentState {
   private final DeletionCounter deletions;
   private final SpooledTickCopies spares;
   private final SnapshotSlots.User slots;
+  private final UserWatch users;
   private final Optional<Duration> tick;
   private volatile Optional<Joined> joined = Optional.empty();
   private volatile List<DivergedMember> divergedMembers = List.of();
@@ -36,7 +37,9 @@ public final class AgentState {
       Path directory,
       AgentSettings settings,
       SpooledTickCopies spares,
-      SnapshotSlots.User slots) {
+      SnapshotSlots.User slots,
+      UserWatch users) {
+    this.users = users;
     this.slots = slots;
     this.spares = spares;
     this.watch = watch;
@@ -132,6 +135,10 @@ public final class AgentState {
 
   public SnapshotSlots.User slots() {
     return slots;
+  }
+
+  public UserWatch users() {
+    return users;
   }
 
   public SpooledTickCopies spares() {
