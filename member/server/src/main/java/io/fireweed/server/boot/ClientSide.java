@@ -1,5 +1,6 @@
 package io.fireweed.server.boot;
 
+import io.fireweed.server.cluster.MajorityCheck;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.peers.InitialCluster;
 import io.fireweed.format.schema.MemberId;
@@ -245,16 +246,21 @@ final class ClientSide {
 
   /// Proves that the member holds what the others do, if it is to; before it begins.
   ///
+  /// @return the default check, which is to run once the member talks to the others
   /// @throws RefusedException if it does not, or if it is read-only and there are others
-  void checkAtStart() throws IOException {
+  Optional<MajorityCheck> checkAtStart() throws IOException {
     if (config.limits().readOnly() && !isAlone()) {
       throw new RefusedException(
           "--fireweed-read-only expected a member that is alone, found one of several",
           "it would apply the writes of the others, and end no lease while it leads");
     }
+    if (!config.gates().isGiven(FeatureGates.Gate.INITIAL_CORRUPT_CHECK)) {
+      return Optional.of(dialogue.majorityCheck(state)).filter(MajorityCheck::canBeOutvoted);
+    }
     if (config.gates().enabled(FeatureGates.Gate.INITIAL_CORRUPT_CHECK)) {
       dialogue.corruption(state).requireEqual();
     }
+    return Optional.empty();
   }
 
   /// Before a first start has applied anything, only the flags tell.

@@ -1,5 +1,6 @@
 package io.fireweed.server.boot;
 
+import io.fireweed.server.cluster.MajorityCheck;
 import io.fireweed.format.schema.EtcdRelease;
 import io.fireweed.format.schema.EtcdVersion;
 import io.fireweed.host.Retry;
@@ -137,6 +138,11 @@ final class Dialogue {
   CorruptionChecks corruption(LiveState state) {
     return new CorruptionChecks(
         member, state, state::compactionHashes, new PeerQuestions(client), requestTimeout, threads);
+  }
+
+  /// {@return what finds out whether the others agree against this member}
+  MajorityCheck majorityCheck(LiveState state) {
+    return new MajorityCheck(member, state, new PeerQuestions(client), threads);
   }
 
   /// {@return the form in which this member may write about members and versions now}

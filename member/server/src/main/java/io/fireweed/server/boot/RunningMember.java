@@ -1,5 +1,7 @@
 package io.fireweed.server.boot;
 
+import java.util.Optional;
+import io.fireweed.server.cluster.MajorityCheck;
 import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.disk.UnforcedDisk;
@@ -100,7 +102,7 @@ public final class RunningMember implements AutoCloseable {
       if (config.raft().advanceFirstTicks()) {
         member.hurryFirstElection();
       }
-      clients.checkAtStart();
+      Optional<MajorityCheck> majority = clients.checkAtStart();
       running.connect();
       member.start();
       parts.opened(MemberClock.start(member));
@@ -110,6 +112,9 @@ public final class RunningMember implements AutoCloseable {
       WarmUp.once();
       clients.begin();
       running.recovery().ifPresent(watch -> parts.opened(watch).start());
+      if (majority.isPresent()) {
+        parts.opened(majority.get()).run(this::stopForLoss);
+      }
       introduce(clients, config);
       started = true;
     } finally {

@@ -4,12 +4,10 @@ import io.fireweed.api.rpc.AlarmRequest;
 import io.fireweed.api.rpc.AlarmType;
 import io.fireweed.api.rpc.InternalRaftRequest;
 import io.fireweed.format.fault.RefusedException;
-import io.fireweed.format.schema.ClusterId;
 import io.fireweed.format.schema.MemberId;
 import io.fireweed.format.schema.MemberRow;
 import io.fireweed.format.schema.PeerHash;
 import io.fireweed.server.member.Member;
-import io.fireweed.server.state.RefusedCall;
 import io.fireweed.server.state.Upkeep;
 import io.fireweed.server.state.Upkeep.KeyspaceHash;
 import io.fireweed.storage.auth.AuthStore.Caller;
@@ -32,6 +30,7 @@ import org.slf4j.LoggerFactory;
 /// | check | who asks | a finding |
 /// |---|---|---|
 /// | [#requireEqual] | a member that starts, before it takes part | it does not start |
+/// | [MajorityCheck] | a member that starts, by default | it ends, if it is outvoted |
 /// | [#compare] | the leader, now and then | the CORRUPT alarm for each that is outvoted |
 /// | [#compareCompactions] | the leader, after compactions | the same |
 ///
@@ -51,9 +50,7 @@ public final class CorruptionChecks {
   private final Member member;
   private final Upkeep upkeep;
   private final Supplier<List<KeyspaceHash>> compactions;
-  private final PeerQuestions questions;
-  private final Duration limit;
-  private final Executor threads;
+  private final PeerHashes hashes;
 
   /// The newest compaction for which all members had the same hash.
   private long comparedRevision;
@@ -71,9 +68,7 @@ public final class CorruptionChecks {
     this.member = member;
     this.upkeep = upkeep;
     this.compactions = compactions;
-    this.questions = questions;
-    this.limit = limit;
-    this.threads = threads;
+    this.hashes = new PeerHashes(member, questions, limit, threads);
   }
 
   /// Proves before this member takes part that it holds what the others hold, as far as they can
@@ -94,15 +89,19 @@ public final class CorruptionChecks {
             .map(Map.Entry::getKey)
             .toList();
     if (!different.isEmpty()) {
-      throw new RefusedException(
-          "%s found data inconsistency with peers: at revision %d it holds something else than %s"
-              .formatted(self, own.currentRevision(), different),
-          "if the others agree, this member's data is damaged: remove it, add it anew, and start it"
-              + " on an empty directory");
+      throw inconsistency(self, own.currentRevision(), different);
     }
     LOG.atInfo()
         .addKeyValue("local-member-id", self)
         .log("initial corruption checking passed; no corruption");
+  }
+
+  static RefusedException inconsistency(MemberId self, long revision, List<MemberId> different) {
+    return new RefusedException(
+        "%s found data inconsistency with peers: at revision %d it holds something else than %s"
+            .formatted(self, revision, different),
+        "if the others agree, this member's data is damaged: remove it, add it anew, and start it"
+            + " on an empty directory");
   }
 
   /// Compares all that is stored now, if this member leads.
@@ -213,37 +212,18 @@ public final class CorruptionChecks {
   }
 
   private List<MemberRow> others() {
-    return member.state().look(tables -> List.copyOf(tables.members().members())).stream()
-        .filter(row -> row.id().value() != member.id())
-        .toList();
+    return hashes.members().stream().filter(row -> row.id().value() != member.id()).toList();
   }
 
   /// {@return the hashes at `revision` of those that have one}
   private Map<MemberId, PeerHash> ask(long revision) {
     Map<MemberId, CompletableFuture<Optional<PeerHash>>> asked = new TreeMap<>();
     for (MemberRow other : others()) {
-      asked.put(other.id(), OwnThread.run(threads, () -> ask(other, revision)));
+      asked.put(other.id(), hashes.ask(other, revision));
     }
     Map<MemberId, PeerHash> answers = new TreeMap<>();
     asked.forEach((id, answer) -> answer.join().ifPresent(hash -> answers.put(id, hash)));
     return answers;
-  }
-
-  private Optional<PeerHash> ask(MemberRow other, long revision) {
-    for (String url : other.peerUrls()) {
-      try {
-        return Optional.of(questions.hash(url, new ClusterId(member.clusterId()), revision, limit));
-      } catch (IOException | RefusedCall none) {
-        LOG.atWarn()
-            .addKeyValue("local-member-id", new MemberId(member.id()))
-            .addKeyValue("revision", revision)
-            .addKeyValue("remote-peer-id", other.id())
-            .addKeyValue("remote-peer-endpoint", url)
-            .addKeyValue("error", none.getMessage())
-            .log("failed hash kv request");
-      }
-    }
-    return Optional.empty();
   }
 
   private void raise(long suspect, long revision) {

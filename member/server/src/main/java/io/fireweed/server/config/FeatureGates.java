@@ -1,16 +1,15 @@
 package io.fireweed.server.config;
 
-import java.util.EnumSet;
-import java.util.Set;
+import java.util.Map;
 
 /// Features that can be switched, `--feature-gates`.
 ///
-/// @param on those that are
-public record FeatureGates(Set<Gate> on) {
+/// @param given those that the operator has switched on or off
+public record FeatureGates(Map<Gate, Boolean> given) {
   /// A switch, its name in etcd, and how it stands if nobody says.
   public enum Gate {
     STOP_GRPC_SERVICE_ON_DEFRAG("StopGRPCServiceOnDefrag", Stage.ALPHA, false),
-    INITIAL_CORRUPT_CHECK("InitialCorruptCheck", Stage.ALPHA, false),
+    INITIAL_CORRUPT_CHECK("InitialCorruptCheck", Stage.ALPHA, true),
     COMPACT_HASH_CHECK("CompactHashCheck", Stage.ALPHA, false),
     TXN_MODE_WRITE_WITH_SHARED_BUFFER("TxnModeWriteWithSharedBuffer", Stage.BETA, true),
     LEASE_CHECKPOINT("LeaseCheckpoint", Stage.ALPHA, false),
@@ -52,22 +51,21 @@ public record FeatureGates(Set<Gate> on) {
   }
 
   public FeatureGates {
-    on = Set.copyOf(on);
+    given = Map.copyOf(given);
   }
 
   /// {@return how gates stand if nobody says}
   public static FeatureGates initial() {
-    EnumSet<Gate> on = EnumSet.noneOf(Gate.class);
-    for (Gate gate : Gate.values()) {
-      if (gate.initially()) {
-        on.add(gate);
-      }
-    }
-    return new FeatureGates(on);
+    return new FeatureGates(Map.of());
   }
 
   /// {@return whether a gate is on}
   public boolean enabled(Gate gate) {
-    return on.contains(gate);
+    return given.getOrDefault(gate, gate.initially());
+  }
+
+  /// {@return whether the operator has switched a gate, by its name or by its stage}
+  public boolean isGiven(Gate gate) {
+    return given.containsKey(gate);
   }
 }

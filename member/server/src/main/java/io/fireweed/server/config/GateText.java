@@ -2,25 +2,24 @@ package io.fireweed.server.config;
 
 import io.fireweed.server.config.FeatureGates.Gate;
 import io.fireweed.server.config.FeatureGates.Stage;
-import java.util.EnumSet;
+import java.util.EnumMap;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 
 /// The value of `--feature-gates`: `A=true,B=false`.
 final class GateText {
   private GateText() {}
 
-  /// {@return the gates that are on, from how they stand if nobody says}
+  /// {@return the gates as the text switches them}
   static FeatureGates parse(String text) {
-    Set<Gate> on = EnumSet.noneOf(Gate.class);
-    on.addAll(FeatureGates.initial().on());
+    Map<Gate, Boolean> given = new EnumMap<>(Gate.class);
     // What all gates of a stage are told comes before what one gate is told.
-    ListText.parts(text).forEach(part -> switchStage(on, part));
-    ListText.parts(text).forEach(part -> switchOne(on, part));
-    return new FeatureGates(on);
+    ListText.parts(text).forEach(part -> switchStage(given, part));
+    ListText.parts(text).forEach(part -> switchOne(given, part));
+    return new FeatureGates(given);
   }
 
-  private static void switchStage(Set<Gate> on, String part) {
+  private static void switchStage(Map<Gate, Boolean> given, String part) {
     Optional<Stage> stage = stage(name(part));
     if (stage.isEmpty()) {
       return;
@@ -28,12 +27,12 @@ final class GateText {
     boolean wanted = wanted(part);
     for (Gate gate : Gate.values()) {
       if (gate.stage() == stage.get()) {
-        set(on, gate, wanted);
+        given.put(gate, wanted);
       }
     }
   }
 
-  private static void switchOne(Set<Gate> on, String part) {
+  private static void switchOne(Map<Gate, Boolean> given, String part) {
     String name = name(part);
     if (part.isEmpty() || stage(name).isPresent()) {
       return;
@@ -41,19 +40,11 @@ final class GateText {
     boolean wanted = wanted(part);
     for (Gate gate : Gate.values()) {
       if (gate.text().equals(name)) {
-        set(on, gate, wanted);
+        given.put(gate, wanted);
         return;
       }
     }
     throw new BadSettingException("unrecognized feature gate: " + name);
-  }
-
-  private static void set(Set<Gate> on, Gate gate, boolean wanted) {
-    if (wanted) {
-      on.add(gate);
-    } else {
-      on.remove(gate);
-    }
   }
 
   private static Optional<Stage> stage(String name) {

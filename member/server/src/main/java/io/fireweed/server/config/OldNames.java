@@ -1,7 +1,7 @@
 package io.fireweed.server.config;
 
 import io.fireweed.server.config.FeatureGates.Gate;
-import java.util.EnumSet;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -101,8 +101,8 @@ final class OldNames {
 
   /// {@return the gates, as switches of old names set them}
   static FeatureGates apply(Settings settings, FeatureGates gates) {
-    EnumSet<Gate> on = EnumSet.noneOf(Gate.class);
-    on.addAll(gates.on());
+    Map<Gate, Boolean> given = new EnumMap<>(Gate.class);
+    given.putAll(gates.given());
     SWITCHES.forEach(
         (name, gate) -> {
           if (!settings.isSet(name)) {
@@ -118,13 +118,9 @@ final class OldNames {
                     + gate.text()
                     + "=(true|false)");
           }
-          if (settings.on(name)) {
-            on.add(gate);
-          } else {
-            on.remove(gate);
-          }
+          given.put(gate, settings.on(name));
         });
-    return new FeatureGates(on);
+    return new FeatureGates(given);
   }
 
   /// {@return what to write instead of an old name}

@@ -1,5 +1,10 @@
 package io.fireweed.server.cluster;
 
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.Iterator;
+import io.fireweed.server.cluster.MajorityCheck.Verdict;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -180,6 +185,77 @@ class CorruptionChecksTest {
     checks.compareCompactions();
     assertThat(others.asked()).hasSize(2);
     assertThat(accused()).isEmpty();
+  }
+
+  private MajorityCheck byMajority() {
+    return new MajorityCheck(member, member.state(), new PeerQuestions(others), Runnable::run);
+  }
+
+  private void differs(long id, int by) {
+    answers(id, own.hash() + by, own.currentRevision(), own.compactRevision());
+  }
+
+  @Test
+  void byDefaultOnlyAMajorityWithOneHashRefusesAMember() throws InterruptedException {
+    assertThat(byMajority().compare()).isEqualTo(Verdict.UNANSWERED);
+    differs(2, 1);
+    assertThat(byMajority().compare()).isEqualTo(Verdict.UNDECIDED);
+    answers(3, own.hash() + 1, own.currentRevision(), own.compactRevision() + 1);
+    assertThat(byMajority().compare()).isEqualTo(Verdict.UNDECIDED);
+    agrees(3);
+    assertThat(byMajority().compare()).isEqualTo(Verdict.PASSED);
+    differs(3, 2);
+    assertThat(byMajority().compare()).isEqualTo(Verdict.PASSED);
+    differs(3, 1);
+    try (MajorityCheck check = byMajority()) {
+      assertThatThrownBy(() -> check.run(_ -> {}))
+          .isInstanceOf(RefusedException.class)
+          .hasMessageContaining("1 found data inconsistency with peers");
+    }
+  }
+
+  @Test
+  void twoOfFiveAreNoMajorityAndLearnersDoNotCount() throws InterruptedException {
+    member.with(4, MemberRow.Role.VOTER);
+    member.with(5, MemberRow.Role.VOTER);
+    member.with(6, MemberRow.Role.LEARNER);
+    List.of(2, 3, 6).forEach(id -> differs(id, 1));
+    assertThat(byMajority().compare()).isEqualTo(Verdict.UNDECIDED);
+    differs(4, 1);
+    assertThatThrownBy(() -> byMajority().compare()).isInstanceOf(RefusedException.class);
+  }
+
+  @Test
+  void oneOtherMemberCannotOutvoteThisOne(@TempDir Path folder) throws IOException {
+    assertThat(byMajority().canBeOutvoted()).isTrue();
+    member.close();
+    member = new MadeMember(folder);
+    member.with(2, MemberRow.Role.VOTER);
+    member.with(MadeMember.ID, MemberRow.Role.LEARNER);
+    assertThat(byMajority().canBeOutvoted()).isFalse();
+  }
+
+  @Test
+  void aSilentMemberIsNotWaitedForOnceAnotherAgrees() throws InterruptedException {
+    agrees(3);
+    // The question to member 2 is never answered.
+    Iterator<Executor> threads = List.<Executor>of(_ -> {}, Runnable::run).iterator();
+    MajorityCheck check =
+        new MajorityCheck(
+            member, member.state(), new PeerQuestions(others), ask -> threads.next().execute(ask));
+    assertThat(check.compare()).isEqualTo(Verdict.PASSED);
+  }
+
+  @Test
+  void aMemberThatStartedBeforeTheOthersIsStoppedWhenTheyOutvoteIt() throws IOException {
+    CompletableFuture<RefusedException> stopped = new CompletableFuture<>();
+    try (MajorityCheck check = byMajority()) {
+      check.run(stopped::complete);
+      differs(2, 1);
+      differs(3, 1);
+      assertThat(stopped.orTimeout(2, TimeUnit.MINUTES).join())
+          .hasMessageContaining("1 found data inconsistency with peers");
+    }
   }
 
   @Test

@@ -265,7 +265,22 @@ class CommandLineTest {
   void gatesOfAStageGiveWayToTheOneThatIsNamed() {
     FeatureGates gates =
         MemberConfig.of("--feature-gates=FastLeaseKeepAlive=true,AllBeta=false").gates();
-    assertThat(gates.on()).containsExactly(Gate.FAST_LEASE_KEEP_ALIVE);
+    assertThat(Gate.values())
+        .filteredOn(gates::enabled)
+        .containsExactly(Gate.INITIAL_CORRUPT_CHECK, Gate.FAST_LEASE_KEEP_ALIVE);
+  }
+
+  @Test
+  void aGateThatIsOnByDefaultStillShowsWhetherItWasAskedFor() {
+    assertThat(MemberConfig.of().gates().isGiven(Gate.INITIAL_CORRUPT_CHECK)).isFalse();
+    for (String flag :
+        List.of(
+            "--feature-gates=InitialCorruptCheck=true",
+            "--feature-gates=AllAlpha=true",
+            "--experimental-initial-corrupt-check")) {
+      assertThat(MemberConfig.of(flag).gates().given())
+          .containsEntry(Gate.INITIAL_CORRUPT_CHECK, true);
+    }
   }
 
   @Test

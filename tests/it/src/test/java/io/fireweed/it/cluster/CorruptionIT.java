@@ -1,5 +1,6 @@
 package io.fireweed.it.cluster;
 
+import org.junit.jupiter.api.Test;
 import static io.fireweed.it.cluster.Kind.GO_3_5;
 import static io.fireweed.it.cluster.Kind.OURS;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -21,11 +22,12 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// One letter of a value is changed in one member's db, and each of the three checks finds it.
+/// One letter of a value is changed in one member's db, and each of the checks finds it.
 @Slow
 class CorruptionIT {
   private static final String WRITTEN = "a value as it was written";
   private static final String ALTERED = "a value as it was wrItten";
+  private static final String UNCHECKED = "--experimental-initial-corrupt-check=false";
 
   /// The member of an alarm without a majority, and of every alarm of etcd 3.5.
   private static final long NOBODY = 0;
@@ -64,7 +66,7 @@ class CorruptionIT {
       alter(damaged.directory().resolve("member/snap/db"));
       isRefusedAtStart(cluster, damaged);
       if (damaged != leader) {
-        damaged.restart();
+        damaged.start(cluster.present(), "existing", UNCHECKED);
         cluster.awaitReady();
         leader.stop();
       }
@@ -73,6 +75,7 @@ class CorruptionIT {
       leader.start(
           cluster.present(),
           "existing",
+          UNCHECKED,
           "--experimental-compact-hash-check-enabled",
           "--experimental-compact-hash-check-time=300ms");
       cluster.awaitReady();
@@ -94,10 +97,51 @@ class CorruptionIT {
           () ->
               cluster.members().getLast().running().etcdctl("alarm", "disarm").exitCode() == 0
                   && accused(cluster).isEmpty());
-      leader.start(cluster.present(), "existing", "--experimental-corrupt-check-time=300ms");
+      leader.start(cluster.present(), "existing", UNCHECKED, "--experimental-corrupt-check-time=300ms");
       cluster.awaitReady();
       awaitAlarm(cluster, leader, named);
     }
+  }
+
+  @Test
+  void byDefaultTheDamagedMemberEndsAndTheHealthyOnesStart() throws IOException {
+    try (Cluster cluster = Cluster.found(temporary, List.of(OURS, OURS, GO_3_5))) {
+      Member damaged = cluster.members().getFirst();
+      Member healthy = cluster.members().get(1);
+      cluster.insist("put", "key", WRITTEN);
+      cluster.agree();
+      damaged.stop();
+      alter(damaged.directory().resolve("member/snap/db"));
+      damaged.restart();
+      awaitRefusal(damaged);
+
+      damaged.start(cluster.present(), "existing", UNCHECKED);
+      cluster.awaitReady();
+      healthy.stop();
+      healthy.restart();
+      awaitLogged(healthy, "initial corruption checking passed");
+      healthy.awaitReady();
+
+      // After a power cut, the damaged member is the first to come back.
+      cluster.members().forEach(Member::kill);
+      damaged.restart();
+      Eventually.within(Member.PATIENCE, damaged::lastWords, () -> damaged.status().hasHeader());
+      cluster.members().stream().skip(1).forEach(Member::restart);
+      awaitRefusal(damaged);
+      healthy.awaitReady();
+      assertThat(healthy.running().etcdctl("get", "key").out()).contains(WRITTEN);
+    }
+  }
+
+  private static void awaitRefusal(Member damaged) {
+    Eventually.within(Member.PATIENCE, damaged::lastWords, () -> !damaged.isRunning());
+    assertThat(damaged.running().exitCode()).isNotZero();
+    assertThat(damaged.running().logText()).contains("found data inconsistency with peers");
+  }
+
+  private static void awaitLogged(Member member, String text) {
+    Eventually.within(
+        Member.PATIENCE, member::lastWords, () -> member.running().logText().contains(text));
   }
 
   private static void alter(Path db) throws IOException {
@@ -119,8 +163,7 @@ class CorruptionIT {
               () -> !damaged.isRunning() || damaged.status().hasHeader());
           return !damaged.isRunning();
         });
-    assertThat(damaged.running().exitCode()).isNotZero();
-    assertThat(damaged.running().logText()).contains("found data inconsistency with peers");
+    awaitRefusal(damaged);
   }
 
   private static void awaitAlarm(Cluster cluster, Member leader, long named) {
