@@ -1,5 +1,6 @@
 package io.fireweed.cli.fireweed.node;
 
+import io.fireweed.recovery.kubeadm.EtcdRestart;
 import io.fireweed.cli.command.ArgumentCount;
 import io.fireweed.cli.command.Command;
 import io.fireweed.cli.command.ExitCode;
@@ -46,6 +47,7 @@ final class GuardVerb {
       Exit codes: 0 etcd may start; 4 etcd must not start.
       """;
   private static final String HOLD = "hold";
+  private static final String NO_RESTART = "no-restart";
 
   private GuardVerb() {}
 
@@ -59,7 +61,8 @@ final class GuardVerb {
             MachineFlag.flag(),
             Flag.onOff(
                 HOLD,
-                "with kubeadm: keep the static pods from the kubelet if etcd must not start")),
+                "with kubeadm: keep the static pods from the kubelet if etcd must not start"),
+            Flag.onOff(NO_RESTART, "with --hold: change etcd's manifest only while etcd is down")),
         new Command.Body.Leaf(ArgumentCount.exactly(0), GuardVerb::run));
   }
 
@@ -74,7 +77,7 @@ final class GuardVerb {
         if (call.isOn(HOLD) && objection.isPresent()) {
           pods.hold();
         } else if (call.isOn(HOLD)) {
-          pods.allow();
+          pods.allow(call.isOn(NO_RESTART) ? EtcdRestart.NEVER : EtcdRestart.ALLOWED);
         }
       }
     } catch (IOException | RuntimeException failure) {

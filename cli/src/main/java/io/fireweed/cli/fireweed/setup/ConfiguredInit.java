@@ -53,7 +53,7 @@ record ConfiguredInit(Invocation call, Settings settings) implements FirstBackup
             settings,
             cluster,
             describesStaticPod,
-            call.isOn(InitFlags.GUARD),
+            guard(),
             call.isOn(InitFlags.ENABLE));
     FirstBackup.Result result = new FirstBackup(InitTerminal.context(call), request, this).run();
     boolean hasChanged = isNew || result.agent() == FirstBackup.AgentState.STARTED;
@@ -80,6 +80,15 @@ record ConfiguredInit(Invocation call, Settings settings) implements FirstBackup
       err.println("next: keep it saved: systemctl enable --now " + InitContext.AGENT);
     }
     return checked == ExitCode.DONE ? BackupVerb.exitCode(result.backup().problems()) : checked;
+  }
+
+  private FirstBackup.GuardChoice guard() {
+    if (!call.isGiven(InitFlags.GUARD)) {
+      return FirstBackup.GuardChoice.WITHOUT_RESTART;
+    }
+    return call.isOn(InitFlags.GUARD)
+        ? FirstBackup.GuardChoice.WHOLE
+        : FirstBackup.GuardChoice.UNCHANGED;
   }
 
   @Override

@@ -29,7 +29,7 @@ record InitTerminal(Invocation call) implements InitCaller {
   /// Printed as text, so that the command inherits none of the flags of this call.
   private static final Advice ADD_GUARD =
       Advice.of(
-              "next: keep a blank disk from founding an empty cluster, which restarts etcd here once: ")
+              "next: guard a disk that is emptied while the kubelet runs, which restarts etcd here once: ")
           .run("fireweed init --kubeadm --guard");
 
   static InitContext context(Invocation call) {

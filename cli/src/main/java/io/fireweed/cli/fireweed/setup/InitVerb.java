@@ -39,8 +39,9 @@ public final class InitVerb {
       6 etcd or the store does not answer.
 
       --kubeadm does the same from the manifests in DIR (default /etc/kubernetes), without the checks.
-      --guard keeps a blank disk from founding an empty cluster; it restarts etcd on this machine
-      once, so give it on one machine after the other.
+      For kubeadm's etcd, both enable a guard before the kubelet, which keeps a blank disk from
+      founding an empty cluster. --guard also covers a disk that is emptied while the kubelet runs;
+      it restarts etcd on this machine once, so give it on one machine after the other.
 
       With --copy-from, on a machine outside the cluster, REPO becomes a protected copy of that
       repository. It makes the first copy and writes the configuration. Add --identity with the
@@ -108,7 +109,7 @@ public final class InitVerb {
         Flag.onOff(
             InitFlags.KUBEADM,
             "write the configuration for this machine of a kubeadm control plane"),
-        Flag.onOff(InitFlags.GUARD, "for kubeadm: enable the guard before the kubelet"),
+        Flag.onOff(InitFlags.GUARD, "for kubeadm: complete the guard, which restarts etcd; =false enables no guard"),
         Flag.onOff(
             InitFlags.KEYS_ELSEWHERE,
             "with --discover, --kubeadm or --copy-from: you keep the API server's encryption keys yourself"),

@@ -132,8 +132,8 @@ record InitVerdict(Invocation call, Settings settings, String cluster) {
     List<String> words = new ArrayList<>(List.of("fireweed init"));
     words.add(CallContext.tellable(settings.repository()).map(ShellWord::of).orElse("REPO"));
     Stream.of(InitFlags.DISCOVER, InitFlags.GUARD, InitFlags.ENABLE, InitFlags.KEYS_ELSEWHERE)
-        .filter(call::isOn)
-        .forEach(flag -> words.add("--" + flag));
+        .filter(call::isGiven)
+        .forEach(flag -> words.add("--" + flag + (call.isOn(flag) ? "" : "=false")));
     Stream.concat(Stream.of(Configuration.FLAG), DiscoveryFlags.FOR_ALL_MACHINES.stream())
         .filter(call::isGiven)
         .forEach(flag -> words.add("--" + flag + " " + ShellWord.of(call.text(flag))));

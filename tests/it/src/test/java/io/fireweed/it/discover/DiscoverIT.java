@@ -1,5 +1,7 @@
 package io.fireweed.it.discover;
 
+import io.fireweed.recovery.kubeadm.StaticPods;
+import io.fireweed.recovery.kubeadm.Units;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.archive.object.Keys;
@@ -285,7 +287,7 @@ class DiscoverIT {
   }
 
   @Test
-  void kubeadmsEtcdGetsTheConfigurationOfTheFlagKubeadm() throws IOException {
+  void kubeadmsEtcdGetsTheConfigurationOfTheFlagKubeadmAndAGuard() throws IOException {
     boot("3.5");
     String pki = "/etc/kubernetes/pki/etcd/";
     machine.install(authority, pki + "ca.crt");
@@ -310,10 +312,22 @@ class DiscoverIT {
 
     assertThat(machine.run(INIT).err()).contains("as its manifest says", "--kubeadm --guard");
     String written = configuration();
+    String link = "/etc/systemd/system/kubelet.service.wants/" + Units.GUARD;
+    machine.run("rm " + link + " && fireweed init --kubeadm --guard=false && test ! -e " + link);
     machine.run(
         "rm " + CONFIGURATION + "; fireweed init /mnt/backup/etcd --kubeadm --enable" + KIT);
     assertThat(configuration()).isEqualTo(written).contains("kubeadm: /etc/kubernetes");
     assertThat(machine.file("/run/fireweed-agent.enabled")).exists();
+
+    // The kubelet starts while etcd runs, at a boot, and on a blank disk.
+    String guard = "sed -n 's/^ExecStart=//p' " + link + " | sh";
+    Path manifest = machine.file("/etc/kubernetes/manifests/etcd.yaml");
+    machine.run(guard);
+    assertThat(manifest).content().doesNotContain(StaticPods.NEVER_FOUNDING);
+    machine.run("systemctl stop containerd; " + guard);
+    assertThat(manifest).content().contains(StaticPods.NEVER_FOUNDING);
+    assertThat(machine.attempt("rm -r /var/lib/etcd/member; " + guard).exitCode()).isEqualTo(4);
+    assertThat(manifest).doesNotExist();
   }
 
   @Test

@@ -1,5 +1,6 @@
 package io.fireweed.recovery.guard;
 
+import io.fireweed.recovery.kubeadm.EtcdRestart;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.AdviceSink;
@@ -90,21 +91,21 @@ public record PodGuard(Machine machine, AdviceSink say) {
 
   /// Moves back the manifests that [#hold] has moved, and adds the flag to etcd's manifest that
   /// keeps it from founding a cluster.
-  public void allow() throws IOException {
+  public void allow(EtcdRestart restart) throws IOException {
     Optional<Manifests> manifests = machine.findKubeadm().map(Manifests::new);
-    if (manifests.isEmpty() || !(manifests.get().isHeld() || lacksFlag())) {
+    if (manifests.isEmpty() || !(manifests.get().isHeld() || wantsFlag(restart))) {
       return;
     }
     try (Closeable _ = lock()) {
       try {
         StaticPod etcd = manifests.get().folder().require(Component.ETCD);
-        if (lacksFlag() && manifests.get().edit(etcd, StaticPods::neverFounding)) {
+        if (wantsFlag(restart) && manifests.get().edit(etcd, StaticPods::neverFounding)) {
           say.accept(
               "added "
                   + StaticPods.NEVER_FOUNDING
                   + " to "
                   + etcd.file()
-                  + "; the kubelet restarts that pod once");
+                  + (restart == EtcdRestart.ALLOWED ? "; the kubelet restarts that pod once" : ""));
         }
       } finally {
         if (manifests.get().release()) {
@@ -114,7 +115,14 @@ public record PodGuard(Machine machine, AdviceSink say) {
     }
   }
 
-  private boolean lacksFlag() throws IOException {
+  private boolean wantsFlag(EtcdRestart restart) throws IOException {
+    return lacksFlag()
+        && (restart == EtcdRestart.ALLOWED
+            || RunningMember.all().stream().noneMatch(one -> one.runsOn(machine.place())));
+  }
+
+  /// {@return whether etcd's manifest lacks the flag that [#allow] adds}
+  public boolean lacksFlag() throws IOException {
     return StaticPods.mayFound(machine.findKubeadm().orElseThrow().require(Component.ETCD))
         && directories().findWholeIdentity().isPresent();
   }

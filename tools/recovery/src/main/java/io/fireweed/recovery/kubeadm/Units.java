@@ -64,7 +64,7 @@ public record Units(KubeadmFolder folder) {
   ///
   /// @param programs the folder that contains the program `fireweed`
   /// @param needed the paths that the guard reads; the unit starts after their disks are mounted
-  public void installGuard(Path programs, Path configuration, List<Path> needed)
+  public void installGuard(Path programs, Path configuration, List<Path> needed, EtcdRestart restart)
       throws IOException {
     Files.createDirectories(link().resolveSibling(""));
     try (AtomicFile file = AtomicFile.replacing(LocalDisk.allowingShares(), unit())) {
@@ -74,7 +74,7 @@ public record Units(KubeadmFolder folder) {
                       text(
                           mounts(needed),
                           escaped(programs),
-                          escaped(configuration).replace("$", "$$")))
+                          escaped(configuration).replace("$", "$$"), restart))
                   .buffer(),
               0);
       Files.setAttribute(file.file().path(), "unix:mode", 0644);
@@ -164,9 +164,10 @@ public record Units(KubeadmFolder folder) {
         .findFirst();
   }
 
-  private static String text(String mounts, String programs, String configuration) {
+  private static String text(String mounts, String programs, String configuration, EtcdRestart restart) {
+    boolean mayRestart = restart == EtcdRestart.ALLOWED;
     return """
-    # Written by: fireweed init --kubeadm --guard
+    # Written by: fireweed init --kubeadm%s
     # The kubelet only wants this unit, so it starts whatever happens here.
     [Unit]
     Description=Keep etcd's static pod from starting on a blank or replaced disk (Fireweed)
@@ -183,7 +184,7 @@ public record Units(KubeadmFolder folder) {
     User=root
     Environment="PATH=%s:/usr/local/bin:/usr/bin:/bin:/opt/fireweed/bin:/snap/bin"
     EnvironmentFile=-/etc/default/fireweed
-    ExecStart=/usr/bin/env fireweed node guard --hold -c "%s"
+    ExecStart=/usr/bin/env fireweed node guard --hold%s -c "%s"
     SyslogIdentifier=fireweed-guard
     UMask=0077
     TimeoutStartSec=60s
@@ -192,6 +193,6 @@ public record Units(KubeadmFolder folder) {
     [Install]
     WantedBy=kubelet.service
     """
-        .formatted(mounts, programs, configuration);
+        .formatted(mayRestart ? " --guard" : "", mounts, programs, mayRestart ? "" : " --no-restart", configuration);
   }
 }

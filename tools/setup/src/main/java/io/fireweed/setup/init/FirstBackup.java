@@ -1,5 +1,6 @@
 package io.fireweed.setup.init;
 
+import io.fireweed.recovery.kubeadm.EtcdRestart;
 import io.fireweed.backup.job.BackupReport;
 import io.fireweed.format.fault.Advice;
 import io.fireweed.format.text.RawWords;
@@ -21,13 +22,22 @@ import java.util.stream.Stream;
 public final class FirstBackup {
   /// The cluster to back up, and the further steps to take.
   ///
-  /// @param describesStaticPod whether to report kubeadm's member, and a missing guard
+  /// @param describesStaticPod whether to report kubeadm's member, and what its guard lacks
   public record Request(
       Settings settings,
       Settings.Cluster cluster,
       boolean describesStaticPod,
-      boolean enablesGuard,
+      GuardChoice guard,
       boolean enablesAgent) {}
+
+  /// How a static pod is to be guarded.
+  public enum GuardChoice {
+    UNCHANGED,
+    /// Enables the unit, unless it is enabled already. Neither this nor the unit restarts etcd.
+    WITHOUT_RESTART,
+    /// Also adds the flag to etcd's manifest at once, which restarts etcd.
+    WHOLE
+  }
 
   /// The steps that the first backup shares with other commands.
   public interface Caller {
@@ -77,7 +87,7 @@ public final class FirstBackup {
     return report;
   }
 
-  /// Backs up kubeadm's etcd, and puts the guard in place if the request asks for it.
+  /// Backs up kubeadm's etcd, and puts the guard in place unless the request declines it.
   private BackupReport backUpStaticPod(KubeadmFolder folder) throws IOException {
     Machine machine = caller.machine();
     Units units = new Units(folder);
@@ -85,23 +95,25 @@ public final class FirstBackup {
       context.report(new InitRemark.MemberFound(machine));
       KubeadmSettings.findOtherEtcd(folder).ifPresent(context::warn);
     }
-    if (request.enablesGuard()) {
-      installGuard(units, machine.member());
+    if (request.guard() == GuardChoice.WHOLE) {
+      installGuard(units, machine.member(), EtcdRestart.ALLOWED);
+    } else if (request.guard() == GuardChoice.WITHOUT_RESTART && !units.isGuardEnabled()) {
+      installGuard(units, machine.member(), EtcdRestart.NEVER);
     }
     BackupReport report = backUp(machine.cluster());
-    if (request.enablesGuard()) {
-      PodGuard guard = new PodGuard(machine, this::reportProgress);
+    PodGuard guard = new PodGuard(machine, this::reportProgress);
+    if (request.guard() == GuardChoice.WHOLE) {
       guard.requireSpare();
-      guard.allow();
+      guard.allow(EtcdRestart.ALLOWED);
       // The next machine's etcd must not restart before this machine's etcd is back.
       new StaticPods(folder, text -> reportProgress(Advice.of(text))).awaitRestartedEtcd();
-    } else if (request.describesStaticPod() && !units.isGuardEnabled()) {
+    } else if (request.describesStaticPod() && (!units.isGuardEnabled() || guard.lacksFlag())) {
       context.report(new InitRemark.GuardMissing());
     }
     return report;
   }
 
-  private void installGuard(Units units, Settings.Member member) throws IOException {
+  private void installGuard(Units units, Settings.Member member, EtcdRestart restart) throws IOException {
     units.installGuard(
         Path.of(System.getProperty("fireweed.programs", "/usr/bin")),
         context.configuration().given(),
@@ -112,7 +124,7 @@ public final class FirstBackup {
                     .filter(place -> place.startsWith("file:/"))
                     .map(place -> RawWords.path(place.substring("file:".length())).normalize()))
             .flatMap(paths -> paths)
-            .toList());
+            .toList(), restart);
     context.report(new InitRemark.GuardEnabled());
   }
 

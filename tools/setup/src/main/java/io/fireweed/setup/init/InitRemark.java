@@ -29,7 +29,7 @@ public sealed interface InitRemark {
 
   record GuardEnabled() implements InitRemark {}
 
-  /// No guard keeps a blank disk from founding an empty cluster.
+  /// A disk that is emptied while the kubelet runs would still found an empty cluster.
   record GuardMissing() implements InitRemark {}
 
   /// The cluster holds Kubernetes, whose API servers need an agent with this configuration.

@@ -1,0 +1,8 @@
+package io.fireweed.recovery.kubeadm;
+
+/// Whether the guard may restart a running etcd, to add [StaticPods#NEVER_FOUNDING] to its manifest.
+public enum EtcdRestart {
+  ALLOWED,
+  /// The flag is added only while etcd is down anyway, as at a boot.
+  NEVER
+}
