@@ -291,6 +291,7 @@ class ChangesVerbTest {
     etcd.put("/two/b", "v", 2);
     etcd.compact();
     agent.base();
+    etcd.pass(Duration.ofSeconds(10));
     etcd.delete("/two/a", "/two/b");
     etcd.delete("/one/a", "/one/b");
     assertThat(deletions("--since=rev:9"))

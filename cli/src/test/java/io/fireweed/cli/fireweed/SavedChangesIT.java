@@ -57,6 +57,7 @@ class SavedChangesIT extends TickScene {
   void theEndOfALeaseIsHiddenAndAHoleIsTold() throws IOException {
     RecordedCluster etcd = only("etcd").lease(5);
     repo.save(etcd, "a");
+    repo.now = repo.now.plus(Duration.ofHours(1));
     etcd.client.revokeLease(5);
     repo.save(etcd, "a");
     assertThat(changes("--deleted")).isEmpty();
@@ -67,6 +68,85 @@ class SavedChangesIT extends TickScene {
     FireweedRun run = repo.run("changes", "").requireExit(3);
     assertThat(run.err()).contains("missing: the changes of the revisions 4 to 8: ");
     assertThat(run.lines().getLast()).matches("<=.* 9  .*");
+  }
+
+  private static void lease(RecordedCluster etcd, long id, Duration ttl, String... keys) {
+    etcd.client.grantLease(id, ttl);
+    Stream.of(keys).map(Bytes::ofUtf8).forEach(key -> etcd.client.put(key, key, id));
+  }
+
+  /// The TTL is known from a base, from a tick, or from the segment that has replaced the tick.
+  @Slow
+  @ParameterizedTest
+  @ValueSource(strings = {"base", "tick", "segment"})
+  void aLongLeaseThatWasRevokedIsListedAndItsCommandBringsTheKeysBack(String source)
+      throws IOException {
+    RecordedCluster etcd = only("etcd").write(1);
+    Runnable grants =
+        () -> {
+          lease(etcd, 0xa1, Duration.ofDays(30), "/tokens/ann");
+          lease(etcd, 0xa2, Duration.ofMinutes(5), "/service/leader");
+          lease(etcd, 0x694d00a3a3L, Duration.ofDays(30), "/locks/job/694d00a3a3");
+          etcd.client.put(
+              Bytes.ofUtf8("/registry/events/shop/one"),
+              Bytes.ofUtf8("{\"apiVersion\":\"v1\",\"kind\":\"Event\",\"metadata\":{}}"),
+              etcd.client.grantLease(0xa4, Duration.ofHours(1)));
+          etcd.write(1);
+        };
+    if (source.equals("base")) {
+      grants.run();
+    }
+    TickingMachine agent = agent(etcd, "a");
+    if (!source.equals("base")) {
+      grants.run();
+      agent.tick();
+      // On a busy machine, the TTLs come with a later tick.
+      agent.write(1, 1, 1);
+    }
+    long before = etcd.revision();
+    List.of(0xa1L, 0xa2L, 0x694d00a3a3L, 0xa4L).forEach(etcd.client::revokeLease);
+    agent.write(1);
+    if (!source.equals("tick")) {
+      agent.step();
+    }
+    List<ShownChange> deletions = changes("--deleted", "--prefix=/");
+    assertThat(deletions)
+        .map(ShownChange::summary)
+        .containsExactly("lease /tokens/ann 1 " + before);
+    assertThat(deletions.getFirst().json()).contains("granted for 720h");
+
+    List<String> words = List.of(deletions.getFirst().command().substring(1).split(" "));
+    Stream<String> cluster =
+        Stream.of("--endpoints=" + etcd.plan.endpoints(), "--undo-file=" + repo.root + ".undo");
+    repo.run("put-back", words.getFirst(), Stream.concat(words.stream().skip(1), cluster).toArray())
+        .requireExit(0);
+    assertThat(etcd.write(1).at(etcd.revision()))
+        .filteredOn(row -> row.startsWith("/"))
+        .singleElement()
+        .asString()
+        .endsWith(" /tokens/ann");
+  }
+
+  @Slow
+  @Test
+  void leasesThatEndAllTheTimeDoNotFloodTheList() throws IOException {
+    RecordedCluster etcd = only("etcd").write(1);
+    for (long id = 1; id <= 5; id++) {
+      lease(etcd, id, Duration.ofHours(1), "/lock");
+      repo.save(etcd, "a");
+      etcd.client.revokeLease(id);
+    }
+    // No backup sees these leases.
+    for (long id = 10; id < 30; id++) {
+      lease(etcd, id, Duration.ofMinutes(1), "/pair/a" + id, "/pair/b" + id);
+      etcd.client.revokeLease(id);
+      lease(etcd, 100 + id, Duration.ofMinutes(1), "/single/a" + id);
+      etcd.client.revokeLease(100 + id);
+    }
+    repo.save(etcd, "a");
+    assertThat(changes("--deleted", "--prefix=/lock")).hasSize(3);
+    assertThat(changes("--deleted", "--prefix=/pair/")).hasSize(10);
+    assertThat(changes("--deleted", "--prefix=/single/")).isEmpty();
   }
 
   /// The deletion is read from a segment, or from the first base of the repository.
@@ -90,7 +170,7 @@ class SavedChangesIT extends TickScene {
             .build());
     etcd.client.revokeLease(5);
     repo.save(etcd, "a");
-    List<ShownChange> deletions = changes("--deleted");
+    List<ShownChange> deletions = changes("--deleted", "--prefix=/jobs/");
     assertThat(deletions)
         .map(ShownChange::summary)
         .containsExactly("transaction /jobs/0 30 " + before);
@@ -102,7 +182,9 @@ class SavedChangesIT extends TickScene {
     }
     etcd.client.revokeLease(lease);
     repo.save(etcd, "a");
-    assertThat(changes("--deleted")).map(one -> one.number("returned")).containsExactly(returned);
+    assertThat(changes("--deleted", "--prefix=/jobs/"))
+        .map(one -> one.number("returned"))
+        .containsExactly(returned, 0L);
   }
 
   @Slow

@@ -58,7 +58,8 @@ public record ChangesVerb(Disk disk) implements Action {
 
       A moment is a duration before now (2h), or what follows the @ of a POINT. --since rev:0 is all
       that the repository has. The leases, events and IP addresses of Kubernetes are hidden, and so
-      are keys that went with their etcd lease, unless --show-noise or --kind asks for them.
+      are keys that went with their etcd lease, unless --show-noise or --kind asks for them. A lease
+      of 10 minutes or more that was revoked before its time is shown.
 
       This command calls no cluster: --endpoints and the flags for TLS and users are only handed on to
       the printed commands.

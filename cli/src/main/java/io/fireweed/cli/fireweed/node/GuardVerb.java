@@ -1,6 +1,5 @@
 package io.fireweed.cli.fireweed.node;
 
-import io.fireweed.recovery.kubeadm.EtcdRestart;
 import io.fireweed.cli.command.ArgumentCount;
 import io.fireweed.cli.command.Command;
 import io.fireweed.cli.command.ExitCode;
@@ -17,6 +16,7 @@ import io.fireweed.format.fault.Finding;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.recovery.guard.GuardCheck;
 import io.fireweed.recovery.guard.PodGuard;
+import io.fireweed.recovery.kubeadm.EtcdRestart;
 import io.fireweed.recovery.machine.Machine;
 import io.fireweed.settings.Settings;
 import java.io.IOException;
@@ -60,8 +60,7 @@ final class GuardVerb {
         RepositoryFlags.flags(
             MachineFlag.flag(),
             Flag.onOff(
-                HOLD,
-                "with kubeadm: keep the static pods from the kubelet if etcd must not start"),
+                HOLD, "with kubeadm: keep the static pods from the kubelet if etcd must not start"),
             Flag.onOff(NO_RESTART, "with --hold: change etcd's manifest only while etcd is down")),
         new Command.Body.Leaf(ArgumentCount.exactly(0), GuardVerb::run));
   }

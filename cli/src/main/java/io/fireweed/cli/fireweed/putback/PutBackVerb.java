@@ -42,10 +42,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.LongPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -58,6 +60,7 @@ public final class PutBackVerb implements Action {
   private static final String UNDO_FILE = "undo-file";
   private static final String CONFIRM = "confirm";
   private static final String FORCE = "force";
+  private static final String WITHOUT_LEASE = "without-lease";
   private static final Map<String, Liberty> LIBERTIES =
       Map.of(
           "overwrite",
@@ -71,9 +74,9 @@ public final class PutBackVerb implements Action {
       Writes keys of a point back into the living cluster, and leaves all others alone. Without
       --confirm it only shows what it would do. By default it only creates what is missing. A key
       that has changed since the preview is never overwritten. Keys whose lease has ended are left
-      out, and a key that another living lease holds needs --force. The whole is not atomic; if it
-      is interrupted, call it again. Before its first write it saves a plan that takes its work
-      back, and prints the command for that.
+      out unless --without-lease names it, and a key that another living lease holds needs --force.
+      The whole is not atomic; if it is interrupted, call it again. Before its first write it saves
+      a plan that takes its work back, and prints the command for that.
 
       Objects of Kubernetes keep their UIDs. They bring their dependants, and their missing owners
       and CRD. Events, PersistentVolumes, VolumeAttachments and what the API server allocates are left
@@ -92,8 +95,8 @@ public final class PutBackVerb implements Action {
 
           Exit codes: 0 done, or shown; 3 the point or plan is damaged or incomplete, or keys were
           gone again when they were read back; 4 another cluster, a risk of harm, keys that changed
-          meanwhile, or one that was named and cannot come back; 5 the point has expired or has no
-          such keys; 6 the cluster did not answer.
+          meanwhile, a named key that cannot come back, or all missing keys were left out; 5 the
+          point has expired or has no such keys; 6 the cluster did not answer.
           """;
 
   private final Disk disk;
@@ -114,6 +117,9 @@ public final class PutBackVerb implements Action {
             Flag.onOff("overwrite", "also replace keys that have another value now"),
             Flag.onOff(
                 "delete-newer", "also delete the selected keys that the point does not have"),
+            Flag.repeated(
+                WITHOUT_LEASE,
+                "if the lease with this hexadecimal `id` has ended, write its keys without a lease; may be repeated, or be all"),
             Flag.onOff("other-cluster", "allow a cluster other than the one that was backed up"),
             Flag.onOff(
                 FORCE, "write even if the preview warns of harm, or from an incomplete point"),
@@ -141,6 +147,7 @@ public final class PutBackVerb implements Action {
   @Override
   public ExitCode run(Invocation call) throws IOException {
     Optional<Selection> selection = selection(call);
+    LongPredicate isDispensable = dispensableLeases(call);
     for (String flag : List.of(OUTPUT, UNDO_FILE)) {
       if (call.isGiven(flag) && disk.exists(call.pathFlag(flag))) {
         throw new RefusedException(
@@ -171,7 +178,7 @@ public final class PutBackVerb implements Action {
           call.isOn(FORCE)
               ? PastFlags.openOrEarlier(disk, call, 0)
               : PastFlags.open(disk, call, 0)) {
-        preview = putBack.preview(point, selection.get(), liberties(call));
+        preview = putBack.preview(point, selection.get(), liberties(call), isDispensable);
         requireNotReplaced(call, preview, point.built());
         if (!point.isComplete() && !call.isOn(FORCE)) {
           printer.preview(preview);
@@ -253,6 +260,7 @@ public final class PutBackVerb implements Action {
             || preview.hazards().stream()
                 .anyMatch(hazard -> hazard.weight() == Hazard.Weight.UNMET);
     if (preview.tally().writes() == 0) {
+      requireNotAllLeftOut(call, preview.tally());
       printer.advise("nothing to write");
       return isShort ? ExitCode.REFUSED : ExitCode.DONE;
     }
@@ -270,12 +278,27 @@ public final class PutBackVerb implements Action {
     Tally result = putBack.run(preview, new Pace(call.number("rate"), call.duration("settle")));
     printer.result(result);
     if (result.misses() == 0) {
+      requireNotAllLeftOut(call, result);
       return isShort ? ExitCode.REFUSED : ExitCode.DONE;
     }
     printer.advise(
         Code.PUT_BACK_INCOMPLETE.tag(
             "some keys are not back; run put-back with the point again to write what is missing"));
     return result.count(Verdict.GONE_AGAIN) > 0 ? ExitCode.DAMAGED : ExitCode.REFUSED;
+  }
+
+  private static void requireNotAllLeftOut(Invocation call, Tally tally) {
+    if (!tally.leavesOutAll()) {
+      return;
+    }
+    String leases =
+        "to write the keys of an ended lease, which then never expire, "
+            + (call.isGiven(PLAN) ? "run put-back with a POINT, and " : "")
+            + "add --without-lease with the id that the preview shows";
+    throw new RefusedException(
+        Code.CANNOT_PUT_BACK,
+        "nothing was written, because all missing keys were left out",
+        tally.count(Verdict.LEASE_ENDED) > 0 ? leases : "the preview has the reason for each key");
   }
 
   private static void requireNoObstacle(Invocation call, List<Hazard> hazards) {
@@ -351,6 +374,19 @@ public final class PutBackVerb implements Action {
         .collect(Collectors.toSet());
   }
 
+  private static LongPredicate dispensableLeases(Invocation call) {
+    Set<Long> ids = new HashSet<>();
+    for (String word : call.all(WITHOUT_LEASE)) {
+      if (word.matches("\\p{XDigit}{1,16}")) {
+        ids.add(Long.parseUnsignedLong(word, 16));
+      } else if (!word.equals("all")) {
+        throw usage(
+            "--without-lease requires the hexadecimal id of a lease, or all\nhint: the preview shows the id beside each key that is left out");
+      }
+    }
+    return call.all(WITHOUT_LEASE).contains("all") ? _ -> true : ids::contains;
+  }
+
   /// {@return nothing where a plan says what is meant}
   private static Optional<Selection> selection(Invocation call) {
     ObjectFilter namespace = ObjectFlags.filter(call);
@@ -361,11 +397,12 @@ public final class PutBackVerb implements Action {
             || call.arguments().size() > 1;
     if (call.isGiven(PLAN)) {
       if (isSelected
+          || call.isGiven(WITHOUT_LEASE)
           || !namespace.isAll()
           || !call.arguments().isEmpty()
           || !Set.of(Liberty.OVERWRITE, Liberty.OTHER_CLUSTER).containsAll(liberties(call))) {
         throw usage(
-            "--plan cannot be combined with a POINT, a selection or --delete-newer\nhint: leave them out; the plan says what to write");
+            "--plan cannot be combined with a POINT, a selection, --without-lease or --delete-newer\nhint: leave them out; the plan says what to write");
       }
       return Optional.empty();
     }

@@ -50,11 +50,7 @@ record ConfiguredInit(Invocation call, Settings settings) implements FirstBackup
     boolean describesStaticPod = call.isOn(InitFlags.KUBEADM);
     FirstBackup.Request request =
         new FirstBackup.Request(
-            settings,
-            cluster,
-            describesStaticPod,
-            guard(),
-            call.isOn(InitFlags.ENABLE));
+            settings, cluster, describesStaticPod, guard(), call.isOn(InitFlags.ENABLE));
     FirstBackup.Result result = new FirstBackup(InitTerminal.context(call), request, this).run();
     boolean hasChanged = isNew || result.agent() == FirstBackup.AgentState.STARTED;
     if (call.isOn(InitFlags.KEYS_ELSEWHERE) && !cluster.keysElsewhere()) {

@@ -109,7 +109,9 @@ public final class InitVerb {
         Flag.onOff(
             InitFlags.KUBEADM,
             "write the configuration for this machine of a kubeadm control plane"),
-        Flag.onOff(InitFlags.GUARD, "for kubeadm: complete the guard, which restarts etcd; =false enables no guard"),
+        Flag.onOff(
+            InitFlags.GUARD,
+            "for kubeadm: complete the guard, which restarts etcd; =false enables no guard"),
         Flag.onOff(
             InitFlags.KEYS_ELSEWHERE,
             "with --discover, --kubeadm or --copy-from: you keep the API server's encryption keys yourself"),

@@ -1,6 +1,5 @@
 package io.fireweed.server.boot;
 
-import io.fireweed.server.cluster.MajorityCheck;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.peers.InitialCluster;
 import io.fireweed.format.schema.MemberId;
@@ -16,6 +15,7 @@ import io.fireweed.server.auth.Rights;
 import io.fireweed.server.auth.Tokens;
 import io.fireweed.server.cluster.CorruptionChecks;
 import io.fireweed.server.cluster.CorruptionTimer;
+import io.fireweed.server.cluster.MajorityCheck;
 import io.fireweed.server.cluster.RecoveryWatch;
 import io.fireweed.server.compact.AutoCompaction;
 import io.fireweed.server.compact.CompactionPlan;

@@ -1,6 +1,5 @@
 package io.fireweed.server.boot;
 
-import io.fireweed.server.cluster.MajorityCheck;
 import io.fireweed.format.schema.EtcdRelease;
 import io.fireweed.format.schema.EtcdVersion;
 import io.fireweed.host.Retry;
@@ -11,6 +10,7 @@ import io.fireweed.server.cluster.CorruptionChecks;
 import io.fireweed.server.cluster.DowngradeReadiness;
 import io.fireweed.server.cluster.EntryForm;
 import io.fireweed.server.cluster.LeaseTimes;
+import io.fireweed.server.cluster.MajorityCheck;
 import io.fireweed.server.cluster.MemberChanges;
 import io.fireweed.server.cluster.OutdatedChecks;
 import io.fireweed.server.cluster.Pauses;

@@ -1,7 +1,5 @@
 package io.fireweed.server.boot;
 
-import java.util.Optional;
-import io.fireweed.server.cluster.MajorityCheck;
 import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.disk.UnforcedDisk;
@@ -10,6 +8,7 @@ import io.fireweed.format.fault.UnavailableException;
 import io.fireweed.net.port.ListeningPorts;
 import io.fireweed.server.auth.TokenOptions;
 import io.fireweed.server.auth.Tokens;
+import io.fireweed.server.cluster.MajorityCheck;
 import io.fireweed.server.config.MemberConfig;
 import io.fireweed.server.member.LiveMember;
 import io.fireweed.server.member.MemberClock;
@@ -18,6 +17,7 @@ import java.io.IOException;
 import java.net.SocketAddress;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;

@@ -87,8 +87,7 @@ public final class MajorityCheck implements AutoCloseable {
   /// @param stop ends the member, also after this method has returned
   /// @throws RefusedException if the member is outvoted by then
   public void run(Consumer<RefusedException> stop) throws IOException {
-    Thread thread =
-        Thread.ofPlatform().name("majority-check").daemon().start(() -> repeat(stop));
+    Thread thread = Thread.ofPlatform().name("majority-check").daemon().start(() -> repeat(stop));
     var _ = closed.thenRun(thread::interrupt);
     boolean _ =
         Waiting.on(

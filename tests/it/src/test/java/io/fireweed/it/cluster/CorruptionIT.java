@@ -1,6 +1,5 @@
 package io.fireweed.it.cluster;
 
-import org.junit.jupiter.api.Test;
 import static io.fireweed.it.cluster.Kind.GO_3_5;
 import static io.fireweed.it.cluster.Kind.OURS;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -18,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -97,7 +97,8 @@ class CorruptionIT {
           () ->
               cluster.members().getLast().running().etcdctl("alarm", "disarm").exitCode() == 0
                   && accused(cluster).isEmpty());
-      leader.start(cluster.present(), "existing", UNCHECKED, "--experimental-corrupt-check-time=300ms");
+      leader.start(
+          cluster.present(), "existing", UNCHECKED, "--experimental-corrupt-check-time=300ms");
       cluster.awaitReady();
       awaitAlarm(cluster, leader, named);
     }

@@ -1,7 +1,5 @@
 package io.fireweed.it.discover;
 
-import io.fireweed.recovery.kubeadm.StaticPods;
-import io.fireweed.recovery.kubeadm.Units;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.archive.object.Keys;
@@ -14,6 +12,8 @@ import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.fault.Code;
 import io.fireweed.it.Checkout;
 import io.fireweed.it.manual.Page;
+import io.fireweed.recovery.kubeadm.StaticPods;
+import io.fireweed.recovery.kubeadm.Units;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -170,7 +170,7 @@ class PutBackWorkloadsIT {
         "patch volumeattachment/csi-1 --subresource=status -p {\"status\":{\"attached\":true}}");
     String point = desk.save();
     kubectl("delete volumeattachment/csi-1");
-    desk.putBack(point + " --prefix /registry/volumeattachments/ --confirm").requireSuccess();
+    desk.putBack(point + " --prefix /registry/volumeattachments/ --confirm").requireExit(4);
     assertThat(kubectl("get volumeattachments")).isEmpty();
   }
 

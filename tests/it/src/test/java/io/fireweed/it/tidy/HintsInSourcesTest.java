@@ -36,7 +36,7 @@ class HintsInSourcesTest {
   /// advice.
   private static final Pattern LOSING =
       Pattern.compile(
-          "--(?:directory ignore|without|accept-other-history|uncommitted drop)(?! (?:expected|names|leaves no|comes too late))");
+          "--(?:directory ignore|without(?!-)|accept-other-history|uncommitted drop)(?! (?:expected|names|leaves no|comes too late))");
 
   private static final Pattern TELLS_LOSS =
       Pattern.compile("\\b(?:loses?|le(?:aves?|ft) .*out|give up|ends the result)\\b");

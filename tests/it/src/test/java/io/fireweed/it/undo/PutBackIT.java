@@ -30,6 +30,8 @@ import org.junit.jupiter.api.io.TempDir;
 /// What `put-back` writes into Go's etcd, and what it leaves alone.
 class PutBackIT {
   private static final String TERMINATING = ",\"deletionTimestamp\":\"now\"";
+  private static final String EVENT =
+      "{\"apiVersion\":\"v1\",\"kind\":\"Event\",\"metadata\":{\"uid\":\"1\"}}";
   private static final String UNDO = "to take it back:";
 
   @TempDir Path folder;
@@ -98,6 +100,37 @@ class PutBackIT {
       assertThat(desk.follow(out, UNDO).exitCode()).isEqualTo(4);
       before.put("a/gone3", "somebody's");
       assertThat(desk.values()).isEqualTo(before);
+    }
+  }
+
+  @Slow
+  @Test
+  void keysOfAnEndedLeaseAreRefusedUntilItIsNamed() {
+    try (RealEtcd etcd = start("m");
+        Desk desk = new Desk(folder, etcd)) {
+      for (long lease : List.of(0xaL, 0xbL, 0xcL)) {
+        hold(desk, "a/" + lease, "old", desk.client().grantLease(lease, Duration.ofDays(30)));
+      }
+      desk.put("/registry/events/shop/one", EVENT);
+      String point = desk.save();
+      String putBack = point + " --prefix a/ --confirm";
+      List.of(0xaL, 0xbL).forEach(desk.client()::revokeLease);
+      desk.delete("/registry/events/shop/one");
+      ProgramRun refused = desk.putBack(putBack);
+      assertThat(refused.exitCode()).isEqualTo(4);
+      assertThat(refused.err()).contains(Code.CANNOT_PUT_BACK.tag(), "--without-lease");
+      assertThat(desk.putBack(point + " --prefix /registry/ --confirm").exitCode()).isEqualTo(4);
+      assertThat(desk.putBack(putBack + " --without-lease x").exitCode()).isEqualTo(2);
+
+      String out = desk.putBack(putBack + " --without-lease a").requireSuccess().out();
+      assertThat(desk.values()).containsOnlyKeys("a/10", "a/12");
+      desk.follow(out, UNDO).requireSuccess();
+      desk.delete("a/12");
+      assertThat(desk.values()).isEmpty();
+
+      desk.putBack(putBack + " --without-lease all").requireSuccess();
+      desk.putBack(putBack + " --without-lease all").requireSuccess();
+      assertThat(desk.rows().values()).map(row -> row.getLease()).containsExactly(0L, 0L, 0xcL);
     }
   }
 

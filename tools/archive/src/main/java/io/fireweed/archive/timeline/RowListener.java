@@ -16,7 +16,7 @@ public interface RowListener {
 
   /// Called before the rows of each object. The leases are valid only while those rows are
   /// delivered.
-  default void leases(LaterLeases leases) {}
+  default void leases(LaterLeases leases) throws IOException {}
 
   /// Called before the rows of a base that replace all that is known about the keys.
   ///

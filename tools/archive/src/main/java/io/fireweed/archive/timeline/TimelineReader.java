@@ -3,6 +3,7 @@ package io.fireweed.archive.timeline;
 import io.fireweed.archive.catalog.Span;
 import io.fireweed.archive.compare.Agreement;
 import io.fireweed.archive.health.Gap;
+import io.fireweed.archive.object.EndedLeases;
 import io.fireweed.archive.object.Label;
 import io.fireweed.archive.object.OpenObject;
 import io.fireweed.archive.object.Position;
@@ -170,7 +171,7 @@ final class TimelineReader implements AutoCloseable {
       // The base is opened again, since a gap before it may have needed another base.
       BaseRows rows = open(source);
       RowSource.Sink sink = dating(section, source, RevisionTimes.NONE, after, upTo);
-      listener.leases(LaterLeases.in(rows::metadata));
+      listener.leases(LaterLeases.inBase(rows::metadata));
       rows.read(after, upTo, sink);
       arrive(source, upTo, rows.position());
       return upTo;
@@ -217,8 +218,10 @@ final class TimelineReader implements AutoCloseable {
           });
       return () -> {
         RowSource.Sink sink = dating(section, source, RevisionTimes.of(label), after, upTo);
-        // A tick has only cached TTLs, and those leases may have ended since.
-        listener.leases(source.isTick() ? LaterLeases.none() : LaterLeases.in(reader::metadata));
+        listener.leases(
+            source.isTick()
+                ? LaterLeases.inTick(reader.metadata())
+                : LaterLeases.inSegment(reader::metadata, EndedLeases.of(label)));
         if (isHeld) {
           for (Row row : held) {
             sink.take(row);

@@ -1,6 +1,5 @@
 package io.fireweed.recovery.guard;
 
-import io.fireweed.recovery.kubeadm.EtcdRestart;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.AdviceSink;
@@ -11,6 +10,7 @@ import io.fireweed.kubernetes.kubeadm.KubeadmFolder;
 import io.fireweed.kubernetes.kubeadm.StaticPod;
 import io.fireweed.recovery.directory.Directories;
 import io.fireweed.recovery.directory.DiskDirectories;
+import io.fireweed.recovery.kubeadm.EtcdRestart;
 import io.fireweed.recovery.kubeadm.Manifests;
 import io.fireweed.recovery.kubeadm.StaticPods;
 import io.fireweed.recovery.machine.Machine;

@@ -1,6 +1,6 @@
 package io.fireweed.recovery.kubeadm;
 
-/// Whether the guard may restart a running etcd, to add [StaticPods#NEVER_FOUNDING] to its manifest.
+/// Whether the guard may restart etcd to add [StaticPods#NEVER_FOUNDING] to its manifest.
 public enum EtcdRestart {
   ALLOWED,
   /// The flag is added only while etcd is down anyway, as at a boot.

@@ -64,7 +64,8 @@ public record Units(KubeadmFolder folder) {
   ///
   /// @param programs the folder that contains the program `fireweed`
   /// @param needed the paths that the guard reads; the unit starts after their disks are mounted
-  public void installGuard(Path programs, Path configuration, List<Path> needed, EtcdRestart restart)
+  public void installGuard(
+      Path programs, Path configuration, List<Path> needed, EtcdRestart restart)
       throws IOException {
     Files.createDirectories(link().resolveSibling(""));
     try (AtomicFile file = AtomicFile.replacing(LocalDisk.allowingShares(), unit())) {
@@ -74,7 +75,8 @@ public record Units(KubeadmFolder folder) {
                       text(
                           mounts(needed),
                           escaped(programs),
-                          escaped(configuration).replace("$", "$$"), restart))
+                          escaped(configuration).replace("$", "$$"),
+                          restart))
                   .buffer(),
               0);
       Files.setAttribute(file.file().path(), "unix:mode", 0644);
@@ -164,7 +166,8 @@ public record Units(KubeadmFolder folder) {
         .findFirst();
   }
 
-  private static String text(String mounts, String programs, String configuration, EtcdRestart restart) {
+  private static String text(
+      String mounts, String programs, String configuration, EtcdRestart restart) {
     boolean mayRestart = restart == EtcdRestart.ALLOWED;
     return """
     # Written by: fireweed init --kubeadm%s
@@ -193,6 +196,11 @@ public record Units(KubeadmFolder folder) {
     [Install]
     WantedBy=kubelet.service
     """
-        .formatted(mayRestart ? " --guard" : "", mounts, programs, mayRestart ? "" : " --no-restart", configuration);
+        .formatted(
+            mayRestart ? " --guard" : "",
+            mounts,
+            programs,
+            mayRestart ? "" : " --no-restart",
+            configuration);
   }
 }

@@ -1,11 +1,11 @@
 package io.fireweed.setup.init;
 
-import io.fireweed.recovery.kubeadm.EtcdRestart;
 import io.fireweed.backup.job.BackupReport;
 import io.fireweed.format.fault.Advice;
 import io.fireweed.format.text.RawWords;
 import io.fireweed.kubernetes.kubeadm.KubeadmFolder;
 import io.fireweed.recovery.guard.PodGuard;
+import io.fireweed.recovery.kubeadm.EtcdRestart;
 import io.fireweed.recovery.kubeadm.KubeadmSettings;
 import io.fireweed.recovery.kubeadm.StaticPods;
 import io.fireweed.recovery.kubeadm.Units;
@@ -113,7 +113,8 @@ public final class FirstBackup {
     return report;
   }
 
-  private void installGuard(Units units, Settings.Member member, EtcdRestart restart) throws IOException {
+  private void installGuard(Units units, Settings.Member member, EtcdRestart restart)
+      throws IOException {
     units.installGuard(
         Path.of(System.getProperty("fireweed.programs", "/usr/bin")),
         context.configuration().given(),
@@ -124,7 +125,8 @@ public final class FirstBackup {
                     .filter(place -> place.startsWith("file:/"))
                     .map(place -> RawWords.path(place.substring("file:".length())).normalize()))
             .flatMap(paths -> paths)
-            .toList(), restart);
+            .toList(),
+        restart);
     context.report(new InitRemark.GuardEnabled());
   }
 

@@ -21,7 +21,7 @@ public record ChangeFilter(List<Bytes> prefixes, ObjectFilter objects, Events ev
   }
 
   /// What changes all the time: the leases, events and IP addresses of Kubernetes, and keys that go
-  /// with their etcd lease.
+  /// with the [ordinary end][LeaseEnds] of their etcd lease.
   public enum Noise {
     /// Unless the filter names its kind.
     HIDDEN,

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
 
 /// The changes to show, in their order, in files. A deletion gets its place when it begins, and its
@@ -89,6 +90,8 @@ final class ChangeSpool implements AutoCloseable {
     out.writeBoolean(deletion.isOfManagedPods());
     out.writeBoolean(deletion.hasUid());
     out.writeLong(deletion.returned());
+    out.writeLong(deletion.revoked().map(Deletion.Revoked::id).orElse(0L));
+    out.writeLong(deletion.revoked().map(lease -> lease.ttlSeconds().orElse(0)).orElse(0L));
     places.put(group, deletionsBytes, bytes.size());
     bytes.writeTo(deletions);
     deletionsBytes += bytes.size();
@@ -137,7 +140,15 @@ final class ChangeSpool implements AutoCloseable {
         in.readBoolean(),
         in.readBoolean(),
         in.readLong(),
+        readRevoked(in),
         Optional.empty());
+  }
+
+  private static Optional<Deletion.Revoked> readRevoked(DataInputStream in) throws IOException {
+    long id = in.readLong();
+    long seconds = in.readLong();
+    OptionalLong ttl = seconds == 0 ? OptionalLong.empty() : OptionalLong.of(seconds);
+    return id == 0 ? Optional.empty() : Optional.of(new Deletion.Revoked(id, ttl));
   }
 
   private static Cover readCover(DataInputStream in) throws IOException {

@@ -46,6 +46,10 @@ public record CommandWords(
     if (undo.writes() == Undo.Writes.OVERWRITING) {
       selection.add("--overwrite");
     }
+    deletion
+        .revoked()
+        .ifPresent(
+            lease -> selection.addAll(List.of("--without-lease", Long.toHexString(lease.id()))));
     return putBack(undo.revision(), selection);
   }
 

@@ -4,6 +4,7 @@ import io.fireweed.archive.timeline.WriteTime;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.kubernetes.key.ObjectKey;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /// Deletions that belong together.
 ///
@@ -17,8 +18,9 @@ import java.util.Optional;
 /// @param isOfManagedPods whether only pods went, which a controller or a kubelet creates as needed
 /// @param hasUid whether the first is an object whose UID can be read
 /// @param returned the revision by which all had come back, objects with their UIDs; else 0
-/// @param undo nothing for managed pods, for keys that went with their lease, or if no earlier
-///     revision can be restored
+/// @param revoked the lease with which the keys went, unless its end was ordinary
+/// @param undo nothing for managed pods, for the ordinary end of a lease, or if no earlier revision
+///     can be restored
 public record Deletion(
     Kind kind,
     Bytes key,
@@ -32,6 +34,7 @@ public record Deletion(
     boolean isOfManagedPods,
     boolean hasUid,
     long returned,
+    Optional<Revoked> revoked,
     Optional<Undo> undo)
     implements Change {
   /// What holds them together.
@@ -51,6 +54,11 @@ public record Deletion(
     /// The keys of one revision, which all hung on one lease that may have ended with them.
     LEASE
   }
+
+  /// A lease that seems to have ended before its time.
+  ///
+  /// @param ttlSeconds nothing if no backup has it
+  public record Revoked(long id, OptionalLong ttlSeconds) {}
 
   /// What `before` is worth.
   public enum Beginning {
@@ -77,6 +85,11 @@ public record Deletion(
     return returned > 0 && hasUid;
   }
 
+  /// {@return whether keys went with a lease that expired, or with a lock that was released}
+  boolean isOrdinaryLeaseEnd() {
+    return kind == Kind.LEASE && revoked.isEmpty();
+  }
+
   Deletion with(Undo way) {
     return new Deletion(
         kind,
@@ -91,6 +104,7 @@ public record Deletion(
         isOfManagedPods,
         hasUid,
         returned,
+        revoked,
         Optional.of(way));
   }
 }

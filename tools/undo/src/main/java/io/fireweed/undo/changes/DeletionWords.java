@@ -1,8 +1,10 @@
 package io.fireweed.undo.changes;
 
+import io.fireweed.format.text.DurationText;
 import io.fireweed.format.text.Printable;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.kubernetes.key.ObjectKey;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -60,12 +62,13 @@ public final class DeletionWords {
               "its value cannot be read, so the deletion may have begun earlier, and taken more");
     }
     if (deletion.undo().isEmpty()) {
-      if (deletion.kind() != Deletion.Kind.LEASE) {
+      if (!deletion.isOrdinaryLeaseEnd()) {
         cautions.add("no revision before it can be restored");
       }
       return cautions;
     }
     Undo undo = deletion.undo().get();
+    deletion.revoked().map(DeletionWords::caution).ifPresent(cautions::add);
     if (undo.revision() < deletion.before()) {
       cautions.add(
           "revision %d cannot be restored; what was written after %d does not come back"
@@ -78,6 +81,14 @@ public final class DeletionWords {
       cautions.add("what is still terminating comes back only if you run it when that is gone");
     }
     return cautions;
+  }
+
+  private static String caution(Deletion.Revoked lease) {
+    return (lease.ttlSeconds().isPresent()
+            ? "the lease was granted for %s, and seems to have been revoked"
+                .formatted(DurationText.printGo(Duration.ofSeconds(lease.ttlSeconds().getAsLong())))
+            : "no backup has the lease's TTL, so it was revoked or has expired")
+        + "; keys that come back without it no longer expire";
   }
 
   /// {@return a key, or its object as people name it}

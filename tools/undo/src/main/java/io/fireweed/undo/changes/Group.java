@@ -24,6 +24,8 @@ final class Group {
   /// The last revision at which one of them came back.
   long returned;
 
+  Optional<Deletion.Revoked> revoked = Optional.empty();
+
   /// Whether it has its place among the changes that are shown.
   boolean isPlaced;
 
@@ -52,6 +54,7 @@ final class Group {
             && first.state().isManagedPod(),
         first.state().uid() != 0,
         missingCount == 0 ? returned : 0,
+        revoked,
         Optional.empty());
   }
 }

@@ -1,7 +1,6 @@
 package io.fireweed.undo.changes;
 
 import io.fireweed.archive.point.replay.Scratch;
-import io.fireweed.archive.timeline.LaterLeases;
 import io.fireweed.kubernetes.key.ObjectKey;
 import io.fireweed.undo.changes.Deletion.Beginning;
 import io.fireweed.undo.changes.Deletion.Kind;
@@ -22,12 +21,14 @@ import org.jspecify.annotations.Nullable;
 ///
 /// etcd does not record why a key went. A revision that deletes only keys of one lease counts as
 /// the end of that lease, unless the backup that holds the revision has still found it alive.
+/// [LeaseEnds] decides whether such an end is ordinary.
 final class Grouping implements AutoCloseable {
   /// Beyond so many, the group that has been quiet for longest is ended.
   static final int MAX_OPEN_GROUPS = 20_000;
 
   private final ChangeFilter filter;
   private final ChangeSpool spool;
+  private final LeaseEnds leases;
   private final Bursts bursts = new Bursts();
   private final SequencedMap<Long, Group> open = new LinkedHashMap<>(16, 0.75f, true);
 
@@ -50,7 +51,6 @@ final class Grouping implements AutoCloseable {
   private long hiddenCount;
   private boolean lacksBeginning;
   private @Nullable Removal removal;
-  private LaterLeases laterLeases = LaterLeases.none();
 
   /// The deletions of one revision that belong to no earlier group.
   private static final class Removal {
@@ -59,6 +59,7 @@ final class Grouping implements AutoCloseable {
     long written;
     boolean isOneLease;
     boolean hasObjects;
+    boolean hasLock;
     boolean isWanted;
 
     /// Those that the filter selects.
@@ -70,17 +71,14 @@ final class Grouping implements AutoCloseable {
     }
   }
 
-  Grouping(ChangeFilter filter, ChangeSpool spool, Scratch scratch) throws IOException {
+  Grouping(ChangeFilter filter, ChangeSpool spool, LeaseEnds leases, Scratch scratch)
+      throws IOException {
     this.filter = filter;
     this.spool = spool;
+    this.leases = leases;
     this.owners = new LongTable(scratch.fresh("owners"), 1);
     this.missing = new LongTable(scratch.fresh("missing"), 2);
     this.joined = new LongTable(scratch.fresh("joined"), 1);
-  }
-
-  /// Takes the leases that have outlived the next rows.
-  void know(LaterLeases leases) {
-    laterLeases = leases;
   }
 
   /// Takes the put that sets a deletion timestamp. {@return the group of its object}
@@ -147,7 +145,7 @@ final class Grouping implements AutoCloseable {
   }
 
   private boolean mayHaveExpired(Step step) {
-    return step.state().lease() != 0 && !laterLeases.has(step.state().lease());
+    return leases.mayHaveEnded(step.state().lease());
   }
 
   void delete(Step step) throws IOException {
@@ -169,6 +167,7 @@ final class Grouping implements AutoCloseable {
     removal = all;
     all.allCount++;
     all.isOneLease &= step.state().lease() == all.first.state().lease();
+    all.hasLock |= all.isOneLease && LeaseEnds.isLock(step);
     if (step.isSelected()) {
       Group group =
           all.group == null
@@ -196,13 +195,18 @@ final class Grouping implements AutoCloseable {
       return;
     }
     boolean isLease = all.isOneLease && putCount == 0;
+    Optional<Deletion.Revoked> revoked =
+        isLease
+            ? leases.end(all.first, all.allCount, all.isWanted && !all.hasLock)
+            : Optional.empty();
     if (!isLease && all.allCount == 1 && all.first.object().isPresent()) {
       settleObject(all.first);
     } else if (all.group != null) {
-      if (isLease && filter.hidesEndedLeases()) {
+      if (isLease && revoked.isEmpty() && filter.hidesEndedLeases()) {
         hiddenCount += all.isWanted ? all.group.keyCount : 0;
       } else {
         all.group.kind = isLease ? Kind.LEASE : Kind.TRANSACTION;
+        all.group.revoked = revoked;
         settleKeys(all, all.group);
       }
     }

@@ -34,6 +34,7 @@ final class Scan implements RowListener, AutoCloseable {
   private final long after;
   private final Lead lead;
   private final ChangeSpool spool;
+  private final LeaseEnds leaseEnds;
   private final Grouping grouping;
   private final LongTable states;
   private final KeyValueView view = new KeyValueView();
@@ -57,7 +58,8 @@ final class Scan implements RowListener, AutoCloseable {
     this.lead = lead;
     this.spool = spool;
     this.states = new LongTable(scratch.fresh("states"), KeyState.LONGS);
-    this.grouping = new Grouping(filter, spool, scratch);
+    this.leaseEnds = new LeaseEnds(scratch);
+    this.grouping = new Grouping(filter, spool, leaseEnds, scratch);
   }
 
   @Override
@@ -71,8 +73,8 @@ final class Scan implements RowListener, AutoCloseable {
   }
 
   @Override
-  public void leases(LaterLeases leases) {
-    grouping.know(leases);
+  public void leases(LaterLeases leases) throws IOException {
+    leaseEnds.know(leases);
   }
 
   private void take(Row row, WriteTime seen, boolean isKept) throws IOException {
@@ -120,6 +122,9 @@ final class Scan implements RowListener, AutoCloseable {
     Optional<Metadata> metadata = step.object().flatMap(_ -> Metadata.find(Bytes.of(view.value())));
     KeyState last = step.state();
     KeyState next = KeyState.of(view, metadata, step.object());
+    if (next.lease() != 0) {
+      leaseEnds.attach(next.lease(), step.seen());
+    }
     boolean isTerminating = metadata.filter(Metadata::isTerminating).isPresent();
     boolean goesOn = isTerminating && last.isTerminating() && last.uid() == next.uid();
     if (last.isTerminating() && !goesOn) {
@@ -222,7 +227,8 @@ final class Scan implements RowListener, AutoCloseable {
 
   @Override
   public void close() {
-    try (grouping) {
+    try (grouping;
+        leaseEnds) {
       states.close();
     }
   }

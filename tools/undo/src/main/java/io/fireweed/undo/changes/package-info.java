@@ -8,7 +8,7 @@
 /// [Bursts] knows which groups may still grow, and a [Cover] which keys they have. What grows with
 /// the period is in files: a [LongTable], the [ChangeSpool].
 ///
-/// [SeenRoots] learns which keys are of Kubernetes.
+/// [SeenRoots] learns which keys are of Kubernetes, and [LeaseEnds] which leases were revoked.
 ///
 /// [DeletionWords] tells a deletion, and [CommandWords] spells the command that takes it back.
 ///

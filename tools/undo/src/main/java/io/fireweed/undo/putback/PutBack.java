@@ -26,6 +26,7 @@ import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongPredicate;
 import java.util.stream.Stream;
 
 /// A preview of what would be written, which can be saved and run.
@@ -87,8 +88,11 @@ public final class PutBack {
 
   /// {@return what it takes to make some keys what they were at a point}
   ///
+  /// @param isDispensable accepts the ids of the leases whose keys come back without them, if they
+  ///     have ended
   /// @throws RefusedException if the cluster is not the point's
-  public Preview preview(OpenPoint point, Selection asked, Set<Liberty> liberties)
+  public Preview preview(
+      OpenPoint point, Selection asked, Set<Liberty> liberties, LongPredicate isDispensable)
       throws IOException {
     ResponseHeader cluster = living.header();
     try (Moment moment = point.history().at(point.revision(), KeyRange.all())) {
@@ -97,7 +101,7 @@ public final class PutBack {
           liberties.contains(Liberty.OTHER_CLUSTER)
               ? Optional.empty()
               : new Lineage(point, moment, living, selection).require(cluster);
-      Wishes wishes = new Wishes(moment, living, selection, liberties);
+      Wishes wishes = new Wishes(moment, living, selection, liberties, isDispensable);
       return survey(
           cluster,
           Stream.concat(Stream.of(Bytes.EMPTY), selection.ranges().stream()).toList(),

@@ -36,6 +36,16 @@ public final class Tally {
         + count(Verdict.ATTACH);
   }
 
+  /// {@return whether nothing is written, because all that is missing was left out}
+  ///
+  /// Kubernetes' events are always left out. So beside keys that exist, such omissions only show
+  /// that the rest is back already.
+  public boolean leavesOutAll() {
+    long present = count(Verdict.SAME) + count(Verdict.KEPT);
+    return writes() + count(Verdict.WRITTEN) + count(Verdict.CHANGED_SINCE) == 0
+        && (count(Verdict.LEASE_ENDED) > 0 || (count(Verdict.LEFT_OUT) > 0 && present == 0));
+  }
+
   public long misses() {
     return Stream.of(Verdict.values()).filter(Verdict::isMiss).mapToLong(this::count).sum();
   }

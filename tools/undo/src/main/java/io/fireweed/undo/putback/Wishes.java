@@ -18,12 +18,21 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// What a selection of a point wants, in the order in which it is to be written.
-record Wishes(Moment moment, LivingKeys living, Selection selection, Set<Liberty> liberties) {
+///
+/// @param isDispensable accepts the ids of the leases whose keys come back without them, if they
+///     have ended
+record Wishes(
+    Moment moment,
+    LivingKeys living,
+    Selection selection,
+    Set<Liberty> liberties,
+    LongPredicate isDispensable) {
   Wishes {
     liberties = Set.copyOf(liberties);
   }
@@ -46,8 +55,7 @@ record Wishes(Moment moment, LivingKeys living, Selection selection, Set<Liberty
           Revival.Asked asked =
               selection.names(row.key()) ? Revival.Asked.BY_NAME : Revival.Asked.AMONG_OTHERS;
           if (isMeant.test(row.key()) && !revival.choose(row, asked)) {
-            sink.accept(
-                Wish.plain(row.key(), Optional.of(Wish.Content.of(row)), condition(overwrites)));
+            sink.accept(Wish.plain(row.key(), Optional.of(content(row)), condition(overwrites)));
           }
         };
     selection.ranges().forEach(prefix -> past.forEach(prefix, choosing));
@@ -61,7 +69,7 @@ record Wishes(Moment moment, LivingKeys living, Selection selection, Set<Liberty
       sink.accept(
           new Wish(
               one.key(),
-              past.find(one.key()).map(Wish.Content::of),
+              past.find(one.key()).map(this::content),
               condition(one.overwrites()),
               one.stage(),
               one.manner(),
@@ -70,18 +78,25 @@ record Wishes(Moment moment, LivingKeys living, Selection selection, Set<Liberty
     return Stream.concat(outcome.hazards().stream(), endedLeases(past).stream()).toList();
   }
 
+  private Wish.Content content(KeyValue row) {
+    return isDispensable.test(row.lease()) && !living.hasLease(row.lease())
+        ? new Wish.Content(row.value(), 0)
+        : Wish.Content.of(row);
+  }
+
   private List<Hazard> endedLeases(PastKeys past) {
     List<Hazard> hazards = new ArrayList<>();
     past.find(
         selection.keys(),
         row -> {
-          if (!living.hasLease(row.lease()) && living.find(row.key()).isEmpty()) {
+          if (!living.hasLease(content(row).lease()) && living.find(row.key()).isEmpty()) {
             hazards.add(
                 new Hazard(
                     Hazard.Weight.UNMET,
                     "the lease of "
                         + row.key().toUtf8()
-                        + " has ended; to write it without one, use get --value-only and etcdctl put"));
+                        + " has ended; to write it without one, add --without-lease "
+                        + Long.toHexString(row.lease())));
           }
         });
     return hazards;

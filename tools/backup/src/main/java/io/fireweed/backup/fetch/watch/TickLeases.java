@@ -1,15 +1,19 @@
 package io.fireweed.backup.fetch.watch;
 
 import io.fireweed.api.rpc.LeaseTimeToLiveRequest;
+import io.fireweed.archive.object.EndedLeases;
 import io.fireweed.archive.tick.TickStart;
 import io.fireweed.backup.connect.AnsweringMember;
 import io.fireweed.backup.connect.MemberFailure;
 import io.fireweed.client.Rpc;
 import io.fireweed.format.fault.Fault;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
+import java.util.SequencedMap;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -34,9 +38,15 @@ public final class TickLeases implements TickStart.LeaseTimes {
   /// How long a lease's TTL is cached. The same lease id may be granted again with another TTL.
   private static final Duration MEMORY = Duration.ofSeconds(30);
 
+  private static final int MAX_LONG_LEASES = 10_000;
+
   private final LongUnaryOperator grantedSeconds;
   private final BooleanSupplier isConnected;
   private final Map<Long, Long> granted = new ConcurrentHashMap<>();
+
+  /// The TTLs of the long leases that ticks have used last. They outlast the leases.
+  private final SequencedMap<Long, Long> longLeases = new LinkedHashMap<>();
+
   private List<Long> overdue = List.of();
   private long forgottenNanos = System.nanoTime();
 
@@ -84,7 +94,27 @@ public final class TickLeases implements TickStart.LeaseTimes {
     ids.stream()
         .filter(id -> granted.getOrDefault(id, 0L) > 0)
         .forEach(id -> known.put(id, granted.get(id)));
+    known.forEach(this::remember);
     return known;
+  }
+
+  /// {@return the TTL in seconds of a long lease that a recent tick has used} No member is asked.
+  public Optional<Long> findLong(long id) {
+    synchronized (longLeases) {
+      return Optional.ofNullable(longLeases.get(id));
+    }
+  }
+
+  private void remember(long id, long seconds) {
+    synchronized (longLeases) {
+      longLeases.remove(id);
+      if (EndedLeases.isLong(seconds)) {
+        longLeases.put(id, seconds);
+      }
+      if (longLeases.size() > MAX_LONG_LEASES) {
+        longLeases.pollFirstEntry();
+      }
+    }
   }
 
   private void drain(Queue<Long> ids, CountDownLatch askers) {

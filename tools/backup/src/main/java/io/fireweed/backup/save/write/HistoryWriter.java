@@ -8,6 +8,7 @@ import io.fireweed.archive.catalog.Moment;
 import io.fireweed.archive.catalog.ShortListing;
 import io.fireweed.archive.health.StaleUsersCheck;
 import io.fireweed.archive.object.EarlyCompression;
+import io.fireweed.archive.object.EndedLeases;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.HistoryRecord;
 import io.fireweed.archive.object.Label;
@@ -135,6 +136,9 @@ public final class HistoryWriter {
 
     /// {@return when the revisions were written, as far as an agent's watch has seen them arrive}
     RevisionTimes times();
+
+    /// {@return the long leases of the rows taken since the last call that the metadata lacks}
+    EndedLeases takeEndedLeases(ClusterMetadata metadata);
   }
 
   /// Supplies the leases, members and alarms that are stored with a segment, once the segment's
@@ -462,8 +466,8 @@ public final class HistoryWriter {
           goal.metadata().of(piece.leases(after.revision())).upTo(after.revision());
       Label label =
           goal.notes()
-              .times()
-              .into(segmentLabel(before, after, goal))
+              .takeEndedLeases(metadata)
+              .into(goal.notes().times().into(segmentLabel(before, after, goal)))
               .with("content", metadata.digest())
               .with("bytes", spool.size());
       if (piece.rowCount() > 0) {

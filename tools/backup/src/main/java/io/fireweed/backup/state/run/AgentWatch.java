@@ -1,7 +1,9 @@
 package io.fireweed.backup.state.run;
 
+import io.fireweed.archive.object.EndedLeases;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.RevisionTimes;
+import io.fireweed.archive.rows.ClusterMetadata;
 import io.fireweed.archive.rows.Row;
 import io.fireweed.archive.tick.WatchBuffer;
 import io.fireweed.backup.connect.AnsweringMember;
@@ -10,10 +12,13 @@ import io.fireweed.backup.fetch.watch.ChangeFeed;
 import io.fireweed.backup.save.write.HistoryWriter;
 import io.fireweed.backup.state.agent.AgentState;
 import io.fireweed.backup.state.agent.DeletionCounter;
+import io.fireweed.format.schema.KeyValueView;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /// An attempt's access to the watch that an agent keeps open between its runs. If no agent makes
 /// the run, there is no buffer, and joining does nothing.
@@ -54,9 +59,24 @@ public final class AgentWatch {
     String history = writer.head().history();
     Optional<DeletionCounter> deletions = run.findAgentState().map(AgentState::deletions);
     return new HistoryWriter.Notes() {
+      private final KeyValueView view = new KeyValueView();
+      private final SortedMap<Long, Long> longLeases = new TreeMap<>();
+
       @Override
       public void take(Row row) {
         deletions.ifPresent(counted -> counted.note(history, row));
+        long lease = feed.isPresent() ? row.lease(view) : 0;
+        if (lease != 0) {
+          feed.orElseThrow().leases().findLong(lease).ifPresent(ttl -> longLeases.put(lease, ttl));
+        }
+      }
+
+      @Override
+      public EndedLeases takeEndedLeases(ClusterMetadata metadata) {
+        longLeases.keySet().removeIf(id -> metadata.leases().containsKey(id));
+        EndedLeases ended = new EndedLeases(longLeases);
+        longLeases.clear();
+        return ended;
       }
 
       @Override
