@@ -66,8 +66,12 @@ public record ClusterTraits(
     }
   }
 
+  boolean sharesMemberWith(ClusterTraits other) {
+    return memberIds.stream().anyMatch(other.memberIds::contains);
+  }
+
   Relation relationTo(ClusterTraits other) {
-    boolean sharesMember = memberIds.stream().anyMatch(other.memberIds::contains);
+    boolean sharesMember = sharesMemberWith(other);
     return switch (compareKeys(other)) {
       case SAME -> Relation.SAME;
       case UNKNOWN -> sharesMember ? Relation.SAME : Relation.UNKNOWN;

@@ -30,7 +30,7 @@ final class Doubts {
     OTHER_NUMBER,
     /// A series whose name differs only in the name of a member.
     OTHER_MEMBER,
-    /// The file before the chosen one, if times or lengths suggest two jobs with the same names.
+    /// The file before the chosen one, because two jobs may write the same names.
     NEIGHBOUR
   }
 
@@ -47,12 +47,15 @@ final class Doubts {
   private final SnapshotFolder.Choice choice;
   private final ListedFile chosen;
   private final Series own;
-  private final List<ListedFile> compared;
+  private final Set<ListedFile> compared;
   private final List<String> nodes;
   private final Set<String> seenWriters = new HashSet<>();
   private final Set<String> seenSeries = new HashSet<>();
   private final Set<String> seenWithoutNodes = new HashSet<>();
   private final Map<String, Set<String>> seenByFamily = new HashMap<>();
+
+  /// How many files each writer of a series has.
+  private final Map<String, Map<String, Long>> fileCounts = new HashMap<>();
 
   /// @param compared the files that are known to be of one cluster, with the chosen one
   /// @param memberNames of that cluster
@@ -64,7 +67,7 @@ final class Doubts {
     this.choice = choice;
     this.chosen = chosen;
     this.own = choice.folder().seriesOf(chosen);
-    this.compared = List.copyOf(compared);
+    this.compared = Set.copyOf(compared);
     // k3s names a member after its node, with a random ending.
     this.nodes =
         memberNames.stream()
@@ -146,18 +149,17 @@ final class Doubts {
 
   private Optional<ListedFile> findNeighbour(Predicate<ListedFile> isReadable) {
     List<ListedFile> files = own.files().stream().filter(isReadable).toList();
+    String writer = chosen.shape().writer();
+    return findNeighbourIn(
+            files.stream().filter(file -> file.shape().writer().equals(writer)).toList())
+        .or(() -> findNeighbourIn(files));
+  }
+
+  private Optional<ListedFile> findNeighbourIn(List<ListedFile> files) {
     int at = files.indexOf(chosen);
-    if (at < 0 || files.size() < 2) {
-      return Optional.empty();
-    }
-    List<ListedFile> last = files.subList(Math.max(0, at - 2), at + 1);
-    boolean isOneJob =
-        Schedule.findPeriod(last.stream().map(ListedFile::time).toList()).isPresent()
-            && last.stream()
-                .allMatch(
-                    file ->
-                        Math.abs(file.sizeBytes() - chosen.sizeBytes()) <= chosen.sizeBytes() / 10);
-    return isOneJob ? Optional.empty() : Optional.of(files.get(at == 0 ? 1 : at - 1));
+    return at < 0 || files.size() < 2
+        ? Optional.empty()
+        : Optional.of(files.get(at == 0 ? 1 : at - 1));
   }
 
   private boolean isCompared(Series series) {
@@ -198,7 +200,7 @@ final class Doubts {
 
   /// {@return whether a doubt is about names that no comparison has covered} Numbers and rotations
   /// within a series are left out, because there may be one for every file.
-  boolean isAboutNewName(Doubt doubt) {
+  private boolean isAboutNewName(Doubt doubt) {
     return switch (doubt.kind()) {
       case OTHER_JOB, OTHER_NAME -> true;
       case OTHER_NUMBER -> !isCompared(doubt.series());
@@ -206,8 +208,36 @@ final class Doubts {
     };
   }
 
-  /// Beside plain snapshots, archives tend to hold something else, and may be huge.
-  boolean isLikelySnapshot(Series series) {
+  /// {@return whether a doubt is about a name that may be all that marks another cluster} A
+  /// rotation marks none, and neither does a number with very many values of one file each.
+  boolean mayMarkCluster(Doubt doubt) {
+    return isAboutNewName(doubt)
+        || doubt.kind() == Kind.OTHER_MEMBER
+        || (doubt.kind() == Kind.OTHER_NUMBER && hasNewNumbers(doubt.file()) && !countsRuns(doubt));
+  }
+
+  private boolean hasNewNumbers(ListedFile file) {
+    String writer = file.shape().writer();
+    return seenByFamily.getOrDefault(NameShape.family(writer), Set.of()).stream()
+        .map(NameShape::numbers)
+        .noneMatch(NameShape.numbers(writer)::equals);
+  }
+
+  private boolean countsRuns(Doubt doubt) {
+    Map<String, Long> counts =
+        fileCounts.computeIfAbsent(
+            doubt.series().name(),
+            _ ->
+                doubt.series().files().stream()
+                    .collect(
+                        Collectors.groupingBy(
+                            file -> file.shape().writer(), Collectors.counting())));
+    return counts.size() > FileChooser.COMPARISONS_MAX
+        && counts.getOrDefault(doubt.file().shape().writer(), 0L) == 1;
+  }
+
+  /// Beside plain snapshots, archives tend to hold something else, so they are opened last.
+  private boolean isLikelySnapshot(Series series) {
     return series.isSure() || !own.isSure();
   }
 

@@ -22,18 +22,16 @@ import java.util.stream.Stream;
 
 /// Decides by their content which of the files of a [SnapshotFolder.Choice] is meant.
 ///
-/// It takes the newest sound file that the listing proposes. It then opens up to three more where
-/// the listing leaves [Doubts], and further ones only where it would have to refuse, or to guess
-/// the order or the cluster. A file of another cluster ends the choice, and one with a higher
-/// revision wins if the times do not show the order. For one choice.
+/// It takes the newest sound file that the listing proposes, and compares it with its neighbour and
+/// with one file of every other name. For the rest of the [Doubts] it opens up to three files, and
+/// more only where it would have to refuse, or to guess the order. A file of another cluster ends
+/// the choice, and one with a higher revision wins if the times do not show the order. For one
+/// choice.
 final class FileChooser {
   /// Each try may be a download of gigabytes.
   private static final int TRIES_MAX = 10;
 
   private static final int USUAL_COMPARISONS_MAX = 3;
-
-  /// Enough for the nodes of two clusters. Where names are random, there is one for every file.
-  static final int NAME_COMPARISONS_MAX = 10;
 
   /// Enough for the copy of a month of daily files.
   static final int COMPARISONS_MAX = 40;
@@ -42,6 +40,7 @@ final class FileChooser {
   private final SnapshotFolder.Choice choice;
   private final Optional<FollowedCluster> followed;
   private final FileTrials trials;
+  private final OneClusterCheck oneCluster;
   private final List<ListedFile> compared = new ArrayList<>();
 
   /// Each of these holds [NameShape#writer]s.
@@ -54,6 +53,7 @@ final class FileChooser {
   private Optional<OpenedFile> best = Optional.empty();
 
   private boolean isByRevision;
+  private boolean hasToldOfMany;
 
   /// @param followed the cluster that is meant, so that the files of others are ignored
   FileChooser(
@@ -62,6 +62,7 @@ final class FileChooser {
     this.choice = choice;
     this.followed = followed;
     this.trials = new FileTrials(reader);
+    this.oneCluster = new OneClusterCheck(choice.folder(), this::lookAt);
   }
 
   /// @throws CorruptException if all that were tried are damaged
@@ -144,7 +145,7 @@ final class FileChooser {
           OpenedFile opened = reader.openSound(file);
           try {
             if (isCompared) {
-              ClusterTraits _ = opened.traits();
+              SeenFile _ = opened.seen();
             }
             return opened;
           } catch (IOException | RuntimeException failure) {
@@ -201,25 +202,36 @@ final class FileChooser {
     }
   }
 
-  /// Beyond the usual comparisons, nothing is downloaded unless the limit is enough for an answer.
   private Optional<Doubt> findNext(Doubts doubts, int openedCount) {
     List<Doubt> open = findDoubts(doubts);
     if (openedCount < USUAL_COMPARISONS_MAX) {
       return open.stream().findFirst();
     }
-    return findDecisive(doubts, open, openedCount).or(() -> findNewName(doubts, open, openedCount));
+    return findDecisive(doubts, open, openedCount).or(() -> findOtherCluster(doubts, open));
   }
 
   /// The first comparisons may all have met one cluster. A follower knows which one is meant.
-  private Optional<Doubt> findNewName(Doubts doubts, List<Doubt> open, int openedCount) {
+  private Optional<Doubt> findOtherCluster(Doubts doubts, List<Doubt> open) {
+    if (followed.isPresent()) {
+      return Optional.empty();
+    }
     List<Doubt> left =
         open.stream()
             .filter(
-                doubt -> doubts.isAboutNewName(doubt) && doubts.isLikelySnapshot(doubt.series()))
+                doubt ->
+                    doubt.kind() == Doubts.Kind.NEIGHBOUR
+                        ? trials.damage().size() < TRIES_MAX
+                        : doubts.mayMarkCluster(doubt))
             .toList();
-    return left.stream()
-        .findFirst()
-        .filter(_ -> followed.isEmpty() && openedCount + left.size() <= NAME_COMPARISONS_MAX);
+    if (left.size() > COMPARISONS_MAX && !hasToldOfMany) {
+      hasToldOfMany = true;
+      reader
+          .listener()
+          .note(
+              "reading %d more files, whose names may be of other clusters; to spare that, name one file or a pattern"
+                  .formatted(left.size()));
+    }
+    return left.stream().findFirst();
   }
 
   /// {@return a doubt that would end in a refusal, or leave the order to a guess}
@@ -266,24 +278,18 @@ final class FileChooser {
   }
 
   private void compareWith(ListedFile file) throws IOException {
-    Optional<OpenedFile> spare;
-    try {
-      spare = open(file, /* isCompared= */ true);
-    } catch (RefusedException closed) {
-      unreadable.add(file.shape().writer());
-      reader
-          .listener()
-          .note("cannot compare with " + reader.describe(file, FailureText.of(closed)));
-      return;
-    }
+    Optional<OpenedFile> spare = openToCompare(file);
+    SeenFile first;
+    SeenFile second;
     try {
       if (spare.isEmpty() || isIgnored(spare.get())) {
         return;
       }
       OpenedFile other = spare.get();
-      requireOneCluster(other);
+      first = best.orElseThrow().seen();
+      second = other.seen();
       compared.add(file);
-      if (isNewer(other)) {
+      if (isNewer(second)) {
         isByRevision |= other.traits().revision() > traits().revision();
         spare = best;
         best = Optional.of(other);
@@ -295,6 +301,33 @@ final class FileChooser {
         spare.get().close();
       }
     }
+    // This may open older files, so the spare one has made room first.
+    if (followed.isEmpty() && !oneCluster.passes(first, second)) {
+      throw severalClusters()
+          .ofContent(first.listed(), file, first.traits().relationTo(second.traits()));
+    }
+  }
+
+  private Optional<OpenedFile> openToCompare(ListedFile file) throws IOException {
+    try {
+      return open(file, /* isCompared= */ true);
+    } catch (RefusedException closed) {
+      unreadable.add(file.shape().writer());
+      reader
+          .listener()
+          .note("cannot compare with " + reader.describe(file, FailureText.of(closed)));
+      return Optional.empty();
+    }
+  }
+
+  private Optional<SeenFile> lookAt(ListedFile file) throws IOException {
+    Optional<OpenedFile> opened = isWorthOpening(file) ? openToCompare(file) : Optional.empty();
+    if (opened.isEmpty()) {
+      return Optional.empty();
+    }
+    try (OpenedFile older = opened.get()) {
+      return Optional.of(older.seen());
+    }
   }
 
   private boolean isOfChosenJob(OpenedFile other) throws IOException {
@@ -302,25 +335,21 @@ final class FileChooser {
         && traits().relationTo(other.traits()) == Relation.SAME;
   }
 
-  /// Files with the same names count as one cluster's unless their content denies it.
-  private void requireOneCluster(OpenedFile other) throws IOException {
-    Relation relation = traits().relationTo(other.traits());
-    boolean haveOneName = chosen().shape().writer().equals(other.listed().shape().writer());
-    if (followed.isEmpty()
-        && (relation == Relation.DIFFERENT || (relation == Relation.UNKNOWN && !haveOneName))) {
-      throw severalClusters().ofContent(chosen(), other.listed(), relation);
-    }
-  }
-
-  /// Of two files with one revision, the one whose name tells its time says more.
-  private boolean isNewer(OpenedFile other) throws IOException {
+  /// Of two files with one revision, the one whose name tells its time says more. After a restore,
+  /// the higher revision may be of the history that was given up.
+  private boolean isNewer(SeenFile other) throws IOException {
     ListedFile file = other.listed();
-    long ahead = other.traits().revision() - traits().revision();
     boolean isOrderOpen = chosen().mayBeOlder() || file.mayBeNewerThan(chosen());
-    return choice.allows(file)
-        && isOrderOpen
-        && !hasFallen()
-        && (ahead > 0 || (ahead == 0 && file.timing().isInName() && !chosen().timing().isInName()));
+    if (!choice.allows(file) || !isOrderOpen || hasFallen()) {
+      return false;
+    }
+    SeenFile current = best.orElseThrow().seen();
+    if (current.rows().isRestored() != other.rows().isRestored()
+        && current.rows().overlapWith(other.rows()).conflicts()) {
+      return other.rows().isRestored();
+    }
+    long ahead = other.traits().revision() - traits().revision();
+    return ahead > 0 || (ahead == 0 && file.timing().isInName() && !chosen().timing().isInName());
   }
 
   /// A follower must hear that its cluster has gone back, so no older file may stand in then.

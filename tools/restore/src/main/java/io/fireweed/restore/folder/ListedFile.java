@@ -89,6 +89,10 @@ public record ListedFile(
     return !timing.latest().truncatedTo(ChronoUnit.SECONDS).isAfter(time);
   }
 
+  boolean isSurelyBefore(ListedFile other) {
+    return ORDER.compare(this, other) < 0 && !other.mayBeOlder() && !mayBeNewerThan(other);
+  }
+
   /// {@return whether the listing gives a reason to think that this file is the later of two}
   boolean mayBeNewerThan(ListedFile other) {
     if (!timing.latest().isAfter(other.timing.earliest())) {

@@ -11,6 +11,7 @@ final class OpenedFile implements AutoCloseable {
   private final FolderReader.Plain plain;
   private final Scratch scratch;
   private Optional<ClusterTraits> traits = Optional.empty();
+  private Optional<SeenFile> seen = Optional.empty();
 
   OpenedFile(ListedFile listed, FolderReader.Plain plain, Scratch scratch) {
     this.listed = listed;
@@ -28,6 +29,14 @@ final class OpenedFile implements AutoCloseable {
       traits = Optional.of(ClusterTraits.of(plain.file()));
     }
     return traits.get();
+  }
+
+  /// The first call reads all rows once more.
+  SeenFile seen() throws IOException {
+    if (seen.isEmpty()) {
+      seen = Optional.of(new SeenFile(listed, traits(), RowSample.of(plain.file())));
+    }
+    return seen.get();
   }
 
   /// {@return this file as the chosen one, which then closes in its place}

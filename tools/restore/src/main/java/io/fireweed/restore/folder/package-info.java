@@ -10,7 +10,8 @@
 /// | [NamedTime], [FileTimes], [Schedule] | work out when each [ListedFile] was taken |
 /// | [SnapshotFolder] | the listing, and which files a moment may mean |
 /// | [FolderReader], [FileTrials] | download, decrypt, unpack and check an [OpenedFile] |
-/// | [ClusterTraits], [OldestKeys] | tell whether two snapshots are of one cluster |
+/// | [ClusterTraits], [OldestKeys], [RowSample] | what a [SeenFile] shows of its cluster |
+/// | [OneClusterCheck] | tells one cluster, also a restored one, from two |
 /// | [FileChooser], [Doubts], [SeveralClusters] | choose the [TakenFile], or refuse |
 /// | [FollowedCluster] | keeps a watcher with one cluster |
 /// | [FolderAudit] | verifies every file |

@@ -90,12 +90,12 @@ class FileChooserTest {
     assertThat(patterns).hasSize(2);
     assertThat(scene.latestOf(patterns.getFirst()).content()).isEqualTo("a-2");
     assertThat(scene.latestOf(patterns.getLast()).content()).isEqualTo("b-6");
-    assertThat(scene.openedCount()).isOne();
+    assertThat(scene.openedCount()).isEqualTo(2);
     assertThat(scene.notes).isEmpty();
   }
 
   @Test
-  void twoClustersWithTheSameNamesAreNoticedByTheirRhythm() throws IOException {
+  void twoClustersWithTheSameNamesAreNoticedInOneRound() throws IOException {
     write("etcd-2027-01-0#_03-00.db", "a", 1, 2, 3);
     write("etcd-2027-01-0#_03-01.db", "b", 1, 2, 3);
     assertThat(scene.refusedPatterns()).isEmpty();
@@ -137,10 +137,10 @@ class FileChooserTest {
         "etcd-snapshot-cp1.example.sh-17989#0000",
         "etcd-snapshot-cp1.example.sh-17989#0000.zip"
       })
-  void aRegularSeriesGivesItsNewestFileAndNoOtherIsOpened(String form) throws IOException {
+  void aRegularSeriesGivesItsNewestFileAndOnlyItsNeighbourIsOpened(String form) throws IOException {
     write(form, "a", 4, 5, 6);
     assertThat(scene.latest().content()).isEqualTo("a-6");
-    assertThat(scene.openedCount()).isOne();
+    assertThat(scene.openedCount()).isEqualTo(2);
     assertThat(scene.notes).isEmpty();
   }
 
@@ -204,14 +204,125 @@ class FileChooserTest {
     assertThatThrownBy(scene::latest).hasMessageContaining("has snapshots of different clusters");
   }
 
+  @ParameterizedTest
+  @CsvSource({"%s.db, 14", "%s.db, 45", "%s/etcd-2027-01-0#.tar.gz, 14", "prod%d.db, 14"})
+  void everyNameIsCompared(String form, int count) throws IOException {
+    List<String> names =
+        IntStream.range(0, count)
+            .mapToObj(at -> form.replace("%d", "" + at).formatted("qx" + "z".repeat(at)))
+            .toList();
+    for (int at = 0; at < count; at++) {
+      scene.put(names.get(at).replace("#", "6"), "a-6", night(6).plusSeconds(600L * at));
+    }
+    assertThat(scene.latest().content()).isEqualTo("a-6");
+    assertThat(scene.openedCount()).isEqualTo(count);
+    assertThat(scene.notes).hasSize(count > FileChooser.COMPARISONS_MAX ? 1 : 0);
+    scene.put(names.getFirst().replace("#", "6"), "b-6", night(6));
+    assertThatThrownBy(scene::latest).hasMessageContaining("has snapshots of different clusters");
+  }
+
   @Test
-  void moreNamesThanCanBeComparedAreNotedAndCostThreeFiles() throws IOException {
-    for (int node = 1; node <= FileChooser.NAME_COMPARISONS_MAX + 2; node++) {
-      write("host" + node + "/etcd-2027-01-0#_03-00.db", "a", 5, 6);
+  void aNumberThatCountsManyRunsCostsFewFiles() throws IOException {
+    for (int run = 0; run < 2 * FileChooser.COMPARISONS_MAX; run++) {
+      scene.put("snap-" + run + ".db", "a-6", night(1).plusSeconds(3600L * run));
     }
     assertThat(scene.latest().content()).isEqualTo("a-6");
     assertThat(scene.openedCount()).isEqualTo(4);
-    assertThat(scene.notes).singleElement().asString().startsWith("these were not opened");
+    assertThat(scene.notes).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"prod-2027-01-0#.tar.gz", "prod.zip", "prod/2027-01-0#.gz"})
+  void archivesBesidePlainFilesAreCompared(String archives) throws IOException {
+    for (String host : List.of("ash", "beech", "cedar", "elm", "fir")) {
+      write(host + "-2027-01-0#.db", "a", 5, 6);
+    }
+    write(archives, "a", 3, 4);
+    assertThat(scene.latest().content()).isEqualTo("a-6");
+    write(archives, "b", 3, 4);
+    assertThatThrownBy(scene::latest).hasMessageContaining("has snapshots of different clusters");
+  }
+
+  /// Puts snapshots 12 hours apart, under the same names.
+  private String inTurn(String contents) throws IOException {
+    Instant time = night(1);
+    String last = "";
+    for (String content : contents.split(" ")) {
+      time = time.plus(Duration.ofHours(12));
+      scene.put("etcd-" + time + ".db", content, time);
+      last = content;
+    }
+    return last;
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "a-1 b-1 a-2 b-2 a-3 b-3",
+        "a-1 a-2 a-twin",
+        "a-1 a-2 a-wiped",
+        "c-1 d-1",
+        "c-1 d-1 c-2 d-2",
+        "d-1 c-1 d-2 c-2",
+        "c-1 d-1 d-2 d-3 c-2",
+        "d-compacted-1 c-compacted-1 d-compacted-2 c-compacted-2",
+        "c-compacted-1 d-compacted-1 c-compacted-2 d-compacted-2",
+        "a-2 a-3 a-restored-1 a-4 a-restored-2"
+      })
+  void twoClustersThatWriteTheSameNamesInTurnAreRefused(String contents) throws IOException {
+    String _ = inTurn(contents);
+    assertThat(scene.refusedPatterns()).isEmpty();
+    assertThatThrownBy(() -> scene.by(night(9))).hasMessageContaining("different clusters");
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 3})
+  void twoClustersWithOneMemberIdAndTheSameKeysAreRefused(int lastDay) throws IOException {
+    write("prod-2027-01-0#.db", "c", IntStream.rangeClosed(1, lastDay).toArray());
+    write("staging-2027-01-0#.db", "d", IntStream.rangeClosed(1, lastDay).toArray());
+    assertThat(scene.refusedPatterns()).containsExactly("prod-*", "staging-*");
+    assertThat(scene.latestOf("prod-*").content()).isEqualTo("c-" + lastDay);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "a-1 a-2 a-3 a-4 a-restored-1",
+        "a-1 a-2 a-3 a-restored-3",
+        "a-2 a-3 a-restored-1 a-restored-2",
+        "a-5 a-6 a-restored-1",
+        "a-6 a-restored-1",
+        "a-1 a-2 a-3 a-4 a-rolled-back",
+        "a-4 a-5 a-2",
+        "c-compacted-1 c-compacted-2 c-compacted-3",
+        "c-1 c-compacted-2 c-3"
+      })
+  void oneClusterGivesItsNewestSnapshotAlsoAfterARestore(String contents) throws IOException {
+    String newest = inTurn(contents);
+    assertThat(scene.latest().content()).isEqualTo(newest);
+    assertThat(scene.by(night(1).plus(Duration.ofHours(13))).content())
+        .isEqualTo(contents.substring(0, contents.indexOf(' ')));
+    assertThat(scene.notes).isEmpty();
+  }
+
+  @Test
+  void aRestoredClusterIsOneUnderSeveralNames() throws IOException {
+    write("old/etcd-2027-01-0#.db", "a", 3, 4);
+    scene.put("before-restore.db", "a-5", night(5));
+    scene.put("new/etcd-2027-01-06.db", "a-restored-1", night(6));
+    scene.put("new/etcd-2027-01-07.db", "a-restored-2", night(7));
+    assertThat(scene.latest().content()).isEqualTo("a-restored-2");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"one.db, other.db", "other.db, one.db"})
+  void afterACopyTheRestoredClusterIsNewerThanAHigherRevision(String old, String restored)
+      throws IOException {
+    scene.copy(old, "a-6");
+    scene.copy(restored, "a-restored-1");
+    assertThat(scene.latest().content()).isEqualTo("a-restored-1");
+    scene.copy(restored, "a-rolled-back");
+    assertThat(scene.refusedPatterns()).hasSize(2);
   }
 
   @ParameterizedTest

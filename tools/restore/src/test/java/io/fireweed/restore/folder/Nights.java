@@ -1,5 +1,6 @@
 package io.fireweed.restore.folder;
 
+import java.util.Collections;
 import io.fireweed.fixtures.ClusterPlan;
 import io.fireweed.fixtures.EtcdPrograms;
 import io.fireweed.fixtures.RealEtcd;
@@ -35,6 +36,10 @@ import java.util.Random;
 /// | `a-reset` | `a-6` with one more write, and with a new member |
 /// | `a-wiped` | the member of `a` without any key |
 /// | `a-twin` | another cluster with the member id of `a` |
+/// | `a-restored-1` to `-3` | three nights after a restore of `a-2`, with a new member and log |
+/// | `a-rolled-back` | a night after the member of `a` was started on its disk of `a-2` |
+/// | `c-1` to `c-6`, `d-1` to `d-6` | two clusters with one member id, and the same first writes |
+/// | `c-compacted-1`, … | the same without old rows, so that they share only their first ones |
 final class Nights {
   private static final Map<String, String> MEMBERS =
       Map.of("a", "node1-5f3a9c1e", "b", "other1-0c0ffee0");
@@ -42,6 +47,11 @@ final class Nights {
   private Nights() {}
 
   private record Put(String key, String value) {}
+
+  private enum Past {
+    KEPT,
+    COMPACTED
+  }
 
   /// The first value is large and random, so that all nights have about one length, also packed.
   private static List<Put> puts(String cluster, int nightCount) {
@@ -98,10 +108,44 @@ final class Nights {
     all.put("a-reset", write(folder, "node1-77aa01bc", more));
     all.put("a-wiped", write(folder, MEMBERS.get("a"), List.of()));
     all.put("a-twin", write(folder, MEMBERS.get("a"), puts("twin", 1)));
+    addRestores(folder, all);
+    addTwins(folder, all);
     return all;
   }
 
+  private static void addRestores(Path folder, Map<String, byte[]> all) throws IOException {
+    List<Put> puts = puts("a", 2);
+    for (int night = 1; night <= 3; night++) {
+      puts.addAll(Collections.nCopies(3, new Put("/night", "again " + night)));
+      all.put(
+          "a-restored-" + night,
+          write(folder, "node1-99bb02cd", puts, 3 + 3L * night, Past.KEPT));
+      all.putIfAbsent("a-rolled-back", write(folder, MEMBERS.get("a"), puts));
+    }
+  }
+
+  /// `d` writes ten times as much as `c`.
+  private static void addTwins(Path folder, Map<String, byte[]> all) throws IOException {
+    for (String cluster : List.of("c", "d")) {
+      List<Put> puts = puts("seed", 0);
+      puts.add(new Put("/owner", "nobody"));
+      for (int night = 1; night <= 6; night++) {
+        puts.addAll(Collections.nCopies(cluster.equals("c") ? 1 : 10, new Put("/owner", cluster)));
+        all.put(cluster + "-" + night, write(folder, "default", puts));
+        all.put(
+            cluster + "-compacted-" + night,
+            write(folder, "default", puts, puts.size() + 10L, Past.COMPACTED));
+      }
+    }
+  }
+
   private static byte[] write(Path folder, String memberName, List<Put> puts) throws IOException {
+    return write(folder, memberName, puts, puts.size() + 10L, Past.KEPT);
+  }
+
+  private static byte[] write(
+      Path folder, String memberName, List<Put> puts, long raftIndex, Past past)
+      throws IOException {
     Path target = folder.resolve("written.db");
     List<String> urls = List.of("http://127.0.0.1:2380");
     MemberRow member = MemberRow.voter(MemberId.atBootstrap(urls, memberName), urls, memberName);
@@ -110,12 +154,19 @@ final class Nights {
       for (EtcdBucket bucket : EtcdBucket.values()) {
         writer.startBucket(bucket.bytes());
         switch (bucket) {
-          case KEY -> addRows(writer, puts);
+          case KEY -> addRows(writer, puts, past);
           case MEMBERS -> writer.add(member.key().segment(), member.value().segment());
-          case META ->
-              writer.add(
-                  MetaKey.CONSISTENT_INDEX.bytes().segment(),
-                  MetaRows.encodeNumber(puts.size() + 10L).segment());
+          case META -> {
+            writer.add(
+                MetaKey.CONSISTENT_INDEX.bytes().segment(),
+                MetaRows.encodeNumber(raftIndex).segment());
+            if (past == Past.COMPACTED) {
+              for (MetaKey key : List.of(MetaKey.FINISHED_COMPACT, MetaKey.SCHEDULED_COMPACT)) {
+                writer.add(
+                    key.bytes().segment(), MetaRows.encodeCompact(puts.size() + 1L).segment());
+              }
+            }
+          }
           case ALARM, AUTH, AUTH_ROLES, AUTH_USERS, CLUSTER, LEASE, MEMBERS_REMOVED -> {}
         }
       }
@@ -126,7 +177,8 @@ final class Nights {
     return bytes;
   }
 
-  private static void addRows(BulkWriter writer, List<Put> puts) throws IOException {
+  private static void addRows(BulkWriter writer, List<Put> puts, Past past) throws IOException {
+    List<KeyValue> rows = new ArrayList<>();
     Map<String, KeyValue> last = new HashMap<>();
     long revision = 1;
     for (Put put : puts) {
@@ -141,7 +193,15 @@ final class Nights {
               Bytes.ofUtf8(put.value()),
               0);
       last.put(put.key(), row);
-      writer.add(RevisionKey.put(Revision.of(revision)).encode().segment(), row.encode().segment());
+      if (past == Past.COMPACTED) {
+        rows.remove(before);
+      }
+      rows.add(row);
+    }
+    for (KeyValue row : rows) {
+      writer.add(
+          RevisionKey.put(Revision.of(row.modRevision())).encode().segment(),
+          row.encode().segment());
     }
   }
 }
