@@ -1,5 +1,8 @@
 package io.fireweed.cli.fireweed;
 
+import java.time.Instant;
+import io.fireweed.archive.retention.Keep;
+import java.time.Duration;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.archive.catalog.Moment;
@@ -70,6 +73,21 @@ class PinsIT extends TickScene {
     requireSound(etcd);
   }
 
+  @Test
+  @Slow
+  void aBackupWithTheClockAYearAheadEndsNoPin() throws IOException {
+    repo.keep = Optional.of(new Keep(1, 0, 0, 0, 0, 0));
+    RecordedCluster etcd = only("etcd").write(2);
+    repo.save(etcd, "a");
+    repo.run("pin", "latest", "--name=before", "--for=30d").requireExit(0);
+    repo.now = repo.now.plus(Duration.ofDays(365));
+    startChain(etcd);
+    repo.now = repo.now.minus(Duration.ofDays(365));
+    startChain(etcd);
+    expire("--confirm");
+    etcd.requireShown(repo.ls("pin:before").requireExit(0), 3);
+  }
+
   /// No rule of a bucket heeds a pin.
   @Test
   void pointsWarnsOfAPinWhoseObjectsAreGone() throws IOException {
@@ -102,6 +120,8 @@ class PinsIT extends TickScene {
     RecordedCluster etcd = only("etcd").write(2);
     repo.save(etcd, "a");
     repo.run("pin", "latest", "--name=brief", "--for=1ms").requireExit(0);
+    assertThat(expire("--confirm").err()).doesNotContain("has ended");
+    repo.now = Instant.now();
     startChain(etcd);
     String told = expire().out();
     assertThat(repo.files("pin-")).hasSize(1);

@@ -1,5 +1,8 @@
 package io.fireweed.agent;
 
+import io.fireweed.archive.retention.PinExpiry;
+import io.fireweed.archive.catalog.Catalog;
+import java.time.Instant;
 import io.fireweed.agent.monitor.Event;
 import io.fireweed.archive.catalog.Moment;
 import io.fireweed.archive.pin.Pin;
@@ -31,10 +34,14 @@ final class BurstPins {
   /// burst, but they may disagree about which deletion was its first.
   private static final Duration SAME_BURST = Duration.ofMinutes(2);
 
+  /// Only a list of all backups shows whether a pin that is due has ended, and it may stay due for days.
+  private static final Duration BETWEEN_LISTINGS = Duration.ofHours(1);
+
   private final LoopContext context;
   private final String repository;
   private final Consumer<Event> events;
   private final Queue<DeletionBurst> bursts = new ConcurrentLinkedQueue<>();
+  private Instant lastListing = Instant.EPOCH;
 
   /// @param repository the repository's location, as messages show it
   BurstPins(LoopContext context, String repository, Consumer<Event> events) {
@@ -84,8 +91,19 @@ final class BurstPins {
       bursts.remove();
       afterEachBurst.run();
     }
-    pins.removeExpired(context.now())
+    removeEnded(pins);
+  }
+
+  private void removeEnded(Pins pins) throws IOException {
+    Instant now = context.now();
+    if (Duration.between(lastListing, now).abs().compareTo(BETWEEN_LISTINGS) < 0
+        || pins.of(context.cluster()).stream().noneMatch(pin -> pin.isDue(now))) {
+      return;
+    }
+    new PinExpiry(Catalog.read(pins.repository(), context.cluster() + "/"), now)
+        .removeEnded()
         .forEach(pin -> context.log().accept("note: the pin " + pin.name() + " has ended"));
+    lastListing = now;
   }
 
   private void announce(String text, Advice hint) {

@@ -1,5 +1,6 @@
 package io.fireweed.backup;
 
+import io.fireweed.archive.retention.PinExpiry;
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.compare.Lookup;
@@ -7,7 +8,6 @@ import io.fireweed.archive.health.Reach;
 import io.fireweed.archive.object.Alarm;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.Repository;
-import io.fireweed.archive.pin.Pins;
 import io.fireweed.archive.retention.Expiry;
 import io.fireweed.archive.retention.Keep;
 import io.fireweed.archive.retention.Renewal;
@@ -543,10 +543,10 @@ final class BackupRunner implements SlowStoreWork {
 
   private void expire(Keep keep) throws IOException {
     try {
-      new Pins(run.job().repository())
-          .removeExpired(run.clock().instant())
-          .forEach(pin -> run.note("the pin " + pin.name() + " has ended"));
       Catalog all = Catalog.read(run.job().repository(), run.job().cluster().name() + "/");
+      new PinExpiry(all, run.clock().instant())
+          .removeEnded()
+          .forEach(pin -> run.note("the pin " + pin.name() + " has ended"));
       Expiry expiry = new Expiry(all, run.clock().instant());
       for (Folder folder :
           all.folders().stream()

@@ -1,9 +1,9 @@
 package io.fireweed.cli.fireweed.repository;
 
+import io.fireweed.archive.retention.PinExpiry;
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.object.ObjectName;
-import io.fireweed.archive.pin.Pins;
 import io.fireweed.archive.retention.Expiry;
 import io.fireweed.archive.retention.Keep;
 import io.fireweed.cli.command.ArgumentCount;
@@ -90,8 +90,8 @@ public final class ExpireVerb {
       Catalog catalog = access.catalog();
       List<Folder> folders = chosen(call, catalog);
       if (call.isOn("confirm")) {
-        new Pins(catalog.repository())
-            .removeExpired(call.now())
+        new PinExpiry(catalog, call.now())
+            .removeEnded()
             .forEach(
                 pin ->
                     RemarkPrinter.note(

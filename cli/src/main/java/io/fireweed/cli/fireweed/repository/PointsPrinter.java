@@ -57,7 +57,7 @@ record PointsPrinter(PrintStream out, WriteOut format, InstantSource clock) {
         + StoredText.shown(pin.history())
         + (pin.maker() == Pin.Maker.AGENT ? ", before the deletes at " + time(pin.time()) : "")
         + pin.until()
-            .map(end -> (pin.isExpired(now) ? ", due to end since " : ", until ") + time(end))
+            .map(end -> (pin.isDue(now) ? ", due to end since " : ", until ") + time(end))
             .orElse(", until it is removed");
   }
 

@@ -96,7 +96,7 @@ public final class PointsVerb {
       Stream<Advice> lacks =
           pins.pins().stream()
               .filter(pin -> access.cluster().isEmpty() || all.clusters().contains(pin.cluster()))
-              .filter(pin -> !pin.isExpired(call.now()))
+              .filter(pin -> !pin.isDue(call.now()))
               .flatMap(pin -> Pins.findLack(all, pin).map(lack -> told(pin, lack)).stream());
       Stream.of(
               all.damageMessages().stream().map(Advice::of),

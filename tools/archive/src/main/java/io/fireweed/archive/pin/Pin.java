@@ -59,7 +59,8 @@ public record Pin(
     return until.map(end -> label.with("until", end)).orElse(label);
   }
 
-  public boolean isExpired(Instant now) {
+  /// {@return whether a clock has reached its end} That alone ends no pin, because it may be wrong.
+  public boolean isDue(Instant now) {
     return until.filter(end -> !end.isAfter(now)).isPresent();
   }
 }

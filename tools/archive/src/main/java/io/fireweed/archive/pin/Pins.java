@@ -14,7 +14,6 @@ import io.fireweed.format.fault.UnsupportedException;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.store.ObjectStore;
 import java.io.IOException;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -134,26 +133,17 @@ public record Pins(Repository repository) {
     return isThere;
   }
 
-  /// {@return whether a file is a readable pin that has expired}
-  public boolean hasEnded(String path, Instant now) throws IOException {
+  /// {@return the pin in a file under `plans/`, if that is a readable one}
+  public Optional<Pin> findReadable(String path) throws IOException {
     try {
-      return isPin(path) && find(path).filter(pin -> pin.isExpired(now)).isPresent();
+      return isPin(path) ? find(path) : Optional.empty();
     } catch (CorruptException | UnsupportedException unread) {
-      return false;
+      return Optional.empty();
     }
   }
 
   private static boolean isPin(String path) {
     return path.matches(FOLDER + "pin-[^/]+\\.txt");
-  }
-
-  /// Deletes the expired pins, and returns them.
-  public List<Pin> removeExpired(Instant now) throws IOException {
-    List<Pin> expired = list().pins().stream().filter(pin -> pin.isExpired(now)).toList();
-    for (Pin pin : expired) {
-      boolean _ = remove(pin.cluster(), pin.name());
-    }
-    return expired;
   }
 
   /// A pin's name never has two dashes in a row, so they mark the end of the cluster's name.

@@ -1,5 +1,7 @@
 package io.fireweed.archive.retention;
 
+import io.fireweed.archive.pin.Pin;
+import java.util.Optional;
 import io.fireweed.archive.catalog.BackupChain;
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.ChainIndex;
@@ -61,6 +63,7 @@ public final class Expiry {
   private final Instant now;
   private final Window window;
   private final Set<String> planned = new HashSet<>();
+  private final List<Pin> pins = new ArrayList<>();
   private final Set<String> gone = new HashSet<>();
 
   /// What goes.
@@ -158,12 +161,16 @@ public final class Expiry {
               .run("fireweed expire DIR CLUSTER/MACHINE"));
     }
     for (ObjectStore.Entry plan : repository.store().list(PLANS)) {
-      // No recovery can follow an archived plan. A dry run has not removed the pins that have
-      // ended.
-      if (plan.tier() == ObjectStore.Tier.ARCHIVED
-          || new Pins(repository).hasEnded(plan.name(), now)) {
+      // No recovery can follow an archived plan.
+      if (plan.tier() == ObjectStore.Tier.ARCHIVED) {
         continue;
       }
+      // A dry run has not removed the pins that have ended.
+      Optional<Pin> pin = new Pins(repository).findReadable(plan.name());
+      if (pin.filter(new PinExpiry(catalog, now)::hasEnded).isPresent()) {
+        continue;
+      }
+      pin.ifPresent(pins::add);
       if (plan.sizeBytes() > MAX_PLAN_BYTES) {
         throw new RefusedException(
             "%s is too large for a recovery plan: it has %s bytes, and the limit is %s"
@@ -287,8 +294,12 @@ public final class Expiry {
               .filter(name -> name.serial() >= route.base().serial())
               .forEach(staying::add);
         });
+    Set<ObjectName> dating = new HashSet<>();
+    pins.forEach(pin -> dating.addAll(PinExpiry.aroundJumps(pin, folder)));
     for (ObjectName name : folder.objects().descendingKeySet()) {
-      if (planned.contains(name.text()) && staying.add(name) && reach.objects().contains(name)) {
+      if ((planned.contains(name.text()) || dating.contains(name))
+          && staying.add(name)
+          && reach.objects().contains(name)) {
         staying.addAll(reach.chainTo(name).needed());
       }
     }

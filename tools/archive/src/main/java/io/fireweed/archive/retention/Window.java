@@ -16,25 +16,17 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.PriorityQueue;
 import java.util.Set;
 
 /// Finds the bases that [Keep#within] asks for: those of a span of time before the cluster's newest
 /// backup, and the base that the span begins with.
 ///
-/// A wrong clock may only lengthen the span. So an age is the difference between two times of one
-/// folder, less the longest steps between its backups since then, because a clock may have jumped
-/// ahead in those steps. For the same reason, an outage does not count.
+/// A wrong clock may only lengthen the span. So an age is the [SureTime] between two backups of one
+/// folder.
 ///
 /// A folder that has ended ages with the backups that have gone on from it, on another machine or
 /// after a recovery. While histories contradict each other, each counts only its own backups.
 final class Window {
-  /// A step beyond this is longer than that of a daily backup.
-  private static final Duration LONG_STEP = Duration.ofHours(25);
-
-  /// Further long steps count as time, or else weekly backups would never expire.
-  private static final int DOUBTED_LONG_STEPS = 5;
-
   private final Catalog catalog;
   private final Map<String, List<Folder>> currentByCluster = new HashMap<>();
 
@@ -93,26 +85,15 @@ final class Window {
   /// @param backups of one folder, in order; those without a time are left out
   private static List<Aged> newestFirst(List<ObjectName> backups) {
     List<Aged> all = new ArrayList<>();
-    Duration passed = Duration.ZERO;
-    Duration longestShortStep = Duration.ZERO;
-    PriorityQueue<Duration> longestLongSteps = new PriorityQueue<>();
+    SureTime time = new SureTime();
     for (ObjectName name : backups.reversed()) {
       if (name.time().isPresent()) {
         Duration step =
             all.isEmpty()
                 ? Duration.ZERO
                 : Duration.between(name.timeOrEpoch(), all.getLast().name().timeOrEpoch());
-        passed = passed.plus(step);
-        if (step.compareTo(LONG_STEP) <= 0) {
-          longestShortStep = Collections.max(List.of(longestShortStep, step));
-        } else {
-          longestLongSteps.add(step);
-          if (longestLongSteps.size() > DOUBTED_LONG_STEPS) {
-            longestLongSteps.remove();
-          }
-        }
-        Duration doubted = longestLongSteps.stream().reduce(longestShortStep, Duration::plus);
-        all.add(new Aged(name, passed.minus(doubted)));
+        time.add(step);
+        all.add(new Aged(name, time.passed()));
       }
     }
     return all;
