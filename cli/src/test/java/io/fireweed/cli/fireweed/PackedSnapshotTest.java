@@ -144,7 +144,7 @@ class PackedSnapshotTest {
   }
 
   @Test
-  void theDbOfAnArchivedDataDirectoryIsReadWithAWarning() throws IOException {
+  void anArchivedDataDirectoryReadsLikeThatDirectory() throws IOException {
     Path archive =
         zip(
             "data.zip",
@@ -154,7 +154,7 @@ class PackedSnapshotTest {
                 "etcd/member/wal/0000000000000000-0000000000000000.wal",
                 new byte[512]));
     assertThat(FireweedRun.of("ls", archive).requireExit(0).err())
-        .contains("warning: only etcd/member/snap/db is read", "unzip " + archive);
+        .contains("no log in " + archive + "/member/wal", "fireweed salvage " + archive);
   }
 
   @Test

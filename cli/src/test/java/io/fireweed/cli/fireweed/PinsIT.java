@@ -1,14 +1,12 @@
 package io.fireweed.cli.fireweed;
 
-import java.time.Instant;
-import io.fireweed.archive.retention.Keep;
-import java.time.Duration;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.archive.catalog.Moment;
 import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.object.Repository;
 import io.fireweed.archive.pin.Pin;
+import io.fireweed.archive.retention.Keep;
 import io.fireweed.cli.fireweed.BackedUp.Due;
 import io.fireweed.fixtures.GateCases;
 import io.fireweed.fixtures.Slow;
@@ -20,6 +18,8 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;

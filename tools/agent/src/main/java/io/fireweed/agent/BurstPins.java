@@ -1,12 +1,11 @@
 package io.fireweed.agent;
 
-import io.fireweed.archive.retention.PinExpiry;
-import io.fireweed.archive.catalog.Catalog;
-import java.time.Instant;
 import io.fireweed.agent.monitor.Event;
+import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.Moment;
 import io.fireweed.archive.pin.Pin;
 import io.fireweed.archive.pin.Pins;
+import io.fireweed.archive.retention.PinExpiry;
 import io.fireweed.backup.state.agent.DeletionBurst;
 import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.CorruptException;
@@ -20,6 +19,7 @@ import io.fireweed.restore.repository.OpenRepository;
 import io.fireweed.settings.AgentSettings;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
@@ -34,7 +34,7 @@ final class BurstPins {
   /// burst, but they may disagree about which deletion was its first.
   private static final Duration SAME_BURST = Duration.ofMinutes(2);
 
-  /// Only a list of all backups shows whether a pin that is due has ended, and it may stay due for days.
+  /// A pin may be due for days, and only a list of all backups shows whether it has ended.
   private static final Duration BETWEEN_LISTINGS = Duration.ofHours(1);
 
   private final LoopContext context;

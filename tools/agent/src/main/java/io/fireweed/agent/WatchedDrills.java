@@ -198,6 +198,7 @@ final class WatchedDrills {
               .log()
               .accept("drill: " + name + ", the newest snapshot, of " + file.describeTime());
           revision = fetched.revision();
+          fetched.taken().requireWhole();
           Duration fetching = Duration.ofNanos(System.nanoTime() - start);
           DrillReport report =
               trial.run(new DrillPlan.Source.Given(fetched.file()), fetched.file(), revision);

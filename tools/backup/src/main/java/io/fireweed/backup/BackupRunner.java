@@ -1,6 +1,5 @@
 package io.fireweed.backup;
 
-import io.fireweed.archive.retention.PinExpiry;
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.compare.Lookup;
@@ -10,6 +9,7 @@ import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.Repository;
 import io.fireweed.archive.retention.Expiry;
 import io.fireweed.archive.retention.Keep;
+import io.fireweed.archive.retention.PinExpiry;
 import io.fireweed.archive.retention.Renewal;
 import io.fireweed.archive.retention.Retirement;
 import io.fireweed.archive.tick.OwnTicks;

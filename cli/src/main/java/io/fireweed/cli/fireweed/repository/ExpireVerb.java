@@ -1,11 +1,11 @@
 package io.fireweed.cli.fireweed.repository;
 
-import io.fireweed.archive.retention.PinExpiry;
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.retention.Expiry;
 import io.fireweed.archive.retention.Keep;
+import io.fireweed.archive.retention.PinExpiry;
 import io.fireweed.cli.command.ArgumentCount;
 import io.fireweed.cli.command.Command;
 import io.fireweed.cli.command.CommandFailure;

@@ -1,7 +1,5 @@
 package io.fireweed.archive.retention;
 
-import io.fireweed.archive.pin.Pin;
-import java.util.Optional;
 import io.fireweed.archive.catalog.BackupChain;
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.ChainIndex;
@@ -15,6 +13,7 @@ import io.fireweed.archive.object.ObjectKind;
 import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.object.Repository;
 import io.fireweed.archive.object.Witness;
+import io.fireweed.archive.pin.Pin;
 import io.fireweed.archive.pin.Pins;
 import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
@@ -38,6 +37,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 

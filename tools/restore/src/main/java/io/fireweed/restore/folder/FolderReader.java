@@ -3,6 +3,7 @@ package io.fireweed.restore.folder;
 import io.fireweed.archive.object.AgeFile;
 import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.point.replay.Scratch;
+import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.CorruptException;
@@ -13,7 +14,7 @@ import io.fireweed.host.NamedOutput;
 import io.fireweed.host.Progress;
 import io.fireweed.host.Retry;
 import io.fireweed.host.verify.Examination;
-import io.fireweed.restore.packed.PackedContent;
+import io.fireweed.restore.directory.DirectoryState;
 import io.fireweed.restore.packed.Packing;
 import io.fireweed.restore.packed.Unpacking;
 import io.fireweed.store.ObjectStore;
@@ -91,8 +92,8 @@ public record FolderReader(
 
   /// A file as it is without encryption and packing.
   ///
-  /// @param caveat what an operator should know of the rest of its archive
-  record Plain(Path file, Optional<String> caveat) {}
+  /// @param member if it is the db of a data directory
+  record Plain(Path file, Optional<ArchivedMember> member) {}
 
   /// {@return the file that a choice means, whose SHA-256 is right} If the newest is damaged, the
   /// one before it stands in.
@@ -202,20 +203,24 @@ public record FolderReader(
         requireMeant(file, source);
         return check.of(new Plain(source, Optional.empty()));
       }
-      Unpacking.Unpacked content =
-          new Unpacking(source, packing.get())
-              .into(
-                  bytes -> {
-                    scratch.requireRoom(bytes, "the unpacked " + file.shownName());
-                    return new Unpacking.Target(
-                        unpacked.resolveSibling(""), scratch.disk().create(unpacked));
-                  },
-                  listener.progress());
-      content.file().close();
+      Unpacking unpacking = new Unpacking(source, packing.get());
+      Optional<ArchivedMember> member = Optional.empty();
+      if (unpacking.holdsMember()) {
+        member =
+            Optional.of(unpackMember(file, unpacking, scratch, unpacked, !source.equals(fetched)));
+      } else {
+        unpacking
+            .into(
+                bytes -> {
+                  scratch.requireRoom(bytes, "the unpacked " + file.shownName());
+                  return new Unpacking.Target(
+                      unpacked.resolveSibling(""), scratch.disk().create(unpacked));
+                },
+                listener.progress())
+            .close();
+      }
       Files.deleteIfExists(fetched);
-      return check.of(
-          new Plain(
-              unpacked, content.caveat().map(text -> text.replace(source.toString(), where))));
+      return check.of(new Plain(unpacked, member));
     } catch (CorruptException | UnsupportedException damage) {
       String text =
           FailureText.of(damage)
@@ -237,15 +242,28 @@ public record FolderReader(
     }
   }
 
+  /// Leaves the member's newest db at `target`, and deletes the rest once its log has been read.
+  private ArchivedMember unpackMember(
+      ListedFile file, Unpacking unpacking, Scratch scratch, Path target, boolean isLocal)
+      throws IOException {
+    MemberDir place = MemberDir.of(target);
+    scratch.requireRoom(unpacking.memberBytes(), "the unpacked " + file.shownName());
+    unpacking.memberInto(scratch.disk(), place, listener.progress());
+    DirectoryState state = DirectoryState.look(scratch.disk(), place);
+    ArchivedMember member = ArchivedMember.of(scratch.disk(), state, folder.where(file), isLocal);
+    Path db = Files.move(state.db(), scratch.fresh("db"));
+    scratch.disk().deleteTree(target);
+    Files.move(db, target);
+    return member;
+  }
+
   /// Other content is no damage in a file that only may be a snapshot.
   private void requireMeant(ListedFile file, Path plain) throws IOException {
     if (folder.seriesOf(file).isSure()) {
       return;
     }
-    try (InputStream in = Files.newInputStream(plain)) {
-      if (!PackedContent.beginsAsDb(plain, in)) {
-        throw new UnsupportedException(plain + ": the file does not begin as a snapshot does");
-      }
+    if (!Unpacking.beginsAsDb(plain)) {
+      throw new UnsupportedException(plain + ": the file does not begin as a snapshot does");
     }
   }
 

@@ -47,7 +47,7 @@ final class OneClusterCheck {
   private static boolean isEarlier(SeenFile one, SeenFile other) {
     boolean isOrderKnown =
         one.listed().isSurelyBefore(other.listed()) || other.listed().isSurelyBefore(one.listed());
-    return isOrderKnown || one.rows().isRestored() == other.rows().isRestored()
+    return (isOrderKnown || one.rows().isRestored() == other.rows().isRestored())
         ? ListedFile.ORDER.compare(one.listed(), other.listed()) < 0
         : other.rows().isRestored();
   }

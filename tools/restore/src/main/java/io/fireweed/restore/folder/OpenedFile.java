@@ -41,9 +41,9 @@ final class OpenedFile implements AutoCloseable {
 
   /// {@return this file as the chosen one, which then closes in its place}
   FetchedFile taken(FolderReader reader, String reason, List<String> damage) {
-    plain.caveat().ifPresent(reader.listener()::warn);
+    plain.member().ifPresent(member -> member.tell(reader.listener()));
     return new FetchedFile(
-        new TakenFile(listed, reader.folder().where(listed), reason, damage),
+        new TakenFile(listed, reader.folder().where(listed), reason, damage, plain.member()),
         plain.file(),
         scratch);
   }

@@ -10,6 +10,7 @@
 /// | [NamedTime], [FileTimes], [Schedule] | work out when each [ListedFile] was taken |
 /// | [SnapshotFolder] | the listing, and which files a moment may mean |
 /// | [FolderReader], [FileTrials] | download, decrypt, unpack and check an [OpenedFile] |
+/// | [ArchivedMember] | what the log in the archive of a data directory adds to its db |
 /// | [ClusterTraits], [OldestKeys], [RowSample] | what a [SeenFile] shows of its cluster |
 /// | [OneClusterCheck] | tells one cluster, also a restored one, from two |
 /// | [FileChooser], [Doubts], [SeveralClusters] | choose the [TakenFile], or refuse |

@@ -8,7 +8,6 @@ import io.fireweed.format.text.Printable;
 import io.fireweed.format.wire.Bytes;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -20,15 +19,13 @@ record ArchiveEntry(int index, String name, long sizeBytes, boolean isDb) {
   static final int ENTRIES_MAX = 100_000;
   private static final int SECTOR_BYTES = 512;
 
-  /// {@return the entry that an archive stands for} A snapshot comes before the db of a data
-  /// directory, because kubespray puts a backup of the v2 API beside its snapshot.
+  /// {@return the db that an archive without a [PackedMember] stands for}
   ///
   /// @param form of the archive itself, whatever it is packed with
   /// @throws UnsupportedException if there is no db, or if several could be meant
   static ArchiveEntry choose(Path path, Packing form, List<ArchiveEntry> files) {
     List<ArchiveEntry> meant =
-        Stream.<Predicate<ArchiveEntry>>of(
-                ArchiveEntry::hasDigest, ArchiveEntry::isOfMember, _ -> true)
+        Stream.<Predicate<ArchiveEntry>>of(ArchiveEntry::isSnapshot, _ -> true)
             .map(kind -> files.stream().filter(ArchiveEntry::isDb).filter(kind).toList())
             .filter(dbs -> !dbs.isEmpty())
             .findFirst()
@@ -45,27 +42,18 @@ record ArchiveEntry(int index, String name, long sizeBytes, boolean isDb) {
                     path,
                     form.word(),
                     meant.size(),
-                    ListText.ofFirst(meant.stream().map(ArchiveEntry::shownName).toList())),
+                    ListText.ofFirst(meant.stream().map(db -> shown(db.name)).toList())),
         "unpack it and name what you mean: " + form.unpacking(path));
   }
 
-  /// {@return a warning if this is the db of a data directory, whose log is not read}
-  Optional<String> findCaveat(Path path, Packing form) {
-    return Optional.of(
-            "only %s is read from the archive, and the log of that member may hold later writes; to get them, unpack the archive and name the data directory: %s"
-                .formatted(shownName(), form.unpacking(path)))
-        .filter(_ -> isOfMember());
+  /// {@return whether it is a db with a SHA-256, and not that of a member}
+  boolean isSnapshot() {
+    return isDb
+        && sizeBytes % SECTOR_BYTES == Sha256Trailer.LENGTH
+        && PackedMember.findFolder(this).isEmpty();
   }
 
-  private boolean hasDigest() {
-    return sizeBytes % SECTOR_BYTES == Sha256Trailer.LENGTH;
-  }
-
-  private boolean isOfMember() {
-    return ("/" + name).endsWith("/snap/db");
-  }
-
-  private String shownName() {
+  static String shown(String name) {
     return Printable.text(Bytes.ofUtf8(name));
   }
 }

@@ -5,22 +5,24 @@ import io.fireweed.format.bbolt.Meta;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.UnsupportedException;
 import java.io.BufferedInputStream;
+import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.foreign.MemorySegment;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.zip.GZIPInputStream;
 import org.apache.commons.compress.compressors.bzip2.BZip2CompressorInputStream;
 import org.tukaani.xz.MemoryLimitException;
 import org.tukaani.xz.XZInputStream;
 
-/// What is in a packed file, as one stream. Of an archive, that is its db.
+/// What is in a packed file: the files of an archive, or else one stream. What its streams throw
+/// says that the file is damaged.
 ///
-/// @param stream what it throws while it is read says that the file is damaged
-/// @param caveat what an operator should know of the rest of an archive
-public record PackedContent(InputStream stream, Optional<String> caveat) {
+/// @param entries nothing if it is no archive
+record PackedContent(Path path, Packing packing, Optional<List<ArchiveEntry>> entries) {
   /// Both metas of a db, whatever the size of its pages.
   static final int HEAD_BYTES = 3 * Meta.MAX_PAGE_SIZE;
 
@@ -29,23 +31,17 @@ public record PackedContent(InputStream stream, Optional<String> caveat) {
   /// `xz -9` needs 65 MiB.
   private static final int XZ_MEMORY_KIB_MAX = 96 << 10;
 
-  /// @throws UnsupportedException if this program does not read that form, or there is not one db
-  static PackedContent open(Path path, Packing packing) throws IOException {
+  /// @throws UnsupportedException if this program does not read that form
+  static PackedContent of(Path path, Packing packing) throws IOException {
     if (packing == Packing.ZIP) {
-      return ZipArchive.open(path);
+      return new PackedContent(path, packing, Optional.of(ZipArchive.list(path)));
     }
-    try {
-      Optional<ArchiveEntry> db = findInTar(path, packing);
-      InputStream in = unpack(path, packing);
-      try {
-        return db.isEmpty()
-            ? new PackedContent(in, Optional.empty())
-            : new PackedContent(
-                TarArchive.open(in, db.get()), db.get().findCaveat(path, Packing.TAR));
-      } catch (IOException | RuntimeException damaged) {
-        in.close();
-        throw damaged;
-      }
+    try (InputStream in = new BufferedInputStream(unpack(path, packing), BUFFER_BYTES)) {
+      in.mark(Packing.HEAD_BYTES);
+      boolean isTar = Packing.of(in.readNBytes(Packing.HEAD_BYTES)).orElse(null) == Packing.TAR;
+      in.reset();
+      return new PackedContent(
+          path, packing, isTar ? Optional.of(TarArchive.list(path, in)) : Optional.empty());
     } catch (MemoryLimitException large) {
       throw new UnsupportedException(
           "packed with xz so that it needs %d MiB of memory, more than %d"
@@ -54,16 +50,37 @@ public record PackedContent(InputStream stream, Optional<String> caveat) {
     }
   }
 
-  /// {@return the db in a tar archive; nothing if the content is no such archive}
-  private static Optional<ArchiveEntry> findInTar(Path path, Packing packing) throws IOException {
-    try (InputStream in = new BufferedInputStream(unpack(path, packing), BUFFER_BYTES)) {
-      in.mark(Packing.HEAD_BYTES);
-      boolean isTar = Packing.of(in.readNBytes(Packing.HEAD_BYTES)).orElse(null) == Packing.TAR;
-      in.reset();
-      return isTar
-          ? Optional.of(ArchiveEntry.choose(path, Packing.TAR, TarArchive.list(path, in)))
-          : Optional.empty();
+  /// @throws UnsupportedException if it holds several
+  Optional<PackedMember> findMember() {
+    return entries.flatMap(files -> PackedMember.find(path, form(), files));
+  }
+
+  /// @throws UnsupportedException if it is an archive, and does not hold one db
+  InputStream openDb() throws IOException {
+    if (entries.isEmpty()) {
+      return unpack(path, packing);
     }
+    ArchiveEntry db = ArchiveEntry.choose(path, form(), entries.get());
+    EntryReader reader = openEntries();
+    try {
+      return new FilterInputStream(reader.next(db)) {
+        @Override
+        public void close() throws IOException {
+          reader.close();
+        }
+      };
+    } catch (IOException | RuntimeException damaged) {
+      reader.close();
+      throw damaged;
+    }
+  }
+
+  EntryReader openEntries() throws IOException {
+    return packing == Packing.ZIP ? ZipArchive.open(path) : TarArchive.open(unpack(path, packing));
+  }
+
+  private Packing form() {
+    return packing == Packing.ZIP ? Packing.ZIP : Packing.TAR;
   }
 
   private static InputStream unpack(Path path, Packing packing) throws IOException {
@@ -87,7 +104,7 @@ public record PackedContent(InputStream stream, Optional<String> caveat) {
   }
 
   /// {@return whether a stream begins as a db does}
-  public static boolean beginsAsDb(Path path, InputStream in) throws IOException {
+  static boolean beginsAsDb(Path path, InputStream in) throws IOException {
     return findMeta(path, in.readNBytes(HEAD_BYTES)).isPresent();
   }
 

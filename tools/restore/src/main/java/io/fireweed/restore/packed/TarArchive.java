@@ -12,10 +12,10 @@ import java.util.List;
 import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
 
-/// Finds the db in a tar archive, and reads that entry alone.
+/// Lists the files of a tar archive, and reads some of them.
 ///
-/// A tar has no index, so it is read twice: to its end to see what it holds, and then up to the db.
-/// No name in it ever becomes a path on this machine.
+/// A tar has no index, so it is read twice: to its end to see what it holds, and then up to the
+/// last file that is needed.
 final class TarArchive {
   private static final int GIB_MAX = 64;
   private static final long BYTES_MAX = (long) GIB_MAX << 30;
@@ -69,15 +69,27 @@ final class TarArchive {
     }
   }
 
-  /// {@return the content of an entry that [#list] has found} Closing it closes the stream.
-  static InputStream open(InputStream unpacked, ArchiveEntry entry) throws IOException {
+  /// {@return a reader of the entries that [#list] has found} Closing it closes the stream.
+  static EntryReader open(InputStream unpacked) {
     TarArchiveInputStream tar = new TarArchiveInputStream(unpacked, CHARSET);
-    for (int index = 0; index <= entry.index(); index++) {
-      if (tar.getNextEntry() == null) {
-        throw new EOFException("the archive was shortened while it was read");
+    return new EntryReader() {
+      private int nextIndex;
+
+      @Override
+      public InputStream next(ArchiveEntry entry) throws IOException {
+        for (; nextIndex <= entry.index(); nextIndex++) {
+          if (tar.getNextEntry() == null) {
+            throw new EOFException("the archive was shortened while it was read");
+          }
+        }
+        return tar;
       }
-    }
-    return tar;
+
+      @Override
+      public void close() throws IOException {
+        tar.close();
+      }
+    };
   }
 
   private static UnsupportedException tooLarge(Path path) {

@@ -16,23 +16,20 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipException;
 import java.util.zip.ZipFile;
 
-/// Finds the db in a zip archive, and reads that entry alone.
+/// Lists the files of a zip archive, and reads some of them.
 final class ZipArchive {
   private ZipArchive() {}
 
-  static PackedContent open(Path path) throws IOException {
-    ZipFile zip = zipFile(path);
-    try {
+  /// @throws UnsupportedException if the archive exceeds a limit
+  static List<ArchiveEntry> list(Path path) throws IOException {
+    try (ZipFile zip = zipFile(path)) {
       if (zip.size() > ArchiveEntry.ENTRIES_MAX) {
         throw new UnsupportedException(
             "%s: this zip archive exceeds the limit of %d files"
                 .formatted(path, ArchiveEntry.ENTRIES_MAX),
             "if you trust it, unpack it and name its snapshot: " + Packing.ZIP.unpacking(path));
       }
-      List<? extends ZipEntry> files =
-          zip.stream()
-              .filter(entry -> !entry.isDirectory() && !entry.getName().startsWith("__MACOSX/"))
-              .toList();
+      List<? extends ZipEntry> files = files(zip);
       List<ArchiveEntry> entries = new ArrayList<>();
       for (ZipEntry file : files) {
         try (InputStream in = zip.getInputStream(file)) {
@@ -41,13 +38,30 @@ final class ZipArchive {
           entries.add(new ArchiveEntry(entries.size(), file.getName(), file.getSize(), isDb));
         }
       }
-      ArchiveEntry db = ArchiveEntry.choose(path, Packing.ZIP, entries);
-      return new PackedContent(
-          new ZipContent(zip, files.get(db.index())), db.findCaveat(path, Packing.ZIP));
-    } catch (IOException | RuntimeException refused) {
-      zip.close();
-      throw refused;
+      return entries;
     }
+  }
+
+  /// {@return a reader of the entries that [#list] has found}
+  static EntryReader open(Path path) throws IOException {
+    ZipFile zip = zipFile(path);
+    return new EntryReader() {
+      @Override
+      public InputStream next(ArchiveEntry entry) throws IOException {
+        return new ZipContent(zip, files(zip).get(entry.index()), new CRC32());
+      }
+
+      @Override
+      public void close() throws IOException {
+        zip.close();
+      }
+    };
+  }
+
+  private static List<? extends ZipEntry> files(ZipFile zip) {
+    return zip.stream()
+        .filter(entry -> !entry.isDirectory() && !entry.getName().startsWith("__MACOSX/"))
+        .toList();
   }
 
   /// Names inside that are not marked as UTF-8 may be of any code page. The JDK opens a zip only by
@@ -69,17 +83,11 @@ final class ZipArchive {
 
   /// One entry, which must have the checksum that the zip names.
   private static final class ZipContent extends FilterInputStream {
-    private final ZipFile zip;
     private final ZipEntry entry;
     private final CRC32 sum;
 
-    ZipContent(ZipFile zip, ZipEntry entry) throws IOException {
-      this(zip, entry, new CRC32());
-    }
-
-    private ZipContent(ZipFile zip, ZipEntry entry, CRC32 sum) throws IOException {
+    ZipContent(ZipFile zip, ZipEntry entry, CRC32 sum) throws IOException {
       super(new CheckedInputStream(zip.getInputStream(entry), sum));
-      this.zip = zip;
       this.entry = entry;
       this.sum = sum;
     }
@@ -92,12 +100,6 @@ final class ZipArchive {
             "checksum expected %08x, found %08x".formatted(entry.getCrc(), sum.getValue()));
       }
       return count;
-    }
-
-    @Override
-    public void close() throws IOException {
-      super.close();
-      zip.close();
     }
   }
 }

@@ -14,6 +14,7 @@ import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.schema.ClusterId;
 import io.fireweed.format.schema.SnapshotImage;
+import io.fireweed.host.Room;
 import io.fireweed.host.verify.Examination;
 import io.fireweed.restore.cluster.Bump;
 import io.fireweed.restore.directory.RevisionCeiling;
@@ -51,7 +52,8 @@ public final class PointFile implements AutoCloseable {
   ///
   /// @param shape how much of the past is built, if the point is of a repository
   /// @throws io.fireweed.format.fault.CorruptException if it is damaged
-  /// @throws RefusedException as [PointOpener#open] does
+  /// @throws RefusedException as [PointOpener#open] does, or if a folder gives the archive of a
+  ///     member whose log has more than its db
   public static PointFile open(PointOpener opener, PointName name, PointRequest.Shape shape)
       throws IOException {
     return open(opener, name, shape, Optional.empty());
@@ -59,6 +61,27 @@ public final class PointFile implements AutoCloseable {
 
   /// @param search for later writes, which are then among the losses of the point
   public static PointFile open(
+      PointOpener opener,
+      PointName name,
+      PointRequest.Shape shape,
+      Optional<LaterWrites.Search> search)
+      throws IOException {
+    PointFile point = openAsItIs(opener, name, shape, search);
+    try {
+      point.taken().filter(_ -> name.revision().isEmpty()).ifPresent(TakenFile::requireWhole);
+      return point;
+    } catch (RefusedException refused) {
+      point.close();
+      throw refused;
+    }
+  }
+
+  /// Opens a point that is only looked at, for which the db of a member is enough.
+  public static PointFile openToRead(PointOpener opener, PointName name) throws IOException {
+    return openAsItIs(opener, name, PointRequest.Shape.WITH_HISTORY, Optional.empty());
+  }
+
+  private static PointFile openAsItIs(
       PointOpener opener,
       PointName name,
       PointRequest.Shape shape,
@@ -139,7 +162,8 @@ public final class PointFile implements AutoCloseable {
   public Instant time() throws IOException {
     return switch (source) {
       case Source.Given(PointName.OnDisk name, _) ->
-          ListedFile.ofLocal(name.file(), opener.clock().instant()).time();
+          // For a db within an archive, that is the archive.
+          ListedFile.ofLocal(Room.nearestExisting(name.file()), opener.clock().instant()).time();
       case Source.Given(_, OpenPoint point) -> point.taken().orElseThrow().listed().time();
       case Source.Saved(_, RepositoryPoint point) ->
           point.built().chain().needed().stream()

@@ -26,6 +26,7 @@ import io.fireweed.host.verify.Verification;
 import io.fireweed.host.verify.VerifyReport;
 import io.fireweed.restore.compare.Lack;
 import io.fireweed.restore.directory.DirectoryState;
+import io.fireweed.restore.folder.ArchivedMember;
 import io.fireweed.restore.folder.FetchedFile;
 import io.fireweed.restore.folder.FolderAudit;
 import io.fireweed.restore.folder.FolderReader;
@@ -87,7 +88,7 @@ public record PointOpener(
     return switch (name) {
       case PointName.OnDisk onDisk -> openFile(onDisk, trust);
       case PointName.InRepository saved -> openSaved(saved, trust, expiredTime);
-      case PointName.InFolder kept -> openFetched(fetch(kept), kept, trust);
+      case PointName.InFolder kept -> openFetched(fetchToRead(kept), kept, trust);
     };
   }
 
@@ -112,7 +113,7 @@ public record PointOpener(
       case PointName.OnDisk onDisk ->
           new PointVerification(verifyFile(onDisk), Optional.empty(), Optional.empty());
       case PointName.InFolder kept -> {
-        try (FetchedFile fetched = fetch(kept)) {
+        try (FetchedFile fetched = fetchToRead(kept)) {
           yield new PointVerification(
               verifyFile(onDisk(fetched, kept)), Optional.empty(), Optional.of(fetched.taken()));
         }
@@ -132,7 +133,25 @@ public record PointOpener(
 
   /// {@return the snapshot that a name means in a folder, as a plain file} If the file that a
   /// moment means is damaged, the one before it is taken, and the listener hears of the loss.
+  ///
+  /// The db of a data directory becomes a snapshot, since it needs no other proof than its pages.
+  ///
+  /// @throws io.fireweed.format.fault.RefusedException if the log of that directory has more
   public FetchedFile fetch(PointName.InFolder name) throws IOException {
+    FetchedFile fetched = fetchToRead(name);
+    try {
+      fetched.taken().requireWhole();
+      if (fetched.taken().member().isPresent()) {
+        Examination _ = Examination.seal(disk, fetched.file());
+      }
+      return fetched;
+    } catch (IOException | RuntimeException refused) {
+      fetched.close();
+      throw refused;
+    }
+  }
+
+  private FetchedFile fetchToRead(PointName.InFolder name) throws IOException {
     try (OpenRepository access = repositories.open(Optional.of(name.folder().location()))) {
       FolderReader reader = reader(name.folder(), access);
       FetchedFile fetched =
@@ -424,7 +443,8 @@ public record PointOpener(
           Optional.empty(),
           Optional.of(fetched.taken()),
           Set.of(),
-          point.isBehindDirectory(),
+          name.revision().isEmpty()
+              && fetched.taken().member().filter(ArchivedMember::hasLaterWrites).isPresent(),
           () -> {
             try (fetched) {
               point.close();

@@ -25,7 +25,6 @@ import io.fireweed.restore.salvage.Salvage;
 import io.fireweed.restore.salvage.SalvagePlan;
 import io.fireweed.restore.salvage.UncommittedTail;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -72,9 +71,11 @@ public final class RestoreSource {
     this.disk = disk;
     this.evidence = evidence;
     this.logs = new ArrayDeque<>(evidence.walDirs());
-    this.hasLogForEach =
-        logs.size()
-            == Stream.concat(Stream.of(given), paths.stream()).filter(Files::isDirectory).count();
+    int directoryCount = 0;
+    for (Path path : Stream.concat(Stream.of(given), paths.stream()).toList()) {
+      directoryCount += disk.kind(path) == FileKind.DIRECTORY ? 1 : 0;
+    }
+    this.hasLogForEach = logs.size() == directoryCount;
     this.given = given;
     this.file = lookAtPoint(listener);
     for (Path path : paths) {

@@ -29,6 +29,10 @@ public record TreeTime(Instant at, Witness witness) {
     if (logged.isPresent()) {
       return Optional.of(new TreeTime(logged.get(), Witness.LOG));
     }
+    // A file within an archive has no time on this machine.
+    if (!Files.exists(tree.lastFile())) {
+      return Optional.empty();
+    }
     Instant written = Files.getLastModifiedTime(tree.lastFile()).toInstant();
     return tree.store()
         .firstExpiry()

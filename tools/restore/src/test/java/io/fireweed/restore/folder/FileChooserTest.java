@@ -169,12 +169,12 @@ class FileChooserTest {
   }
 
   @Test
-  void manyNodesOfOneClusterCostOneFileEach() throws IOException {
+  void manyNodesOfOneClusterCostOneFileEachAndTheNeighbour() throws IOException {
     for (int node = 1; node <= 6; node++) {
       write("prod-host" + node + "-2027-01-0#_03-0" + node + ".db", "a", 4, 5, 6);
     }
     assertThat(scene.latest().content()).isEqualTo("a-6");
-    assertThat(scene.openedCount()).isEqualTo(6);
+    assertThat(scene.openedCount()).isEqualTo(7);
   }
 
   @ParameterizedTest

@@ -1,6 +1,5 @@
 package io.fireweed.restore.folder;
 
-import java.util.Collections;
 import io.fireweed.fixtures.ClusterPlan;
 import io.fireweed.fixtures.EtcdPrograms;
 import io.fireweed.fixtures.RealEtcd;
@@ -21,6 +20,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
@@ -43,6 +43,8 @@ import java.util.Random;
 final class Nights {
   private static final Map<String, String> MEMBERS =
       Map.of("a", "node1-5f3a9c1e", "b", "other1-0c0ffee0");
+
+  private static final Map<String, byte[]> WRITTEN = new HashMap<>();
 
   private Nights() {}
 
@@ -95,8 +97,15 @@ final class Nights {
     return all;
   }
 
-  /// @return all snapshots, written without an etcd
-  static Map<String, byte[]> written(Path folder) throws IOException {
+  /// @return all snapshots, written without an etcd by the first call
+  static synchronized Map<String, byte[]> written(Path folder) throws IOException {
+    if (WRITTEN.isEmpty()) {
+      WRITTEN.putAll(writeAll(folder));
+    }
+    return Map.copyOf(WRITTEN);
+  }
+
+  private static Map<String, byte[]> writeAll(Path folder) throws IOException {
     Map<String, byte[]> all = new HashMap<>();
     for (String cluster : MEMBERS.keySet()) {
       for (int night = 1; night <= 6; night++) {
@@ -118,8 +127,7 @@ final class Nights {
     for (int night = 1; night <= 3; night++) {
       puts.addAll(Collections.nCopies(3, new Put("/night", "again " + night)));
       all.put(
-          "a-restored-" + night,
-          write(folder, "node1-99bb02cd", puts, 3 + 3L * night, Past.KEPT));
+          "a-restored-" + night, write(folder, "node1-99bb02cd", puts, 3 + 3L * night, Past.KEPT));
       all.putIfAbsent("a-rolled-back", write(folder, MEMBERS.get("a"), puts));
     }
   }

@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarConstants;
 import org.apache.commons.compress.archivers.zip.ZipEncodingHelper;
@@ -48,17 +49,34 @@ class TarArchiveTest {
     return ArchiveEntry.choose(PATH, Packing.TAR, list(ended()));
   }
 
+  private Optional<PackedMember> findMember() throws IOException {
+    return PackedMember.find(PATH, Packing.TAR, list(ended()));
+  }
+
+  @Test
+  void onlyTheOwnFilesOfOneMemberAreTaken() throws IOException {
+    String segment = "wal/0000000000000000-0000000000000000.wal";
+    for (String name : List.of("snap/db", segment, "wal/0.tmp", "snap/../../x", "snap/db")) {
+      add("m1/member/" + name, DB);
+    }
+    add("m2/member/wal/0000000000000001-0000000000000009.wal", DB);
+    assertThat(findMember().orElseThrow().files())
+        .extracting(file -> file.entry().index() + " " + file.name())
+        .containsExactly("1 " + segment, "4 snap/db");
+    add("m2/member/snap/db", new byte[9]);
+    assertThatThrownBy(this::findMember).hasMessageContaining("has 2: m1/member/, m2/member/");
+  }
+
   @Test
   void aSnapshotComesBeforeADataDirectoryAndTwoAreRefused() throws IOException {
     add("pki/empty", new byte[0]);
     assertThatThrownBy(this::choose).hasMessageContaining("holds no snapshot among its 1 file");
     add("etcd/member/snap/db", DB);
     add("etcd/member/snap/0000000000000009.snap.db", DB);
-    assertThat(choose().findCaveat(PATH, Packing.TAR).orElseThrow())
-        .contains("only etcd/member/snap/db is read", "tar -xvf etcd.tar");
+    assertThat(findMember()).isPresent();
     add("../snapshot.db", SNAPSHOT);
-    assertThat(choose().findCaveat(PATH, Packing.TAR)).isEmpty();
-    assertThat(TarArchive.open(new ByteArrayInputStream(ended()), choose()))
+    assertThat(findMember()).isEmpty();
+    assertThat(TarArchive.open(new ByteArrayInputStream(ended())).next(choose()))
         .hasBinaryContent(SNAPSHOT);
     add("other.db", SNAPSHOT);
     assertThatThrownBy(this::choose).hasMessageContaining("../snapshot.db, other.db");

@@ -27,7 +27,7 @@ class ZipArchiveTest {
       }
     }
 
-    assertThatThrownBy(() -> ZipArchive.open(path))
+    assertThatThrownBy(() -> ZipArchive.list(path))
         .isInstanceOf(UnsupportedException.class)
         .hasMessageContaining("limit of 100000 files");
   }

@@ -1,6 +1,5 @@
 package io.fireweed.undo.serve;
 
-import io.fireweed.archive.point.choose.PointRequest;
 import io.fireweed.archive.point.replay.Scratch;
 import io.fireweed.archive.point.write.BuiltPoint;
 import io.fireweed.format.bbolt.Db;
@@ -65,7 +64,7 @@ public record ServedCopy(
   static ServedCopy build(PointOpener opener, PointName name, Scratch scratch, String peerUrl)
       throws IOException {
     Disk disk = new UnforcedDisk(opener.disk());
-    try (PointFile point = PointFile.open(opener, name, PointRequest.Shape.WITH_HISTORY)) {
+    try (PointFile point = PointFile.openToRead(opener, name)) {
       Progress progress = opener.listener().progress();
       List<String> changes = new ArrayList<>();
       Optional<Examination> written = Optional.empty();
