@@ -435,7 +435,7 @@ cluster:
   name: training
   endpoints: ["http://$at"]
 machine-id: training
-backup: {every: 30s, witness: 1ms, work-dir: state}
+backup: {same-disk: accept, every: 30s, witness: 1ms, work-dir: state}
 keep: {last: 1}
 encryption: {recipients: [$(grep -o 'age1[a-z0-9]*' kit | sed 1q)], identity-file: kit}
 END

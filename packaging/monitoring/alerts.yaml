@@ -167,13 +167,6 @@ groups:
         annotations:
           summary: "Most backups of {{ $labels.cluster }} have expired in one day, and the copy will follow"
           description: "fireweed status on the machine that copies gives the day, and the command that brings them back."
-      - alert: FireweedUnsavedKeys
-        expr: max by (cluster, instance) (fireweed_etcd_warning{kind="unsaved_keys"}) == 1
-        for: 5m
-        labels: {severity: warning}
-        annotations:
-          summary: "{{ $labels.instance }} does not save the keys that decrypt the Secrets of {{ $labels.cluster }}"
-          description: "fireweed status on that machine names the file."
       - alert: FireweedSecretsUnreadable
         expr: max by (cluster) (fireweed_etcd_warning{kind="secrets"}) == 1
         labels: {severity: warning}

@@ -98,7 +98,9 @@ final class AgentBench {
     return installation.configure(
         location,
         cluster.endpoints(),
-        installation.encryption() + "backup: {work-dir: state}\ndrill: off\n" + more);
+        installation.encryption()
+            + "backup: {same-disk: accept, work-dir: state}\ndrill: off\n"
+            + more);
   }
 
   private void effect() throws IOException {

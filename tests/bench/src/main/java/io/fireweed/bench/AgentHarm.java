@@ -114,7 +114,7 @@ final class AgentHarm {
         repository: "file:%s"
         cluster: {name: bench, endpoints: "%s"}
         machine-id: %s
-        backup: {work-dir: state, every: %ds}
+        backup: {same-disk: accept, work-dir: state, every: %ds}
         """
             .formatted(
                 installation.folder().resolve("store"),

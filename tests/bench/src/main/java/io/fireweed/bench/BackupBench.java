@@ -151,7 +151,7 @@ final class BackupBench {
           installation.configure(
               "file:store",
               cluster.endpoints(),
-              installation.encryption() + "backup: {work-dir: state}\n");
+              installation.encryption() + "backup: {same-disk: accept, work-dir: state}\n");
       row(
           "first backup of 1.2 GB, encrypted",
           "store",

@@ -125,7 +125,9 @@ final class BackupHarm {
     }
     members.forEach(member -> member.awaitReady(PATIENCE));
     installation.configure(
-        "file:store", plan.endpoints(), "backup: {work-dir: state, witness: 1h}\n");
+        "file:store",
+        plan.endpoints(),
+        "backup: {same-disk: accept, work-dir: state, witness: 1h}\n");
     return EtcdClient.open(ClientOptions.of(plan.endpoints().split(",")).withCallLimit(PATIENCE));
   }
 

@@ -121,7 +121,7 @@ final class BackupRounds {
     return installation.configure(
         "file:" + STORE + "/repository",
         cluster.endpoints(),
-        encryption + "backup: {work-dir: state, witness: " + witness + "}\n");
+        encryption + "backup: {same-disk: accept, work-dir: state, witness: " + witness + "}\n");
   }
 
   private void printSteps() {

@@ -66,7 +66,7 @@ final class FleetBench {
         repository: file:store
         clusters-dir: clusters.d
         machine-id: machine
-        backup: {work-dir: state}
+        backup: {same-disk: accept, work-dir: state}
         """
             + installation.encryption());
     try (FleetMembers members = new FleetMembers(programs, file("members"));

@@ -86,7 +86,7 @@ final class Machines {
           repository: "%3$s"
           machine-id: %1$s
           cluster: {name: bench, endpoints: "%2$s"}
-          backup: {work-dir: state/%1$s}
+          backup: {same-disk: accept, work-dir: state/%1$s}
           member: {name: %1$s, data-dir: cluster/%1$s, start: sh %1$s.start, stop: sh %1$s.stop}
           %4$s
           """

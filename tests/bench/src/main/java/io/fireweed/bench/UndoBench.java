@@ -64,7 +64,7 @@ final class UndoBench {
         installation.configure(
             "file:store",
             cluster.endpoints(),
-            installation.encryption() + "backup: {work-dir: state}\n");
+            installation.encryption() + "backup: {same-disk: accept, work-dir: state}\n");
     AtomicInteger count = new AtomicInteger();
     String value = "{\"metadata\":{\"uid\":\"%d\"},\"data\":\"" + "v".repeat(VALUE_BYTES) + "\"}";
     double _ =

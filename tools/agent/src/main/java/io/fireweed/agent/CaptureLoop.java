@@ -19,7 +19,6 @@ import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.fault.UnavailableException;
 import io.fireweed.host.Retry;
 import io.fireweed.host.Waiting;
-import io.fireweed.kubernetes.kubeadm.LocalApiServer;
 import io.fireweed.recovery.backup.MachineBackup;
 import io.fireweed.settings.Settings;
 import io.fireweed.store.ObjectStore;
@@ -29,7 +28,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
@@ -70,7 +68,6 @@ final class CaptureLoop {
   private final Worker copies = new Worker("copies", this::copyIfSilent, this::copyUntilTheEnd);
   private final Queue<Mailbox.Letter> letters = new ConcurrentLinkedQueue<>();
   private final FirstStep firstStep = new FirstStep(System::nanoTime);
-  private final UnsavedKeys unsavedKeys = new UnsavedKeys(LocalApiServer::find, System::nanoTime);
   private final FailureTracker stepping;
   private final FailureTracker ticking;
   private final FailureTracker copying;
@@ -152,13 +149,6 @@ final class CaptureLoop {
     boolean isStoreUnreachable =
         now.filter(one -> one.store() != ContinuousCapture.Store.THERE).isPresent();
     boolean lacksWatch = now.filter(ContinuousCapture.Standing::isWatching).isEmpty();
-    unsavedKeys.lookIfDue(
-        context.settings(),
-        context.clusterSetup().cluster(),
-        now.flatMap(ContinuousCapture.Standing::head)
-            .map(Head::addresses)
-            .orElse(Map.of())
-            .keySet());
     firstStep.ended();
     Duration pause = context.untilNextRound(every, start).minusNanos(System.nanoTime() - start);
     if (hasFailedWithSnapshot) {
@@ -398,6 +388,6 @@ final class CaptureLoop {
     Settings settings = context.settings();
     CaptureFacts facts =
         alarms.facts(standing(), settings.schedule().every(), settings.agent().tick());
-    return unsavedKeys.into(facts.over(listed, context.now()));
+    return facts.over(listed, context.now());
   }
 }

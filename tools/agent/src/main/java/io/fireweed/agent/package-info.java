@@ -7,7 +7,7 @@
 ///
 /// | loop | job |
 /// |---|---|
-/// | [CaptureLoop] | backs up, raises [CaptureAlarms], and looks for [UnsavedKeys] |
+/// | [CaptureLoop] | backs up, and raises [CaptureAlarms] |
 /// | [RepositoryLoop] | reads the repository, and updates the [BurstPins] |
 /// | [CopyLoops] | maintain a protected copy; all clusters share them |
 /// | [DrillLoop] | runs a drill when one is due; [WatchedDrills] drills another tool's snapshots |

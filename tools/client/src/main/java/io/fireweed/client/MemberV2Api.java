@@ -11,10 +11,22 @@ import java.time.Duration;
 public record MemberV2Api(Endpoint endpoint, TlsFiles tls) {
   private static final Duration LIMIT = Duration.ofSeconds(5);
 
-  /// {@return whether the API is on, and shows a guest any key or directory}
-  public boolean listsKeys() throws IOException {
+  /// What the API shows to a guest.
+  public enum Listing {
+    /// The API is off, or wants a login.
+    CLOSED,
+    EMPTY,
+    /// A key or a directory.
+    KEYS
+  }
+
+  public Listing listRoot() throws IOException {
     HttpResponse<byte[]> root = new MemberHttp(endpoint, tls).get("/v2/keys/", "", LIMIT);
-    return root.statusCode() == HttpURLConnection.HTTP_OK
-        && new String(root.body(), StandardCharsets.UTF_8).contains("\"nodes\":[{");
+    if (root.statusCode() != HttpURLConnection.HTTP_OK) {
+      return Listing.CLOSED;
+    }
+    return new String(root.body(), StandardCharsets.UTF_8).contains("\"nodes\":[{")
+        ? Listing.KEYS
+        : Listing.EMPTY;
   }
 }

@@ -70,7 +70,7 @@ public record ConfiguredClusters(
 
   /// {@return whether a cluster's backups may hold this machine's files} Without an own cluster,
   /// all that the configuration lists itself may. Those of the folder never may.
-  boolean getsFiles(String name) {
+  public boolean getsFiles(String name) {
     return !isTenant(name) && listed.stream().anyMatch(one -> one.name().equalsIgnoreCase(name));
   }
 

@@ -31,6 +31,7 @@ import java.util.stream.Stream;
 /// @param memberDir the directories of this machine's member, by which maintenance knows it
 /// @param kubeadm the folder whose manifests tell the member; there is none while they cannot be
 ///     read
+/// @param accepted the risks for which the operator wants no alarm
 public record Settings(
     String repository,
     Optional<String> second,
@@ -45,9 +46,11 @@ public record Settings(
     Optional<MemberDir> memberDir,
     Optional<Path> kubeadm,
     FileSelection files,
+    Set<Risk> accepted,
     AgentSettings agent) {
   public Settings {
     environment = Map.copyOf(environment);
+    accepted = Set.copyOf(accepted);
   }
 
   /// {@return the clusters whose settings can be used} With a folder, there may be none.
@@ -78,6 +81,7 @@ public record Settings(
                 memberDir,
                 kubeadm,
                 files,
+                accepted,
                 agent));
   }
 
@@ -98,6 +102,7 @@ public record Settings(
         memberDir.filter(_ -> isOwn),
         kubeadm.filter(_ -> isOwn),
         configured.getsFiles(name) ? files : FileSelection.NONE,
+        accepted,
         agent);
   }
 
@@ -146,6 +151,14 @@ public record Settings(
     /// Among the saved files, so that their absence is a finding.
     SAVED,
     ELSEWHERE
+  }
+
+  /// A way to lose data although every backup succeeds.
+  public enum Risk {
+    /// All backups are on the device of the only member's data.
+    SAME_DISK,
+    /// The cluster has keys of the v2 API, which no backup has.
+    V2_KEYS
   }
 
   /// Whose endpoints a configuration has.

@@ -18,6 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -188,6 +189,7 @@ public final class SettingsFile {
         member.map(Settings.Member::place).or(() -> section.map(SettingsFile::directories)),
         kubeadm,
         files(top, member, plane.map(ControlPlane::files)),
+        backup.map(SettingsFile::acceptedRisks).orElse(Set.of()),
         AgentSections.read(top, backup));
   }
 
@@ -249,7 +251,36 @@ public final class SettingsFile {
   }
 
   static Section backupOf(Setting backup) {
-    return Section.of(backup, "every", "full", "witness", "work-dir", "tick", "may-wait", "spool");
+    return Section.of(
+        backup,
+        "every",
+        "full",
+        "witness",
+        "work-dir",
+        "tick",
+        "may-wait",
+        "spool",
+        "same-disk",
+        "v2-keys");
+  }
+
+  private static Set<Settings.Risk> acceptedRisks(Section backup) {
+    Set<Settings.Risk> risks = EnumSet.noneOf(Settings.Risk.class);
+    if (declinesAlarm(backup.find("same-disk"), "accept")) {
+      risks.add(Settings.Risk.SAME_DISK);
+    }
+    if (declinesAlarm(backup.find("v2-keys"), "ignore")) {
+      risks.add(Settings.Risk.V2_KEYS);
+    }
+    return risks;
+  }
+
+  private static boolean declinesAlarm(Optional<Setting> setting, String word) {
+    String given = setting.map(one -> one.text().strip()).orElse("alarm");
+    if (!given.equalsIgnoreCase(word) && !given.equalsIgnoreCase("alarm")) {
+      throw setting.orElseThrow().mistake("alarm or " + word);
+    }
+    return given.equalsIgnoreCase(word);
   }
 
   static Section memberOf(Setting member) {

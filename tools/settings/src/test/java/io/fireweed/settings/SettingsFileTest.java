@@ -190,6 +190,8 @@ class SettingsFileTest {
       keep: {last: -1} | a whole number
       keep: {last: 0} | count must be above 0
       keep: &a {last: *a} | expected a text
+      backup: {same-disk: yes} | alarm or accept
+      backup: {v2-keys: accept} | alarm or ignore
       machine-id: ../a | letters, digits
       machine-id: ${UNSET} | variable UNSET
       member: {name: a} | 'data-dir'

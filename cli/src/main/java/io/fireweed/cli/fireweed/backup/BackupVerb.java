@@ -154,11 +154,8 @@ public final class BackupVerb {
                 err.println(
                     Advice.of("warning: ")
                         .and(alarm.code().tag(StoredAdvice.read(StoredText.shown(alarm.text()))))
-                        .and(
-                            alarm.code() == Code.MEMBER_LEFT_OUT
-                                ? Advice.of("; ").and(LeftOutMembers.HINT)
-                                : Advice.of("; this could make a recovery fail, see: ")
-                                    .run("fireweed doctor -c FILE"))));
+                        .and("; ")
+                        .and(remedy(alarm.code()))));
     BackupReport report;
     try (ProgressLine progress = new ProgressLine(call.terminal(), System::nanoTime)) {
       report = new AgentCalls(backup, location).backUp(scope, progress, err::println, call.clock());
@@ -168,6 +165,14 @@ public final class BackupVerb {
         report.problems(),
         Hints.advising(Hints.about(settings, cluster.name(), location, call)).err());
     return report;
+  }
+
+  private static Advice remedy(Code alarm) {
+    return alarm == Code.MEMBER_LEFT_OUT
+        ? LeftOutMembers.HINT
+        : MachineBackup.findRemedyOfRisk(alarm)
+            .orElse(
+                Advice.of("this could make a recovery fail, see: ").run("fireweed doctor -c FILE"));
   }
 
   /// Prints each hint once, after the problems that it is for.

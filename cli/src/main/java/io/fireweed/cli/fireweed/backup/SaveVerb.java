@@ -34,6 +34,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /// `fireweed save REPO|FILE`.
@@ -176,6 +177,8 @@ public final class SaveVerb {
           Optional.empty(),
           Optional.empty(),
           FileSelection.NONE,
+          // Without a configuration, nothing could end such an alarm.
+          Set.of(Settings.Risk.values()),
           AgentSettings.USUAL);
     } catch (RefusedException mistake) {
       throw Configuration.usage(mistake);

@@ -122,7 +122,7 @@ public final class ReadinessVerb {
               other,
               hint ->
                   AlternateRepository.hintForSecond(call, settings, machine.cluster().name(), hint),
-              settings.forCluster(machine.cluster().name()).files(),
+              settings,
               call.clock())
           .examine(
               catalog ->

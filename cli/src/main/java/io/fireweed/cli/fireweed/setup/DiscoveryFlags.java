@@ -19,6 +19,8 @@ final class DiscoveryFlags {
   static final List<String> FOR_ALL_MACHINES =
       List.of("cacert", "cert", "key", "user", "password-file", "start", "stop");
 
+  static final String ACCEPT_SAME_DISK = "accept-same-disk";
+
   private DiscoveryFlags() {}
 
   static List<Flag> flags() {
@@ -33,7 +35,10 @@ final class DiscoveryFlags {
         Flag.string(
             "password-file", "", "with --discover: the `file` that keeps that user's password"),
         Flag.string("start", "", "with --discover: the shell `command` that starts etcd"),
-        Flag.string("stop", "", "with --discover: the shell `command` that stops etcd"));
+        Flag.string("stop", "", "with --discover: the shell `command` that stops etcd"),
+        Flag.onOff(
+            ACCEPT_SAME_DISK,
+            "with --discover: write backup.same-disk: accept, for a REPO on the only member's disk"));
   }
 
   static Overrides read(Invocation call) throws IOException {

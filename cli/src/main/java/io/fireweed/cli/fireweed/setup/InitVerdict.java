@@ -16,7 +16,6 @@ import io.fireweed.format.text.Json;
 import io.fireweed.format.text.RawWords;
 import io.fireweed.format.text.ShellWord;
 import io.fireweed.recovery.doctor.Readiness;
-import io.fireweed.recovery.evidence.V2Keys;
 import io.fireweed.restore.repository.OpenRepository;
 import io.fireweed.settings.Settings;
 import io.fireweed.setup.init.InitCheck;
@@ -56,9 +55,6 @@ record InitVerdict(Invocation call, Settings settings, String cluster) {
     List<Readiness.Item> shown =
         result.shownItems().stream().map(item -> withWholeHint(item, hinting)).toList();
     if (result.isBackupOnly()) {
-      new V2Keys(Optional.empty(), settings.memberDir())
-          .findUnsaved()
-          .ifPresent(finding -> err.println(finding.asWarning()));
       json.name("verdict").value("backup-only").name("checks").beginArray().end();
       err.println(
           "verdict  ready for backups, undo and extract; node recover would need member.name, member.start and member.stop");

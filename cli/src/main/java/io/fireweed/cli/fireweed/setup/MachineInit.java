@@ -115,7 +115,8 @@ record MachineInit(Invocation call, WriteOut format) {
         call.isOn(InitFlags.KEYS_ELSEWHERE) ? draft.withKeysElsewhere() : draft,
         findGiven(RepositoryFlags.CLUSTER),
         findGiven(MachineFlag.ID),
-        copiesVariables);
+        copiesVariables,
+        call.isOn(DiscoveryFlags.ACCEPT_SAME_DISK));
   }
 
   /// {@return the value of a flag that was given, even if the value is empty}

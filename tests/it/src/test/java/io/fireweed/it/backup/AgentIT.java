@@ -449,7 +449,7 @@ class AgentIT {
               """
       repository: repo
       machine-id: one
-      backup: {work-dir: work}
+      backup: {same-disk: accept, work-dir: work}
       clusters:
         - {name: down, endpoints: 'http://127.0.0.1:%d'}
         - {name: up, endpoints: '%s'}

@@ -286,6 +286,7 @@ class LargeDbProofIT {
     Saver other = new Saver(folder, site.urls());
     other.id = "two";
     other.backupSettings = saver.backupSettings;
+    other.acceptsSameDisk = false;
     try (RunningAgent ours = saver.agent().awaitWatching(1)) {
       try (LoggedProcess theirs =
           earlier.start(

@@ -21,7 +21,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /// A machine with its own processes and network, a user `etcd`, and an empty `/etc`, `/var/lib`,
-/// `/run`, `/mnt` and `/usr/lib/systemd`.
+/// `/run`, `/mnt` and `/usr/lib/systemd`. `/mnt/backup` is a file system of its own.
 ///
 /// Its `systemctl` is a stand-in. It runs a unit file, or else the script `/run/UNIT.sh`, and
 /// covers that process's entry in `/proc` with the control group that systemd would give it. Its
@@ -42,8 +42,11 @@ final class IsolatedMachine implements AutoCloseable {
           sed -n 's/^[.] \\(.*\\)/EnvironmentFiles=\\1 (ignore_errors=yes)/p' /run/$unit.sh
           return
         fi
-        words=$(setting ExecStart)
-        echo "ExecStart={ path=${words%% *} ; argv[]=$words ; ignore_errors=no ; pid=0 }"
+        for name in ExecStartPre ExecStart ExecStopPost; do
+          setting $name | while read -r words; do
+            echo "$name={ path=${words%% *} ; argv[]=$words ; ignore_errors=no ; pid=0 }"
+          done
+        done
         echo Environment=$(setting Environment)
         setting EnvironmentFile | sed 's/^-\\(.*\\)/EnvironmentFiles=\\1 (ignore_errors=yes)/'
         for name in User Group RootDirectory; do echo $name=$(setting $name | tail -n 1); done
@@ -113,6 +116,7 @@ final class IsolatedMachine implements AutoCloseable {
             echo etcd:x:61002: >>etc/group
             ip link set lo up; hostname localhost
             for own in etc var/lib mnt run usr/lib/systemd; do mount -n --bind $own /$own; done
+            mount -n -t tmpfs backups /mnt/backup
             """
                 .formatted(ShellWord.of(folder)));
   }

@@ -80,19 +80,14 @@ class KubesprayIT {
   }
 
   @Test
-  void aConfigurationOfAnEarlierReleaseIsWarnedOfUntilItListsTheFiles() throws IOException {
+  void theAgentSavesLaterKeysAndInitNamesTheOtherFiles() throws IOException {
     machine.run(INIT);
     startKubernetesWithASecret();
     machine.run("touch /run/agent.log; fireweed run >>/run/agent.log 2>&1 </dev/null &");
 
-    awaitInAgentsLog(
-        "warning unsaved_keys: " + KEY_MISSING + " this machine does not save " + KEYS);
+    awaitInAgentsLog("files beside the data");
     machine.run("fireweed backup");
-    assertThat(machine.attempt(DOCTOR).requireExit(3).out()).contains(KEY_MISSING, "not ready");
-    assertThat(machine.attempt(DRILL).requireExit(3).out())
-        .contains(KEY_MISSING)
-        .doesNotContain("PROVEN");
-    assertThat(machine.attempt("fireweed status").out()).contains(KEYS);
+    requireReadyAndProven();
     String lines =
         machine
             .attempt(DISCOVER + KIT)
@@ -100,10 +95,13 @@ class KubesprayIT {
             .lines()
             .filter(line -> line.matches(" +- /.*"))
             .collect(Collectors.joining("\n", "files:\n", "\n"));
-    assertThat(lines).contains("- " + KEYS, "- " + SSL + "\n").doesNotContain("/pki");
+    assertThat(lines).contains("- " + SSL + "\n").doesNotContain("/pki");
     machine.write(CONFIGURATION, configuration().replace("files:\n", lines));
 
-    awaitInAgentsLog("resolved unsaved_keys");
+    Eventually.within(
+        Duration.ofMinutes(3),
+        () -> machine.run("cat /run/agent.log").out(),
+        () -> machine.attempt("fireweed files ls" + LATEST + KIT).out().contains("sa.key"));
     assertThat(machine.run(DISCOVER + KIT).err()).doesNotContain("files-not-saved");
     assertThat(machine.run("fireweed files ls" + LATEST + KIT).out()).contains(KEYS, "sa.key");
     requireReadyAndProven();

@@ -41,7 +41,7 @@ final class FleetMachine {
         repository: repo
         clusters-dir: clusters.d
         machine-id: machine
-        backup: {work-dir: work}
+        backup: {same-disk: accept, work-dir: work}
         """
             + more);
   }

@@ -37,7 +37,7 @@ class EncryptedSecretsIT {
         repository: repo
         machine-id: m1
         cluster: {name: prod, endpoints: '%s'}
-        backup: {work-dir: work}
+        backup: {same-disk: accept, work-dir: work}
         encryption: {recipients: [%s], link-key: %s, identity-file: kit}
         files: [keys.yaml]
         """

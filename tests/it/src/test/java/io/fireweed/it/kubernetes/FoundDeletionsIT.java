@@ -50,7 +50,7 @@ class FoundDeletionsIT {
       Path file =
           Files.writeString(
               folder.resolve("fireweed.yaml"),
-              "repository: backups\nmachine-id: a\ncluster: {name: prod, endpoints: ['%s']}\nbackup: {work-dir: agent}\n"
+              "repository: backups\nmachine-id: a\ncluster: {name: prod, endpoints: ['%s']}\nbackup: {same-disk: accept, work-dir: agent}\n"
                   .formatted(plane.etcd().clientUrl()));
       plane.etcd().etcdctl("compact", Long.toString(revision(plane))).requireSuccess();
       try (RunningAgent agent = new RunningAgent(file, Map.of())) {

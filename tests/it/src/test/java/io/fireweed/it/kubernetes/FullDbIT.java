@@ -93,7 +93,7 @@ class FullDbIT {
         repository: repo
         machine-id: one
         cluster: {name: prod, endpoints: ['%s']}
-        backup: {work-dir: work, every: 1s}
+        backup: {same-disk: accept, work-dir: work, every: 1s}
         member: {name: %s, data-dir: '%s', start: 'true', stop: 'echo stop'}
         maintenance: {%s, defragment: {window: 00:00-24:00}}
         """

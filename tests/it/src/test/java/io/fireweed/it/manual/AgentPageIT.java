@@ -112,7 +112,7 @@ class AgentPageIT {
                     repository: file:backup/etcd
                     cluster: {name: prod, endpoints: ['http://10.0.0.1:2379']}
                     machine-id: m1
-                    backup: {work-dir: state}
+                    backup: {same-disk: accept, work-dir: state}
                     """)
             + settings);
     operator.type("fireweed init -c fireweed.yaml --output recovery-kit.txt " + encryption);

@@ -74,8 +74,6 @@ class AlertRulesIT {
             "QuotaForecast",
             "secrets",
             "SecretsUnreadable",
-            "unsaved_keys",
-            "UnsavedKeys",
             "copy_expiry",
             "CopyLargeExpiry",
             "certificate",

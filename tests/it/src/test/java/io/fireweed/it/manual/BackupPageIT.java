@@ -166,7 +166,8 @@ class BackupPageIT {
 
   private void start(String yaml) throws Exception {
     // A container may have no id of its own.
-    Files.writeString(folder.resolve("fireweed.yaml"), yaml + "machine-id: m1\n");
+    Files.writeString(
+        folder.resolve("fireweed.yaml"), yaml + "machine-id: m1\nbackup: {same-disk: accept}\n");
     operator.follow(page, "Start the backups");
   }
 

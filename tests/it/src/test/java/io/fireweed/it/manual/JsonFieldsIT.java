@@ -99,7 +99,7 @@ class JsonFieldsIT {
         RealEtcd.start(EtcdPrograms.assumeAny().getFirst(), folder.resolve("live"))) {
       Files.writeString(
           folder.resolve("live.yaml"),
-          "repository: file:%1$s/fresh\ncluster: {name: prod, endpoints: ['%2$s']}\nbackup: {work-dir: %1$s/work}\n"
+          "repository: file:%1$s/fresh\ncluster: {name: prod, endpoints: ['%2$s']}\nbackup: {same-disk: accept, work-dir: %1$s/work}\n"
               .formatted(folder, etcd.clientUrl()));
       etcd.etcdctl("put", "/app/greeting", "hello").requireSuccess();
       aVerbPrintsItsFields("save", "~/live.db -c ~/live.yaml");
@@ -143,7 +143,7 @@ class JsonFieldsIT {
               repository: ticked
               machine-id: a
               cluster: {name: prod, endpoints: ['%s']}
-              backup: {work-dir: agent}
+              backup: {same-disk: accept, work-dir: agent}
               drill: {every: 2m, etcd: '%s'}
               standby: {dir: standby}
               """

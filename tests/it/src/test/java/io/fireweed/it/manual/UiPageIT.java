@@ -177,7 +177,7 @@ class UiPageIT {
             repository: file:backup/etcd
             cluster: {name: prod, endpoints: ['http://10.0.0.1:2379']}
             machine-id: m1
-            backup: {work-dir: state}
+            backup: {same-disk: accept, work-dir: state}
             """)
             + settings);
     operator.type(

@@ -95,7 +95,7 @@ class UndoPageIT {
     operator.type("export REPO=file:" + folder.resolve("backups"));
     return Files.writeString(
         folder.resolve("fireweed.yaml"),
-        "repository: backups\nmachine-id: a\ncluster: {name: prod, endpoints: ['%s']}\nbackup: {work-dir: state}\n"
+        "repository: backups\nmachine-id: a\ncluster: {name: prod, endpoints: ['%s']}\nbackup: {same-disk: accept, work-dir: state}\n"
             .formatted(etcd.clientUrl()));
   }
 }

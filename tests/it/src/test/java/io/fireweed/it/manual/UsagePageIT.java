@@ -25,7 +25,7 @@ class UsagePageIT {
       operator.addresses().keep(etcd.clientUrl());
       Files.writeString(
           folder.resolve("backup.yaml"),
-          "repository: backups\nmachine-id: a\ncluster: {name: prod, endpoints: ['%s']}\nbackup: {work-dir: state}\n"
+          "repository: backups\nmachine-id: a\ncluster: {name: prod, endpoints: ['%s']}\nbackup: {same-disk: accept, work-dir: state}\n"
               .formatted(etcd.clientUrl()));
       operator.type("fireweed backup -c backup.yaml");
       operator.type("export REPO=file:" + folder.resolve("backups"));

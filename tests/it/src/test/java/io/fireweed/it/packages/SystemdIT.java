@@ -46,6 +46,7 @@ class SystemdIT {
           mkdir /etc/systemd/system/fireweed-guard.service.d
           printf '[Service]\\nTimeoutStartSec=20min' >/etc/systemd/system/fireweed-guard.service.d/slow.conf
           sed -i -E 's/^#(repository|cluster|  name|  endpoints|member)/\\1/' /etc/fireweed/fireweed.yaml
+          echo 'backup: {same-disk: accept}' >>/etc/fireweed/fireweed.yaml
           fireweed init --output /srv/recovery-kit.txt
           systemctl enable fireweed-backup.timer
           sync
@@ -94,6 +95,7 @@ class SystemdIT {
           systemctl disable fireweed-guard
           sed -i -E 's/^#(repository|cluster|  name|  endpoints|listen)/\\1/' /etc/fireweed/fireweed.yaml
           cat >>/etc/fireweed/fireweed.yaml <<'END'
+          backup: {same-disk: accept}
           notify: {heartbeat: "http://127.0.0.1:9479/healthz", every: 5s}
           END
           fireweed init --output /srv/recovery-kit.txt

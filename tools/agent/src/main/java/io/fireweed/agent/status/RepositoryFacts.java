@@ -22,6 +22,7 @@ import io.fireweed.backup.job.BackupHints;
 import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.wire.Bytes;
+import io.fireweed.recovery.backup.MachineBackup;
 import io.fireweed.recovery.settings.LeftOutMembers;
 import io.fireweed.restore.plan.ReplacedBackups;
 import java.io.IOException;
@@ -190,7 +191,7 @@ public final class RepositoryFacts {
             : AgentAlarm.Kind.REPOSITORY,
         problem.code(),
         problem.text(),
-        hint(problem));
+        MachineBackup.findRemedyOfRisk(problem.code()).orElseGet(() -> hint(problem)));
   }
 
   private static Advice hint(RepositoryProblem problem) {

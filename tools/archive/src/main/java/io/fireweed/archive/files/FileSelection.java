@@ -2,6 +2,7 @@ package io.fireweed.archive.files;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 
 /// What a machine saves beside the data. Directories are saved with all below them.
 ///
@@ -17,6 +18,15 @@ public record FileSelection(
     needed = List.copyOf(needed);
     optional = List.copyOf(optional);
     doubts = List.copyOf(doubts);
+  }
+
+  /// {@return this selection with more paths}
+  public FileSelection with(List<Path> moreNeeded, List<Path> moreOptional) {
+    return new FileSelection(
+        Stream.concat(needed.stream(), moreNeeded.stream()).distinct().toList(),
+        Stream.concat(optional.stream(), moreOptional.stream()).distinct().toList(),
+        doubts,
+        source);
   }
 
   public boolean isEmpty() {

@@ -1,7 +1,10 @@
 package io.fireweed.archive.object;
 
 import io.fireweed.format.fault.Code;
+import java.util.Collections;
+import java.util.EnumMap;
 import java.util.Locale;
+import java.util.Map;
 import java.util.stream.Stream;
 
 /// Something that a run has found wrong, and that monitoring must tell. A head keeps it until a run
@@ -9,12 +12,17 @@ import java.util.stream.Stream;
 ///
 /// @param text for an operator, without keys or values: a head is not encrypted
 public record Alarm(Kind kind, Code code, String text) {
-  /// The note of a head that repeats an alarm whose cause is an empty data directory. That alarm
-  /// keeps the kind [Kind#SETTING], so that earlier releases can read and clear it.
-  public static final String EMPTY_DATA_DIR = "empty-data-dir";
-
-  /// The same for an alarm about a member that a recovery has left out.
-  public static final String LEFT_OUT = "left-out";
+  /// By their causes, the notes of a head that repeat an alarm. Such an alarm keeps the kind
+  /// [Kind#SETTING], so that earlier releases can read and clear it.
+  public static final Map<Code, String> CAUSE_NOTES =
+      Collections.unmodifiableMap(
+          new EnumMap<>(
+              Map.of(
+                  Code.DATA_DIR_EMPTY, "empty-data-dir",
+                  Code.MEMBER_LEFT_OUT, "left-out",
+                  Code.STORAGE_MISCONFIGURED, "same-disk",
+                  Code.API_SERVER_KEY_MISSING, "unsaved-keys",
+                  Code.OLD_API_KEYS_NOT_SAVED, "unsaved-v2-keys")));
 
   public Alarm(Kind kind, String text) {
     this(kind, kind.code(), text);
@@ -67,12 +75,11 @@ public record Alarm(Kind kind, Code code, String text) {
 
   /// {@return this alarm with the cause that a head has noted for it}
   public Alarm explainedBy(Head head) {
-    if (head.notes(LEFT_OUT).contains(text)) {
-      return new Alarm(kind, Code.MEMBER_LEFT_OUT, text);
-    }
-    return head.notes(EMPTY_DATA_DIR).contains(text)
-        ? new Alarm(kind, Code.DATA_DIR_EMPTY, text)
-        : this;
+    return CAUSE_NOTES.entrySet().stream()
+        .filter(cause -> head.notes(cause.getValue()).contains(text))
+        .findFirst()
+        .map(cause -> new Alarm(kind, cause.getKey(), text))
+        .orElse(this);
   }
 
   String line() {

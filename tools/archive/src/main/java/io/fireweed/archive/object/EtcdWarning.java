@@ -49,8 +49,6 @@ public record EtcdWarning(Kind kind, String text, Advice hint) {
     COPY_EXPIRY(Code.LARGE_EXPIRY),
     /// The last drill has found values of Kubernetes that no saved key decrypts.
     SECRETS(Code.API_SERVER_KEY_MISSING),
-    /// An API server of the agent's machine has encryption keys that the agent does not save.
-    UNSAVED_KEYS(Code.API_SERVER_KEY_MISSING),
     MAINTENANCE(Code.MAINTENANCE_BLOCKED),
     CERTIFICATE(Code.CERTIFICATE_UNUSABLE);
 

@@ -1,5 +1,6 @@
 package io.fireweed.backup.job;
 
+import io.fireweed.archive.files.FileSelection;
 import io.fireweed.archive.object.Head;
 import io.fireweed.backup.connect.MemberListing;
 import io.fireweed.backup.connect.StoppedMember;
@@ -15,6 +16,11 @@ public interface MachineCheck {
   /// Compares this machine's settings with the running cluster, and returns the head with the
   /// resulting alarms and notes.
   Head inspect(Head head, MemberListing cluster) throws IOException;
+
+  /// {@return the files to save now, if this machine may need more than the job lists}
+  default Optional<FileSelection> findFiles(Head head) throws IOException {
+    return Optional.empty();
+  }
 
   /// {@return the head of a run that has failed, with what this machine knows without the cluster}
   default Head inspectAfterFailure(Head head) {

@@ -1,6 +1,7 @@
 package io.fireweed.backup.save;
 
 import io.fireweed.archive.files.FileLack;
+import io.fireweed.archive.files.FileSelection;
 import io.fireweed.archive.files.FileSet;
 import io.fireweed.archive.files.SavedFile;
 import io.fireweed.archive.files.StoredSet;
@@ -36,7 +37,9 @@ public record FileSaver(RunState run) {
   public void carryOut() throws IOException {
     List<String> troubles;
     try {
-      troubles = run.job().files().isEmpty() ? List.of() : save();
+      FileSelection files =
+          run.job().machineCheck().findFiles(run.writer().head()).orElse(run.job().files());
+      troubles = files.isEmpty() ? List.of() : save(files);
     } catch (InterruptedIOException interrupted) {
       throw interrupted;
     } catch (Fault | IOException failure) {
@@ -49,7 +52,7 @@ public record FileSaver(RunState run) {
     run.writer().change(head -> head.withAlarms(Alarm.Kind.FILES, alarms));
   }
 
-  private List<String> save() throws IOException {
+  private List<String> save(FileSelection files) throws IOException {
     Keys keys = run.keys();
     if (!keys.hasRecipient()) {
       return List.of("the repository is not encrypted");
@@ -57,7 +60,7 @@ public record FileSaver(RunState run) {
     Repository repository = run.job().repository();
     Head head = run.writer().head();
     String history = run.job().machinePath() + head.history() + "/";
-    FileSet set = collect();
+    FileSet set = collect(files);
     String state =
         String.join(
             " ",
@@ -104,12 +107,12 @@ public record FileSaver(RunState run) {
   /// Reads the files to back up, and looks for lost private keys and directories that earlier runs
   /// saw. `fireweed save` resets that memory, because with it the operator confirms that the files
   /// are as they should be.
-  private FileSet collect() throws IOException {
+  private FileSet collect(FileSelection files) throws IOException {
     Bytes noted = run.workspace().find(VALUABLES).orElse(Bytes.EMPTY);
     Valuables known =
         Valuables.decode(run.job().scope() == BackupJob.Scope.WITH_BASE ? Bytes.EMPTY : noted);
-    FileSet found = FileSet.of(run.job().files());
-    Bytes next = known.after(found, run.job().files()).encode();
+    FileSet found = FileSet.of(files);
+    Bytes next = known.after(found, files).encode();
     if (!next.equals(noted)) {
       run.workspace().keep(VALUABLES, next);
     }

@@ -2,6 +2,7 @@ package io.fireweed.kubernetes.kubeadm;
 
 import io.fireweed.format.fault.Fault;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -97,6 +98,15 @@ public final class LocalApiServer {
   /// {@return the file of `--encryption-provider-config`}
   public Optional<Path> findEncryptionConfiguration() {
     return findFile(ENCRYPTION);
+  }
+
+  /// {@return the value of `--encryption-provider-config`, if the machine has no path for it}
+  public Optional<String> findEncryptionConfigurationOnlyInContainer() {
+    return named(ENCRYPTION)
+        .reduce((_, later) -> later)
+        .filter(name -> findOnMachine(name).isEmpty())
+        // A process that has just ended has no paths either.
+        .filter(_ -> findProcess().stream().allMatch(Files::exists));
   }
 
   /// {@return the file that a flag names}

@@ -1,5 +1,6 @@
 package io.fireweed.recovery.backup;
 
+import io.fireweed.archive.files.FileSelection;
 import io.fireweed.archive.object.Alarm;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.Repository;
@@ -8,13 +9,17 @@ import io.fireweed.backup.connect.StoppedMember;
 import io.fireweed.backup.job.BackupJob;
 import io.fireweed.backup.job.MachineCheck;
 import io.fireweed.format.disk.LocalDisk;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
+import io.fireweed.format.fault.Finding;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.recovery.directory.DiskDirectories;
+import io.fireweed.recovery.evidence.V2Keys;
 import io.fireweed.recovery.machine.DiskNote;
 import io.fireweed.recovery.machine.LocalQuota;
 import io.fireweed.recovery.machine.Machine;
 import io.fireweed.recovery.probe.V2KeysNote;
+import io.fireweed.recovery.settings.SameDiskCheck;
 import io.fireweed.recovery.settings.SettingAlarms;
 import io.fireweed.recovery.settings.SettingsCheck;
 import io.fireweed.restore.secrets.SavedKeys;
@@ -23,6 +28,7 @@ import io.fireweed.store.ObjectStore;
 import io.fireweed.store.Persistence;
 import io.fireweed.store.open.Stores;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -44,6 +50,17 @@ public record MachineBackup(
   public MachineBackup {
     settings = settings.forCluster(cluster.name());
     environment = Map.copyOf(environment);
+  }
+
+  /// {@return the remedy for an alarm about data that the backups do not protect} A head stores no
+  /// hints, and `doctor`, which has them for other settings, needs a member.
+  public static Optional<Advice> findRemedyOfRisk(Code code) {
+    return Optional.ofNullable(
+        Map.of(
+                Code.STORAGE_MISCONFIGURED, SameDiskCheck.HINT,
+                Code.API_SERVER_KEY_MISSING, ApiServerKeyFiles.HINT,
+                Code.OLD_API_KEYS_NOT_SAVED, V2Keys.HINT)
+            .get(code));
   }
 
   /// Opens a store. If the store fails during a large upload, the upload waits for it for minutes,
@@ -89,23 +106,37 @@ public record MachineBackup(
     SettingsCheck settingsCheck =
         new SettingsCheck(
             cluster, settings.member().map(this::machine), repository, others::unjoined);
-    MachineCheck inspection =
-        settings.configured().own().isEmpty() ? settingsCheck.amongSeveral() : settingsCheck;
+    SameDiskCheck sameDisk = new SameDiskCheck(settings, repository.store().location());
+    MachineFileChoice files = new MachineFileChoice(settings, cluster, environment);
     return new MachineCheck() {
       @Override
       public Head inspect(Head before, MemberListing seen) throws IOException {
+        ApiServerKeyFiles keys = ApiServerKeyFiles.of(settings, cluster, Optional.of(before));
+        Head noted = keys.recordIn(V2KeysNote.recordIn(before, seen, cluster.client().tls()));
+        List<Finding> risks = new ArrayList<>(keys.flaws());
+        sameDisk.findFlaw(seen).ifPresent(risks::add);
+        new V2Keys(Optional.of(noted), Optional.empty())
+            .findUnsaved(settings)
+            .ifPresent(risks::add);
         Head head =
-            inspection
-                .inspect(before, seen)
+            (settings.configured().own().isEmpty()
+                    ? settingsCheck.amongSeveral(seen)
+                    : settingsCheck)
+                .inspect(noted, seen, risks)
                 .withNotes(Head.MEMBER_ID, unnamedMember(seen))
                 .withNotes(
                     SavedKeys.NOTE,
                     cluster.keysElsewhere() ? List.of(SavedKeys.ELSEWHERE) : List.of());
-        head = withDiskNote(V2KeysNote.recordIn(head, seen, cluster.client().tls()));
+        head = withDiskNote(head);
         SettingAlarms.withPending(head).forEach(mistakes);
         // The second repository may be on this machine's own disk. Only the first repository, where
         // plans are normally written, must be shared by all machines.
         return isSecond ? head.withAlarms(Alarm.Kind.UNSHARED, List.of()) : head;
+      }
+
+      @Override
+      public Optional<FileSelection> findFiles(Head head) throws IOException {
+        return Optional.of(files.choose(Optional.of(head)));
       }
 
       @Override

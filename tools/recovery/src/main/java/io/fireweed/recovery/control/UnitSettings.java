@@ -41,7 +41,7 @@ public final class UnitSettings {
   private UnitSettings() {}
 
   /// {@return the units that a shell command starts}
-  static List<String> startedBy(String command) {
+  public static List<String> startedBy(String command) {
     return all(START, command.replaceAll("['\"]", ""))
         .flatMap(words -> Stream.of(words.split("\\s+")))
         .filter(word -> word.matches("[a-zA-Z][\\w@.:-]*"))
@@ -100,6 +100,18 @@ public final class UnitSettings {
         List.of(command.strip().split("\\s+")),
         variables.entrySet().stream().map(one -> one.getKey() + "=" + one.getValue()).toList(),
         files);
+  }
+
+  /// {@return a command with the values of those variables that the unit sets}
+  static String expand(String command, String shown) {
+    if (!command.contains("$")) {
+      return command;
+    }
+    Map<String, String> variables = variables(shown, file -> text(file, _ -> {}));
+    return REFERENCE
+        .matcher(command)
+        .replaceAll(
+            name -> Matcher.quoteReplacement(variables.getOrDefault(name.group(1), name.group())));
   }
 
   private static Map<String, String> variables(String shown, UnaryOperator<String> files) {

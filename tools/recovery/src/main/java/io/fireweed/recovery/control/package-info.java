@@ -10,6 +10,9 @@
 /// [CommandCheck] examines the configured commands without running them. [UnitSettings] and
 /// [StartedUnit] read how systemd would start etcd, and [HandOver] gives a new member to etcd's
 /// user.
+///
+/// [UnitFiles] asks through [SystemQuery] which files a unit needs, among them its [UnitScripts].
+/// Only [LastingFiles] are saved.
 @NullMarked
 package io.fireweed.recovery.control;
 

@@ -6,22 +6,40 @@ import io.fireweed.archive.catalog.Moment;
 import io.fireweed.archive.files.FileSelection;
 import io.fireweed.archive.files.FileSet;
 import io.fireweed.archive.files.StoredSet;
+import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.Keys;
 import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Finding;
 import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.fault.RefusedException;
+import io.fireweed.recovery.backup.ApiServerKeyFiles;
+import io.fireweed.recovery.backup.MachineFileChoice;
 import io.fireweed.recovery.doctor.Readiness.Part;
 import io.fireweed.recovery.doctor.Readiness.State;
 import io.fireweed.recovery.machine.Machine;
 import io.fireweed.restore.files.MachineFiles;
+import io.fireweed.settings.Settings;
 import java.io.IOException;
+import java.util.Comparator;
 import java.util.Optional;
 
 /// Checks that the backups have the current version of this machine's certificates and settings.
-record FilesReadiness(Machine machine, FileSelection files, Checklist checks) {
+record FilesReadiness(Machine machine, Settings settings, Checklist checks) {
   void examine(Catalog catalog, Optional<String> history) throws IOException {
+    Optional<Head> last =
+        catalog.folders().stream()
+            .filter(folder -> folder.machine().equals(machine.id()))
+            .flatMap(folder -> folder.head().stream())
+            .max(Comparator.comparing(Head::reached));
+    ApiServerKeyFiles.of(settings, machine.cluster(), last)
+        .flaws()
+        .forEach(flaw -> checks.add(Part.FILES, State.FAILED, flaw));
+    FileSelection files =
+        new MachineFileChoice(settings, machine.cluster(), machine.environment()).choose(last);
+    if (files.isEmpty()) {
+      return;
+    }
     Keys keys = catalog.repository().keys();
     if (!keys.hasRecipient()) {
       throw new RefusedException(

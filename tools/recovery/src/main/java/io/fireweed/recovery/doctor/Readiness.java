@@ -1,7 +1,6 @@
 package io.fireweed.recovery.doctor;
 
 import io.fireweed.archive.catalog.Catalog;
-import io.fireweed.archive.files.FileSelection;
 import io.fireweed.archive.object.Repository;
 import io.fireweed.archive.point.replay.Scratch;
 import io.fireweed.format.fault.Advice;
@@ -16,7 +15,9 @@ import io.fireweed.recovery.probe.Network;
 import io.fireweed.recovery.probe.SocketNetwork;
 import io.fireweed.recovery.saved.Backups;
 import io.fireweed.recovery.saved.OtherRepository;
+import io.fireweed.recovery.settings.SameDiskCheck;
 import io.fireweed.restore.plan.Peer;
+import io.fireweed.settings.Settings;
 import java.io.IOException;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -33,7 +34,7 @@ public final class Readiness {
   private final Repository repository;
   private final OtherRepository other;
   private final UnaryOperator<Advice> hintForOther;
-  private final FileSelection files;
+  private final Settings settings;
   private final InstantSource clock;
   private final Instant now;
   private final Network network = new SocketNetwork();
@@ -99,11 +100,11 @@ public final class Readiness {
       Repository repository,
       OtherRepository other,
       UnaryOperator<Advice> hintForOther,
-      FileSelection files,
+      Settings settings,
       InstantSource clock) {
     this.other = other;
     this.hintForOther = hintForOther;
-    this.files = files;
+    this.settings = settings.forCluster(machine.cluster().name());
     this.machine = machine;
     this.repository = repository;
     this.clock = clock;
@@ -145,6 +146,14 @@ public final class Readiness {
                 .examine(
                     catalog.map(all -> new SavedCertificates(machine, all, history)), scratch, now)
                 .forEach(checks::addUnlessListed));
+    if (Peer.names(voters).equals(List.of(machine.name())) && learners.isEmpty()) {
+      checks.attempt(
+          Part.STORE,
+          () ->
+              new SameDiskCheck(settings, repository.store().location())
+                  .findFlaw(machine.place())
+                  .ifPresent(flaw -> checks.add(Part.STORE, State.FAILED, flaw)));
+    }
     if (catalog.isPresent()) {
       if (Peer.names(voters).contains(machine.name()) && !checks.hasFailed(Part.CLUSTER)) {
         checks.attempt(
@@ -165,18 +174,16 @@ public final class Readiness {
           Part.BACKUPS, () -> backups.examine(catalog.get(), history, scratch, progress));
       backups.examineSpools();
       V2Keys.of(catalog.get(), _ -> true, Optional.of(machine.place()))
-          .findUnsaved()
-          .ifPresent(finding -> checks.add(Part.BACKUPS, State.WARNING, finding));
+          .findUnsaved(settings)
+          .ifPresent(finding -> checks.add(Part.BACKUPS, State.FAILED, finding));
       checks.attempt(
           Part.MACHINES,
           () ->
               new MachinesReadiness(machine, repository, now, checks)
                   .examine(catalog.get(), voters, learners));
-      if (!files.isEmpty()) {
-        checks.attempt(
-            Part.FILES,
-            () -> new FilesReadiness(machine, files, checks).examine(catalog.get(), history));
-      }
+      checks.attempt(
+          Part.FILES,
+          () -> new FilesReadiness(machine, settings, checks).examine(catalog.get(), history));
     }
     if (machine.findKubeadm().isPresent()) {
       checks.attempt(
@@ -189,7 +196,7 @@ public final class Readiness {
         Part.GUARD,
         () -> new GuardReadiness(machine, other, hintForOther, now, checks).examine(catalog));
     for (Part part : Part.values()) {
-      if (!checks.has(part) && !(part == Part.FILES && files.isEmpty())) {
+      if (!checks.has(part) && !(part == Part.FILES && settings.files().isEmpty())) {
         checks.add(
             part,
             State.WARNING,

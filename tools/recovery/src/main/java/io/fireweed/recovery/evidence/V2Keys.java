@@ -12,6 +12,7 @@ import io.fireweed.format.text.ShellWord;
 import io.fireweed.recovery.probe.V2KeysNote;
 import io.fireweed.recovery.saved.FormerAddresses;
 import io.fireweed.restore.v2.TreeRecovery;
+import io.fireweed.settings.Settings;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.Optional;
@@ -23,6 +24,10 @@ import java.util.function.LongPredicate;
 /// @param newest the head of the cluster's last backup
 /// @param place the directories of a member, which also show the keys that the API hides
 public record V2Keys(Optional<Head> newest, Optional<MemberDir> place) {
+  public static final Advice HINT =
+      Advice.of(
+          "move their clients to the v3 API and delete those keys, see docs/reference/v2.md; if you can spare them, set backup.v2-keys: ignore on every machine");
+
   public static V2Keys of(Catalog catalog, LongPredicate clusters, Optional<MemberDir> place) {
     return new V2Keys(
         FormerAddresses.heads(catalog)
@@ -31,14 +36,15 @@ public record V2Keys(Optional<Head> newest, Optional<MemberDir> place) {
         place);
   }
 
-  /// {@return a warning about a cluster that runs}
-  public Optional<Finding> findUnsaved() {
-    return areNoted() || findHolder().isPresent()
+  /// {@return a finding about a cluster that runs, unless the settings decline such keys}
+  public Optional<Finding> findUnsaved(Settings settings) {
+    return !settings.accepted().contains(Settings.Risk.V2_KEYS)
+            && (areNoted() || findHolder().isPresent())
         ? Optional.of(
             new Finding(
                 Code.OLD_API_KEYS_NOT_SAVED,
                 "the cluster has keys of the old v2 API, which are in no backup; a recovery would come back without them",
-                "move their clients to the v3 API and delete those keys, or be ready to write them again; see docs/reference/v2.md"))
+                HINT))
         : Optional.empty();
   }
 

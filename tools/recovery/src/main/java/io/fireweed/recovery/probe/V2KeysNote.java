@@ -13,7 +13,7 @@ import java.util.Optional;
 /// Records in a head whether the cluster has keys of the v2 API, so that a recovery can say that
 /// they are lost even if no disk survives.
 ///
-/// While there are none, a member is asked only every ten minutes.
+/// While the API is closed, a member is asked only every ten minutes.
 public final class V2KeysNote {
   private static final String NOTE = "v2-keys";
   private static final String PRESENT = "present";
@@ -41,14 +41,19 @@ public final class V2KeysNote {
     if (hasRecentlySeenNone(head)) {
       return head;
     }
-    boolean isPresent;
+    MemberV2Api.Listing root;
     try {
-      isPresent = new MemberV2Api(old.get().endpoint(), tls).listsKeys();
+      root = new MemberV2Api(old.get().endpoint(), tls).listRoot();
     } catch (IOException unanswered) {
-      isPresent = saysPresent(head);
+      root = saysPresent(head) ? MemberV2Api.Listing.KEYS : MemberV2Api.Listing.CLOSED;
     }
     return head.withNotes(
-        NOTE, List.of(isPresent ? PRESENT : NONE_AT + head.reached().toEpochMilli()));
+        NOTE,
+        switch (root) {
+          case KEYS -> List.of(PRESENT);
+          case EMPTY -> List.of();
+          case CLOSED -> List.of(NONE_AT + head.reached().toEpochMilli());
+        });
   }
 
   private static boolean hasRecentlySeenNone(Head head) {

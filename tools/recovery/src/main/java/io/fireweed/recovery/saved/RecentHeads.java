@@ -11,6 +11,7 @@ import io.fireweed.format.fault.Code;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -19,6 +20,10 @@ import java.util.TreeMap;
 /// @param skews the differences between the machines' clocks, which can make a head look older than
 ///     it is
 public record RecentHeads(SortedMap<String, Head> byMachine, List<Clocks.Skew> skews) {
+  /// These alarms hinder no recovery, and every machine's `doctor` finds their causes by itself.
+  private static final Set<Code> OF_THE_WHOLE_CLUSTER =
+      Set.of(Code.STORAGE_MISCONFIGURED, Code.OLD_API_KEYS_NOT_SAVED);
+
   /// What the last run of a machine has found wrong in its configuration.
   public record WrongSetting(String machine, Code code, String text) {}
 
@@ -43,6 +48,7 @@ public record RecentHeads(SortedMap<String, Head> byMachine, List<Clocks.Skew> s
             one ->
                 one.getValue().alarms().stream()
                     .filter(alarm -> alarm.kind() == Alarm.Kind.SETTING)
+                    .filter(alarm -> !OF_THE_WHOLE_CLUSTER.contains(alarm.code()))
                     .map(alarm -> new WrongSetting(one.getKey(), alarm.code(), alarm.text())))
         .toList();
   }

@@ -9,6 +9,7 @@ import io.fireweed.format.fault.Finding;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -53,13 +54,15 @@ public final class SettingAlarms {
         wrong.stream()
             .filter(text -> !recent.isEmpty() && !head.alarms().contains(alarm(head, text)))
             .toList();
-    return head.withNotes(CHANGED, recent)
-        .withNotes(PENDING, pending)
-        .withNotes(Head.CHECKED_URL, urls)
-        .withNotes(Alarm.EMPTY_DATA_DIR, messages(flaws, Code.DATA_DIR_EMPTY))
-        .withNotes(Alarm.LEFT_OUT, messages(flaws, Code.MEMBER_LEFT_OUT))
-        .withAlarms(
-            Alarm.Kind.SETTING, wrong.stream().filter(text -> !pending.contains(text)).toList());
+    Head noted =
+        head.withNotes(CHANGED, recent)
+            .withNotes(PENDING, pending)
+            .withNotes(Head.CHECKED_URL, urls);
+    for (Map.Entry<Code, String> cause : Alarm.CAUSE_NOTES.entrySet()) {
+      noted = noted.withNotes(cause.getValue(), messages(flaws, cause.getKey()));
+    }
+    return noted.withAlarms(
+        Alarm.Kind.SETTING, wrong.stream().filter(text -> !pending.contains(text)).toList());
   }
 
   /// A recovery gives all members new ids. It counts as a change only if it brings a new URL, so

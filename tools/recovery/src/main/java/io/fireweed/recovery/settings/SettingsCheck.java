@@ -71,34 +71,36 @@ public final class SettingsCheck implements MachineCheck {
 
   /// {@return the check for a configuration that has no cluster of its own} The member's settings
   /// are compared only with the cluster that it turns out to belong to.
-  public MachineCheck amongSeveral() {
-    return (head, seen) -> {
-      boolean isOwn =
-          machine.isPresent()
-              && new DiskDirectories(new LocalDisk(), machine.get().place())
-                  .findIdentity()
-                  .map(found -> found.clusterId() == seen.clusterId())
-                  .orElseGet(
-                      () ->
-                          seen.members().stream()
-                              .map(ClientProbe::peerOf)
-                              .anyMatch(
-                                  member ->
-                                      member.name().equals(machine.get().name())
-                                          && network.isLocal(member)));
-      return (isOwn ? this : new SettingsCheck(cluster, Optional.empty(), repository, plans))
-          .inspect(head, seen);
-    };
+  public SettingsCheck amongSeveral(MemberListing seen) throws IOException {
+    boolean isOwn =
+        machine.isPresent()
+            && new DiskDirectories(new LocalDisk(), machine.get().place())
+                .findIdentity()
+                .map(found -> found.clusterId() == seen.clusterId())
+                .orElseGet(
+                    () ->
+                        seen.members().stream()
+                            .map(ClientProbe::peerOf)
+                            .anyMatch(
+                                member ->
+                                    member.name().equals(machine.get().name())
+                                        && network.isLocal(member)));
+    return isOwn ? this : new SettingsCheck(cluster, Optional.empty(), repository, plans);
   }
 
   @Override
   public Head inspect(Head before, MemberListing seen) throws IOException {
+    return inspect(before, seen, List.of());
+  }
+
+  /// @param known flaws that other checks have found, and that become alarms in the same way
+  public Head inspect(Head before, MemberListing seen, List<Finding> known) throws IOException {
     Head head =
         KnownEndpoint.recordIn(
                 RemovedAddresses.note(before, seen, machine.map(Machine::place)),
                 endpoints(KnownEndpoint.all(before), seen))
             .withNotes(Head.VOTER, Peer.names(voters(seen)));
-    List<Finding> flaws = new ArrayList<>();
+    List<Finding> flaws = new ArrayList<>(known);
     List<Finding> unshared = new ArrayList<>();
     if (machine.isPresent()) {
       List<KnownEndpoint> awaited =

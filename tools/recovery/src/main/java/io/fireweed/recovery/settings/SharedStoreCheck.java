@@ -6,6 +6,7 @@ import io.fireweed.archive.object.Repository;
 import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Finding;
+import io.fireweed.host.MountTable;
 import io.fireweed.host.Room;
 import io.fireweed.recovery.context.CommandContext;
 import io.fireweed.recovery.context.NodeOptions;
@@ -14,16 +15,11 @@ import io.fireweed.restore.plan.PlanDefinition;
 import io.fireweed.restore.plan.Step;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /// Checks that other machines can see a repository. A folder on a local disk may be a different
 /// repository on each machine.
 public final class SharedStoreCheck {
-  private static final Pattern OF_NETWORK =
-      Pattern.compile(
-          "nfs.*|cifs|smb.*|ceph|fuse.*|glusterfs|lustre|gpfs|gfs2|ocfs2|afs|9p|virtiofs|beegfs|vboxsf");
-
   private SharedStoreCheck() {}
 
   /// {@return whether the repository is a folder that is not known to be on a network disk}
@@ -31,7 +27,7 @@ public final class SharedStoreCheck {
     String location = repository.store().location();
     return location.startsWith("file:")
         && Room.findType(Path.of(location.substring("file:".length())))
-            .filter(OF_NETWORK.asMatchPredicate())
+            .filter(MountTable::isShare)
             .isEmpty();
   }
 

@@ -7,6 +7,7 @@
 /// |---|---|
 /// | when the agent, `backup` or `doctor` reads a configuration | [OwnClusterCheck] |
 /// | in each backup run, and in `doctor` | [SettingsCheck], [MemberCheck], [SettingAlarms] |
+/// | at the same times, for a cluster of one member | [SameDiskCheck] |
 /// | at the same times, after a recovery without some machines | [LeftOutMembers] |
 /// | at the same times, after members were removed | [RemovedAddresses], with [LoggedRemovals] |
 /// | before a command acts for a member | [IdentityCheck], with [DirectoryCheck] and [Mounts] |

@@ -51,6 +51,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -203,6 +204,7 @@ class LibraryRoundTripIT {
             Optional.empty(),
             Optional.empty(),
             FileSelection.NONE,
+            Set.of(Settings.Risk.SAME_DISK),
             AgentSettings.USUAL);
     MachineBackup backup = new MachineBackup(settings, cluster, "a", Map.of(), _ -> {});
     try (ObjectStore store = backup.open(repository(), _ -> {})) {

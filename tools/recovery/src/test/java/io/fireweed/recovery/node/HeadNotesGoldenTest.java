@@ -156,6 +156,14 @@ class HeadNotesGoldenTest {
   }
 
   @Test
+  void alarmsAboutWhatTheBackupsDoNotProtectKeepTheirCodes() throws IOException {
+    assertThat(head("/head-with-risks.txt").alarms())
+        .map(Alarm::code)
+        .containsExactly(
+            Code.STORAGE_MISCONFIGURED, Code.API_SERVER_KEY_MISSING, Code.OLD_API_KEYS_NOT_SAVED);
+  }
+
+  @Test
   void anAlarmAboutAnEmptyDirectoryKeepsItsCode() throws IOException {
     assertThat(head("/head-with-empty-directory.txt").alarms())
         .contains(new Alarm(Alarm.Kind.SETTING, Code.DATA_DIR_EMPTY, "it is empty"));

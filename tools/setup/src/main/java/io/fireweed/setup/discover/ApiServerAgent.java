@@ -35,7 +35,7 @@ public record ApiServerAgent(String repository, Settings.Cluster cluster, List<S
             .login()
             .map(login -> line("  user", login.user()) + "  password-file: etcd-password\n")
             .orElse("")
-        + ConfigurationDraft.backupSections(ConfigurationDraft.KUBERNETES_HEARTBEATS)
+        + ConfigurationDraft.backupSections(ConfigurationDraft.KUBERNETES_HEARTBEATS, false)
         + """
         # Add the file of the API server's --encryption-provider-config if it is in another folder.
         files:

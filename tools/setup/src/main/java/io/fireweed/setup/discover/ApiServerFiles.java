@@ -1,6 +1,7 @@
 package io.fireweed.setup.discover;
 
 import io.fireweed.kubernetes.kubeadm.LocalApiServer;
+import io.fireweed.recovery.control.LastingFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -38,6 +38,8 @@ public record ConfigurationDraft(
 
   private static final String KEYS_ELSEWHERE = "  api-server-keys: elsewhere\n";
 
+  private static final String SAME_DISK = "  same-disk: accept\n";
+
   /// How a lost cluster comes back.
   public enum Recovery {
     BY_COMMANDS,
@@ -81,33 +83,35 @@ public record ConfigurationDraft(
   /// The part of a new configuration that comes from the command line.
   ///
   /// @param variables for the store
+  /// @param acceptsSameDisk whether the repository may be on the device of the only member's data
   public record Destination(
       String repository,
       String cluster,
       Optional<String> machineId,
-      Map<String, String> variables) {}
+      Map<String, String> variables,
+      boolean acceptsSameDisk) {}
 
   /// {@return the whole configuration except its keys}
   public String text(Destination destination) {
     StringBuilder yaml = new StringBuilder(comment());
     yaml.append(line("repository", destination.repository())).append(member);
     yaml.append("cluster:\n").append(line("  name", destination.cluster())).append(access);
-    yaml.append(backupSections(mayWait));
+    yaml.append(backupSections(mayWait, destination.acceptsSameDisk()));
     destination.machineId().ifPresent(id -> yaml.append(line("machine-id", id)));
     yaml.append(files.isEmpty() ? "" : "files:\n" + listItems(files));
     return yaml + environmentSection(destination.variables());
   }
 
   /// {@return the sections `backup` and `keep`}
-  static String backupSections(List<String> mayWait) {
-    String backup =
+  static String backupSections(List<String> mayWait, boolean acceptsSameDisk) {
+    String waiting =
         """
-        backup:
           # Writes to these keys are saved within 8 seconds, which spares most requests to the store.
           may-wait: [%s]
         """
             .formatted(String.join(", ", mayWait));
-    return (mayWait.isEmpty() ? "" : backup) + KeepSettings.USUAL + "\n";
+    String backup = (mayWait.isEmpty() ? "" : waiting) + (acceptsSameDisk ? SAME_DISK : "");
+    return (backup.isEmpty() ? "" : "backup:\n" + backup) + KeepSettings.USUAL + "\n";
   }
 
   /// {@return the lines below `files`}

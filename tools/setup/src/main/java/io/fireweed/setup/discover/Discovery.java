@@ -16,6 +16,7 @@ import io.fireweed.format.wal.WalMetadata;
 import io.fireweed.kubernetes.kubeadm.KubeadmFolder;
 import io.fireweed.kubernetes.kubeadm.LocalApiServer;
 import io.fireweed.net.tls.TlsFiles;
+import io.fireweed.recovery.control.LastingFiles;
 import io.fireweed.recovery.directory.DiskDirectories;
 import io.fireweed.recovery.kubeadm.KubeadmSettings;
 import io.fireweed.recovery.process.RunningMember;

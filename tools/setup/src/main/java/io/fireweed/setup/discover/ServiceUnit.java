@@ -1,24 +1,19 @@
 package io.fireweed.setup.discover;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.UnavailableException;
 import io.fireweed.format.text.ShellWord;
-import io.fireweed.host.Waiting;
-import io.fireweed.recovery.control.UnitSettings;
+import io.fireweed.recovery.control.SystemQuery;
+import io.fireweed.recovery.control.SystemQuery.Answer;
+import io.fireweed.recovery.control.UnitFiles;
 import io.fireweed.recovery.process.RunningMember;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /// A service of systemd, as `systemctl` shows and starts it.
 ///
@@ -26,14 +21,6 @@ import java.util.stream.Stream;
 public record ServiceUnit(String name, Map<String, String> environment) {
   /// Longer than systemd itself waits for the agent to start.
   private static final Duration LIMIT = Duration.ofMinutes(6);
-
-  private static final Pattern LOADED = Pattern.compile("(?m)^(?:FragmentPath|DropInPaths)=(/.*)");
-
-  /// The drop-ins for all services, and the one that comes with Fireweed's package.
-  private static final Pattern NOT_ETCDS =
-      Pattern.compile(".*/(service\\.d/[^/]+|fireweed-guard\\.conf)");
-
-  private record Answer(boolean isSuccess, String text) {}
 
   public ServiceUnit {
     environment = Map.copyOf(environment);
@@ -102,51 +89,17 @@ public record ServiceUnit(String name, Map<String, String> environment) {
     return new Overrides.Commands("systemctl start " + word, "systemctl stop " + word);
   }
 
-  /// {@return its unit file, drop-ins and environment files, and the places of an administrator's}
-  ///
-  /// An installer may have put its unit where the distribution keeps its own.
   List<Path> files() throws IOException {
-    String shown = systemctl("show -p EnvironmentFiles -p FragmentPath -p DropInPaths").text();
-    List<Path> usual =
-        Stream.of(name, name.replaceFirst("@.*", "@.service"))
-            .flatMap(unit -> Stream.of(unit, unit + ".d"))
-            .map(Path.of("/etc/systemd/system")::resolve)
-            .toList();
-    Stream<Path> loaded =
-        LOADED
-            .matcher(shown)
-            .results()
-            .flatMap(found -> Stream.of(found.group(1).split(" (?=/)")))
-            .filter(file -> !NOT_ETCDS.matcher(file).matches())
-            .map(Path::of)
-            .filter(file -> usual.stream().noneMatch(file::startsWith));
-    return Stream.of(
-            UnitSettings.environmentFiles(shown).stream().map(Path::of), usual.stream(), loaded)
-        .flatMap(files -> files)
-        .toList();
+    return new UnitFiles(environment).of(name);
   }
 
   private Answer systemctl(String words) throws IOException {
     return systemctl(words + " -- " + ShellWord.of(name), environment);
   }
 
-  /// The answers are a few lines, which fit into the pipe.
   private static Answer systemctl(String words, Map<String, String> environment)
       throws IOException {
-    ProcessBuilder builder =
-        new ProcessBuilder("/bin/sh", "-c", "exec systemctl " + words).redirectErrorStream(true);
-    builder.environment().putAll(environment);
-    Process process = builder.start();
-    try (InputStream output = process.getInputStream()) {
-      process.getOutputStream().close();
-      return Waiting.on(
-                  process.onExit().completeOnTimeout(process, LIMIT.toSeconds(), TimeUnit.SECONDS))
-              .isAlive()
-          ? new Answer(false, "systemctl does not answer")
-          : new Answer(process.exitValue() == 0, new String(output.readAllBytes(), UTF_8));
-    } finally {
-      process.destroy();
-    }
+    return new SystemQuery(environment, LIMIT).ask("systemctl", words);
   }
 
   @Override

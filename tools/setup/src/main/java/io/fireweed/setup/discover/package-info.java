@@ -6,7 +6,7 @@
 ///    member answers with the rights of root.
 /// 3. [Discovery] puts both, and the operator's [Overrides], into a [ConfigurationDraft].
 ///    [ClusterFacts] lead to this machine's API servers, whose [ApiServerFiles] it lists too, as
-///    far as they are [LastingFiles]. [StoreVariables] adds the credentials of the repository.
+///    far as they outlast a boot. [StoreVariables] adds the credentials of the repository.
 ///
 /// [ApiServerAgent] is the configuration for an API server's machine that has no etcd.
 ///

@@ -8,6 +8,7 @@ import io.fireweed.format.fault.FailureText;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.Finding;
 import io.fireweed.kubernetes.kubeadm.LocalApiServer;
+import io.fireweed.recovery.backup.MachineFileChoice;
 import io.fireweed.settings.Settings;
 import io.fireweed.setup.discover.ApiServerAgent;
 import io.fireweed.setup.discover.ApiServerFiles;
@@ -16,6 +17,7 @@ import io.fireweed.setup.discover.ConfigurationDraft;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 
 /// Reports the keys and certificates of a cluster's API servers that a configuration does not save.
 /// The configuration may be new, or one that `init` has kept.
@@ -65,8 +67,10 @@ public record ApiServerCheck(InitContext context, Settings settings, Settings.Cl
             new ApiServerAgent(repository, cluster, clientUrls).text()));
   }
 
-  private void compare(ApiServerFiles files) {
-    FileSet saved = FileSet.of(settings.files());
+  private void compare(ApiServerFiles files) throws IOException {
+    FileSet saved =
+        FileSet.of(
+            new MachineFileChoice(settings, cluster, context.shell()).choose(Optional.empty()));
     List<Path> missing =
         files.listed().stream().filter(path -> saved.find(path).isEmpty()).toList();
     if (!missing.isEmpty()) {

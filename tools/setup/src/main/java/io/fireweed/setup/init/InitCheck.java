@@ -1,9 +1,15 @@
 package io.fireweed.setup.init;
 
+import io.fireweed.archive.catalog.Catalog;
+import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.object.Repository;
 import io.fireweed.format.fault.Code;
+import io.fireweed.format.fault.Finding;
+import io.fireweed.recovery.backup.MachineBackup;
 import io.fireweed.recovery.doctor.Readiness;
+import io.fireweed.recovery.evidence.V2Keys;
+import io.fireweed.recovery.settings.SettingAlarms;
 import io.fireweed.restore.repository.KitText;
 import io.fireweed.restore.repository.OpenRepository;
 import io.fireweed.settings.Settings;
@@ -11,8 +17,10 @@ import io.fireweed.setup.kit.RecoveryKit;
 import io.fireweed.store.open.Stores;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// Runs the checks of `doctor` on a machine that has just been set up.
 ///
@@ -38,7 +46,7 @@ public record InitCheck(
       items = List.copyOf(items);
     }
 
-    /// {@return whether nothing was checked, because the configuration describes no member}
+    /// {@return whether the configuration describes no member, and nothing was found}
     public boolean isBackupOnly() {
       return items.isEmpty();
     }
@@ -72,7 +80,7 @@ public record InitCheck(
   public Result run(Doctor doctor) throws IOException {
     Optional<String> identity = newIdentity.isPresent() ? newIdentity : findIdentityInKit();
     List<Readiness.Item> items =
-        settings.member().isPresent() ? examine(doctor, identity) : List.of();
+        examine(settings.member().isPresent() ? doctor : this::findRisks, identity);
     return new Result(items, identity.isPresent(), isWaiting(items, isFirstMachine));
   }
 
@@ -92,6 +100,28 @@ public record InitCheck(
         && !failed.isEmpty()
         && failed.stream()
             .allMatch(item -> item.code().equals(Optional.of(Code.REPOSITORY_NOT_SHARED)));
+  }
+
+  /// Without a member, `doctor` cannot run. The backup that was just made has looked for what the
+  /// backups do not protect, except for v2 keys that only the directory shows.
+  private List<Readiness.Item> findRisks(OpenRepository access) throws IOException {
+    Optional<Head> newest =
+        Catalog.readRecent(access.repository(), cluster + "/").folders().stream()
+            .flatMap(folder -> folder.head().stream())
+            .max(Comparator.comparing(Head::reached));
+    Stream<Finding> noted =
+        newest.stream()
+            .flatMap(head -> SettingAlarms.withPending(head).stream())
+            .flatMap(
+                alarm ->
+                    MachineBackup.findRemedyOfRisk(alarm.code())
+                        .map(hint -> new Finding(alarm.code(), alarm.text(), hint))
+                        .stream());
+    return Stream.concat(
+            noted, new V2Keys(newest, settings.memberDir()).findUnsaved(settings).stream())
+        .distinct()
+        .map(risk -> Readiness.Item.failure(Readiness.Part.BACKUPS, risk))
+        .toList();
   }
 
   /// A recovery kit may hold only the keys for writing, and no secret key.

@@ -36,7 +36,8 @@ public final class MachineSetup {
       ConfigurationDraft draft,
       Optional<String> cluster,
       Optional<String> machineId,
-      boolean copiesVariables) {}
+      boolean copiesVariables,
+      boolean acceptsSameDisk) {}
 
   private final InitContext context;
   private final Request request;
@@ -137,7 +138,9 @@ public final class MachineSetup {
     Optional<String> id = request.machineId().map(ConfigurationText::requireMachineId);
     return request
         .draft()
-        .text(new ConfigurationDraft.Destination(repository, cluster, id, variables));
+        .text(
+            new ConfigurationDraft.Destination(
+                repository, cluster, id, variables, request.acceptsSameDisk()));
   }
 
   private String wantedName() {

@@ -50,7 +50,7 @@ class ConfigurationDraftTest {
                 ConfigurationDraft.KUBERNETES_HEARTBEATS)
             .text(
                 new ConfigurationDraft.Destination(
-                    "file:/r", "prod", Optional.empty(), Map.of("SECRET", text)));
+                    "file:/r", "prod", Optional.empty(), Map.of("SECRET", text), true));
 
     Settings settings =
         KubeadmSettings.read(Files.writeString(folder.resolve("f"), yaml), Map.of());
@@ -58,6 +58,7 @@ class ConfigurationDraftTest {
     assertThat(settings.member().orElseThrow().name()).isEqualTo(text);
     assertThat(settings.member().orElseThrow().start()).contains(text);
     assertThat(settings.agent().mayWait()).isEqualTo(ConfigurationDraft.KUBERNETES_HEARTBEATS);
+    assertThat(settings.accepted()).containsExactly(Settings.Risk.SAME_DISK);
     assertThat(settings.files().needed()).containsExactly(folder.resolve(text));
     assertThat(settings.environment()).containsEntry("SECRET", text);
     assertThat(settings.clusters().getFirst().listing()).isEqualTo(Settings.Listing.OWN_MEMBER);

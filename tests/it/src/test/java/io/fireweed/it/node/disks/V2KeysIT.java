@@ -35,9 +35,24 @@ class V2KeysIT extends Scenarios {
     putFlannelsKey();
     Path made = Files.createDirectory(site.folder.resolve("made"));
     m1.fireweed(
-            "init %1$s/repo --discover --data-dir %2$s --output %1$s/kit.txt -c %1$s/fireweed.yaml"
+            "init %1$s/repo --discover --accept-same-disk --data-dir %2$s --output %1$s/kit.txt -c %1$s/fireweed.yaml"
                 .formatted(made, m1.data))
-        .ends(0, TAG);
+        .ends(3, TAG, "not ready");
+  }
+
+  @Test
+  void theFirstKeyRaisesAnAlarmUntilTheSettingDeclinesThem() {
+    site.backup();
+    m1.fireweed("status").ends(0, ": covered");
+    putFlannelsKey();
+
+    m1.fireweed("backup").ends(0, TAG);
+    m1.fireweed("status").ends(3, TAG, "backup.v2-keys: ignore");
+
+    site.backupSettings += ", v2-keys: ignore";
+    assertThat(m1.fireweed("backup").ends(0).text()).doesNotContain(TAG);
+    m1.fireweed("status").ends(0, ": covered");
+    assertThat(m1.fireweed("doctor").ends(0).text()).doesNotContain(TAG);
   }
 
   @Test
@@ -45,7 +60,7 @@ class V2KeysIT extends Scenarios {
     site.backup();
     assertThat(m1.fireweed("doctor").ends(0).text()).doesNotContain(TAG);
     putFlannelsKey();
-    m1.fireweed("doctor").ends(0, TAG);
+    m1.fireweed("doctor").ends(3, TAG);
     askV2("DELETE", "coreos.com?recursive=true");
     assertThat(m1.fireweed("doctor").ends(0).text()).doesNotContain(TAG);
   }

@@ -159,6 +159,7 @@ class ClientsIT extends Scenarios {
   @Slow
   void theEarlierReleaseRefusesThePlanAndItsGuardStillWorks() throws IOException {
     EarlierRelease earlier = EarlierRelease.assume("77eecffe");
+    site.backupSettings = "";
     Function<String, ProgramRun> onM3 =
         words -> earlier.run(List.of((words + " -c " + m3.configure()).split(" ")));
     giveClients(m1, m2);
@@ -184,6 +185,7 @@ class ClientsIT extends Scenarios {
   @Slow
   void aReportOfTheEarlierReleaseIsNotEnough() throws IOException {
     EarlierRelease earlier = EarlierRelease.assume("77eecffe");
+    site.backupSettings = "";
     giveClients(m1, m2);
     site.begin();
     site.all().forEach(Box::kill);

@@ -454,6 +454,7 @@ class StaleLocksIT extends Scenarios {
   @Test
   void theEarlierReleaseRefusesThePlanBeforeItStopsAnything() throws IOException {
     EarlierRelease earlier = EarlierRelease.assume("4fd1e051");
+    site.backupSettings = "";
     Function<String, ProgramRun> onM3 =
         words -> earlier.run(List.of((words + " -c " + m3.configure()).split(" ")));
     Path stopped = m3.home.resolve("stopped");

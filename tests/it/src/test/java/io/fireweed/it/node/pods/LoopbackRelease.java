@@ -60,7 +60,7 @@ final class LoopbackRelease implements AutoCloseable {
         """
         cluster: {name: prod, endpoints: %s, user: root, password: %s}
         member: {name: '${POD_NAME}', data-dir: '${POD_NAME}/data', pods: %s}
-        backup: {work-dir: '${POD_NAME}/fireweed', every: 10s}
+        backup: {same-disk: accept, work-dir: '${POD_NAME}/fireweed', every: 10s}
         drill: {every: off}
         """
             .formatted(

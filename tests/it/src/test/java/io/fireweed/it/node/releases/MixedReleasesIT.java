@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -27,6 +28,11 @@ class MixedReleasesIT extends Scenarios {
   @BeforeAll
   static void buildTheEarlierRelease() throws IOException {
     earlier = EarlierRelease.assume("e6e0745a");
+  }
+
+  @BeforeEach
+  void keepToTheSettingsOfEarlierReleases() {
+    site.backupSettings = "";
   }
 
   /// Only the disk of `m1` has the last writes, so each release builds from the other's report.

@@ -92,10 +92,13 @@ class ImportedClusterIT extends SuccessorScenarios {
     importASnapshot();
     site.lose(m1);
 
+    String accepting = site.backupSettings;
+    site.backupSettings = "";
     for (String words : List.of("verify " + site.repository, "node recover")) {
       String line = words + identity + " -c " + m1.configure();
       earlier.run(List.of(line.split(" "))).requireSuccess();
     }
+    site.backupSettings = accepting;
 
     site.requireRecovered();
     requireQuiet();

@@ -242,7 +242,7 @@ class MachineCertificatesIT extends Scenarios {
     }
     return Files.writeString(
         m1.home.resolve("kubeadm.yaml"),
-        "repository: '%s'\nmachine-id: %s\nbackup: {work-dir: work}\nkubeadm: etc/kubernetes\ncluster: {name: prod}\n%s"
+        "repository: '%s'\nmachine-id: %s\nbackup: {same-disk: accept, work-dir: work}\nkubeadm: etc/kubernetes\ncluster: {name: prod}\n%s"
             .formatted(site.repository, m1.id, encryption));
   }
 

@@ -113,7 +113,7 @@ class OwnClusterIT extends Scenarios {
             m1.home.resolve("tenants.yaml"),
             "repository: r\n"
                 + "machine-id: a\n"
-                + "backup: {work-dir: w}\n"
+                + "backup: {same-disk: accept, work-dir: w}\n"
                 + "clusters-dir: clusters.d\n"
                 + "files: [start]");
     m1.fireweed("backup -c " + file).ends(0, Code.FILES_NOT_SAVED, "no section cluster:");

@@ -184,7 +184,7 @@ public final class Box {
         %s
         machine-id: %s
         cluster: {name: %s, endpoints: [%s]%s}
-        backup: {every: %s, work-dir: work}
+        backup: {every: %s, work-dir: work%s}
         member: {name: %s, data-dir: '%s', stop: 'sh "%s/stop"', start: 'sh "%<s/start"%s'%s%s}
         %s
         """
@@ -197,6 +197,7 @@ public final class Box {
                 site.endpoints(this),
                 site.clusterSettings,
                 site.every,
+                site.backupSettings,
                 configuredName,
                 configuredData.orElse(data),
                 home,

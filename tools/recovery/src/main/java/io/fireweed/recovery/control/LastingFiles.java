@@ -1,4 +1,4 @@
-package io.fireweed.setup.discover;
+package io.fireweed.recovery.control;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -7,10 +7,10 @@ import java.util.stream.Stream;
 
 /// Decides what `files` may list. A listed file that goes missing raises an alarm, so those that a
 /// boot removes are left out.
-final class LastingFiles {
+public final class LastingFiles {
   private LastingFiles() {}
 
-  static boolean isListable(Path path) {
+  public static boolean isListable(Path path) {
     return Files.isReadable(path)
         && (Files.isRegularFile(path) || hasEntries(path))
         && Stream.of("/run", "/var/run").noneMatch(path::startsWith);

@@ -1,11 +1,10 @@
-package io.fireweed.agent;
+package io.fireweed.recovery.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fireweed.agent.status.RepositoryFacts;
-import io.fireweed.archive.object.EtcdWarning;
 import io.fireweed.archive.object.Keys;
 import io.fireweed.fixtures.KubeadmManifests;
+import io.fireweed.format.fault.Finding;
 import io.fireweed.kubernetes.kubeadm.KubeadmFolder;
 import io.fireweed.kubernetes.kubeadm.LocalApiServer;
 import io.fireweed.recovery.kubeadm.KubeadmSettings;
@@ -16,13 +15,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class UnsavedKeysTest {
+class ApiServerKeyFilesTest {
   private static final String ETCD = "http://192.0.2.1:2379";
   private static final String CLUSTER = "cluster:\n  name: prod\n  endpoints: " + ETCD + "\n";
   private static final String KEYS = "etc/kubernetes/pki/keys.yaml";
@@ -30,15 +30,9 @@ class UnsavedKeysTest {
       "secretbox: {keys: [{name: k, secret: " + "A".repeat(43) + "=}]}";
   private static final String ENCRYPTED =
       new WritingKeys(List.of(Keys.newPair().recipient()), Keys.newLinkKey()).yaml();
+  private static final ApiServerKeyFiles NOTHING = new ApiServerKeyFiles(List.of(), List.of());
 
   @TempDir Path root;
-  private long nanos;
-  private final UnsavedKeys unsaved =
-      new UnsavedKeys(
-          urls ->
-              LocalApiServer.find(
-                  urls, root.resolve("proc"), new KubeadmFolder(root.resolve("etc/kubernetes"))),
-          () -> nanos);
 
   @BeforeEach
   void installApiServer() throws IOException {
@@ -54,60 +48,80 @@ class UnsavedKeysTest {
   }
 
   @Test
-  void theWarningNamesTheFileUntilItIsSavedUnderAnyName() throws IOException {
-    Files.createSymbolicLink(root.resolve("link"), root.resolve("etc/kubernetes/pki"));
-
-    assertThat(warnings(read(CLUSTER + ENCRYPTED + "files: [etc/kubernetes/manifests]")))
-        .singleElement()
-        .satisfies(warning -> assertThat(warning.text()).contains(root.resolve(KEYS).toString()));
-    for (String listed : List.of(KEYS, "etc", "link")) {
-      assertThat(warnings(read(CLUSTER + ENCRYPTED + "files: [" + listed + "]"))).isEmpty();
-    }
+  void theFileIsSavedAlthoughNoSettingListsIt() throws IOException {
+    assertThat(look(CLUSTER + ENCRYPTED))
+        .isEqualTo(new ApiServerKeyFiles(List.of(root.resolve(KEYS)), List.of()));
   }
 
   @Test
-  void anUnencryptedRepositorySavesNoKeys() throws IOException {
-    assertThat(warnings(read(CLUSTER + "files: [etc]")))
-        .singleElement()
-        .satisfies(warning -> assertThat(warning.hint().text()).contains("encrypted repository"));
+  void anUnencryptedRepositoryGetsAnAlarmAndNoKeys() throws IOException {
+    requireAlarmOnly(look(CLUSTER + "files: [etc]"), "not encrypted");
+  }
+
+  @Test
+  void aTenantThatExpectsSavedKeysGetsAnAlarmAndNoKeys() throws IOException {
+    String tenant = "{name: shop, endpoints: '" + ETCD + "', api-server-keys: saved}";
+    write("tenants/shop.yaml", tenant);
+
+    requireAlarmOnly(look(CLUSTER + "clusters: [" + tenant + "]\n" + ENCRYPTED), "tenant");
+    requireAlarmOnly(look("clusters-dir: tenants\n" + ENCRYPTED), "tenant");
+  }
+
+  @Test
+  void aFileThatOnlyTheContainerHasGivesAnAlarm() throws IOException {
+    Path manifest = root.resolve("etc/kubernetes/manifests/kube-apiserver.yaml");
+    Files.writeString(manifest, Files.readString(manifest).replace(KEYS, "image/keys.yaml"));
+
+    requireAlarmOnly(look(CLUSTER + ENCRYPTED), "only its container");
   }
 
   @ParameterizedTest
   @ValueSource(
       strings = {"identity: {}", "kms: {apiVersion: v2, name: vault, endpoint: 'unix:///k'}"})
   void aConfigurationWithoutKeysNeedsNoBackupUntilItGetsOne(String provider) throws IOException {
-    Settings settings = read(CLUSTER + ENCRYPTED);
     writeProvider(provider);
-    assertThat(warnings(settings)).isEmpty();
+    assertThat(look(CLUSTER)).isEqualTo(NOTHING);
 
     writeProvider(provider + ", " + SECRETBOX);
-    nanos += UnsavedKeys.BETWEEN_LOOKS.toNanos() - 1;
-    assertThat(warnings(settings)).isEmpty();
-    nanos++;
-    assertThat(warnings(settings)).hasSize(1);
+    assertThat(look(CLUSTER).flaws()).hasSize(1);
   }
 
   @Test
   void aFileThatCannotBeReadMayHoldKeys() throws IOException {
     Files.delete(root.resolve(KEYS));
 
-    assertThat(warnings(read(CLUSTER + ENCRYPTED))).hasSize(1);
+    assertThat(look(CLUSTER + ENCRYPTED).toSave()).containsExactly(root.resolve(KEYS));
   }
 
   @Test
-  void keysElsewhereTenantsAndOtherClustersGiveNoWarning() throws IOException {
+  void keysElsewhereTenantsAndOtherClustersGetNeitherKeysNorAlarms() throws IOException {
     write("tenants/shop.yaml", "endpoints: " + ETCD);
 
-    assertThat(warnings(read(CLUSTER + "  api-server-keys: elsewhere\n" + ENCRYPTED))).isEmpty();
+    assertThat(look(CLUSTER + "  api-server-keys: elsewhere\n" + ENCRYPTED)).isEqualTo(NOTHING);
     String tenant = "clusters: [{name: shop, endpoints: '" + ETCD + "'}]\n";
-    assertThat(warnings(read(CLUSTER + tenant + ENCRYPTED))).isEmpty();
-    assertThat(warnings(read("clusters-dir: tenants\n" + ENCRYPTED))).isEmpty();
-    assertThat(warnings(read(CLUSTER.replace("2379", "2383") + ENCRYPTED))).isEmpty();
+    assertThat(look(CLUSTER + tenant + ENCRYPTED)).isEqualTo(NOTHING);
+    assertThat(look("clusters-dir: tenants\n" + ENCRYPTED)).isEqualTo(NOTHING);
+    assertThat(look(CLUSTER.replace("2379", "2383") + ENCRYPTED)).isEqualTo(NOTHING);
   }
 
-  private List<EtcdWarning> warnings(Settings settings) {
-    unsaved.lookIfDue(settings, settings.clusters().getLast(), List.of());
-    return unsaved.into(RepositoryFacts.nothing("prod", "file:/r")).warnings();
+  private static void requireAlarmOnly(ApiServerKeyFiles found, String cause) {
+    assertThat(found.toSave()).isEmpty();
+    assertThat(found.flaws())
+        .map(Finding::message)
+        .singleElement()
+        .asString()
+        .contains("keys.yaml", cause);
+  }
+
+  private ApiServerKeyFiles look(String yaml) throws IOException {
+    Settings settings = read(yaml);
+    return ApiServerKeyFiles.of(
+        settings,
+        settings.clusters().getLast(),
+        Optional.empty(),
+        urls ->
+            LocalApiServer.find(
+                urls, root.resolve("proc"), new KubeadmFolder(root.resolve("etc/kubernetes"))));
   }
 
   private Settings read(String yaml) throws IOException {
