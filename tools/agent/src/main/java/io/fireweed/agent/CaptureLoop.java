@@ -11,6 +11,7 @@ import io.fireweed.backup.ContinuousCapture;
 import io.fireweed.backup.job.BackupJob;
 import io.fireweed.backup.job.BackupReport;
 import io.fireweed.backup.state.agent.SnapshotSlots;
+import io.fireweed.backup.state.agent.UserWatch;
 import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.Fault;
@@ -37,7 +38,7 @@ import java.util.stream.Stream;
 /// Drives the [ContinuousCapture] of one cluster and repository. A step is one backup run. It runs
 /// every `backup.every`, and at once when the watch has ended or a command asks for a backup.
 /// Between the steps, a second thread stores ticks. A third thread copies new revisions to the
-/// local spool while the store does not answer.
+/// local spool while the store does not answer, and a fourth looks for changes of users.
 final class CaptureLoop {
   /// How long the members of a recovered cluster may take to start, one after the other.
   private static final Duration MEMBERS_START_TIME = Duration.ofMinutes(2);
@@ -60,9 +61,17 @@ final class CaptureLoop {
   /// of its time to write a segment to the spool.
   private static final Duration STORE_WAIT_WHEN_STOPPING = Duration.ofSeconds(10);
 
+  /// With the looks at a change that is under way, and the run itself, a change of users is
+  /// recorded within 5 seconds.
+  private static final Duration USERS_CHECK = Duration.ofSeconds(2);
+
+  private static final Duration CHANGING_USERS_CHECK = Duration.ofMillis(400);
+
   private final LoopContext context;
   private final RepositoryLoop repositoryLoop;
-  private final Worker steps = new Worker("steps", this::step, this::finish);
+  private final Worker steps = new Worker("steps", this::takeTurn, this::finish);
+  private final RunTurns turns = new RunTurns(System::nanoTime);
+  private final Worker users = new Worker("users", this::lookAtUsers, () -> {});
   private final TickPace pace = new TickPace(System.nanoTime());
   private final Worker ticks = new Worker("ticks", this::tick, this::tickForTheLastTime);
   private final Worker copies = new Worker("copies", this::copyIfSilent, this::copyUntilTheEnd);
@@ -97,15 +106,64 @@ final class CaptureLoop {
     steps.start();
     ticks.start();
     copies.start();
+    users.start();
   }
 
   void wake() {
+    turns.wantRun();
     steps.wake();
   }
 
   void answer(Mailbox.Letter letter) {
     letters.add(letter);
     wake();
+  }
+
+  private Duration takeTurn() {
+    boolean needsRun =
+        switch (turns.next(context.settings().schedule().every())) {
+          case RUN -> true;
+          case RECORD_USERS -> !hasRecordedUsers();
+          case WAIT -> false;
+        };
+    if (needsRun) {
+      long start = System.nanoTime();
+      // An agent's very first snapshot does not delay the snapshot for a change of users.
+      boolean hasRun = standing().flatMap(ContinuousCapture.Standing::head).isPresent();
+      turns.scheduleIn(step());
+      if (hasRun && open.filter(one -> one.capture().hasTakenSnapshot()).isPresent()) {
+        turns.noteSnapshot(start);
+      }
+    }
+    return turns.untilDue();
+  }
+
+  private boolean hasRecordedUsers() {
+    try {
+      return open.isPresent() && open.get().capture().recordUsers();
+    } catch (IOException | RuntimeException failure) {
+      // The backup run that follows tries again, and reports the failure if it lasts.
+      return false;
+    }
+  }
+
+  private Duration lookAtUsers() {
+    Optional<Open> now = open;
+    if (now.isEmpty() || context.settings().schedule().every().compareTo(USERS_CHECK) <= 0) {
+      return USERS_CHECK;
+    }
+    try {
+      UserWatch.Result result = now.get().capture().lookAtUsers();
+      if (result == UserWatch.Result.CHANGED) {
+        turns.noteChangedUsers();
+        steps.wake();
+      }
+      return result == UserWatch.Result.CHANGING ? CHANGING_USERS_CHECK : USERS_CHECK;
+    } catch (IOException | RuntimeException failure) {
+      // A member that is gone, or refuses the login, ends the watch too. That starts a backup run,
+      // which reads the users and reports its own failure.
+      return USERS_CHECK;
+    }
   }
 
   private Duration step() {
@@ -264,7 +322,7 @@ final class CaptureLoop {
           && !(failure instanceof RefusedException
               && ticking.findLasting(CaptureAlarms.GRACE).isPresent())) {
         wokenNanos = start;
-        steps.wake();
+        wake();
       }
     }
     return pace.intervalAfter(start, storedBytes, every.orElse(LONGEST_RETRY))
@@ -341,6 +399,7 @@ final class CaptureLoop {
     steps.stop();
     ticks.stop();
     copies.stop();
+    users.stop();
   }
 
   /// Waits for the loop to end, and logs up to which revision the backups are stored.
@@ -369,7 +428,7 @@ final class CaptureLoop {
   }
 
   boolean isAlive() {
-    return steps.isAlive() && ticks.isAlive() && copies.isAlive();
+    return steps.isAlive() && ticks.isAlive() && copies.isAlive() && users.isAlive();
   }
 
   private Optional<ContinuousCapture.Standing> standing() {

@@ -378,8 +378,13 @@ final class BackupRunner implements SlowStoreWork {
     try (ExecutorService other = Executors.newSingleThreadExecutor()) {
       Future<T> work = other.submit(slow);
       other.shutdown();
-      while (!other.awaitTermination(interval.toMillis(), TimeUnit.MILLISECONDS)) {
-        keepUp();
+      long savedNanos = System.nanoTime();
+      while (!other.awaitTermination(PAUSE.toMillis(), TimeUnit.MILLISECONDS)) {
+        if (run.findAgentState().filter(agent -> agent.users().takeUnrecorded()).isPresent()
+            || System.nanoTime() - savedNanos >= interval.toNanos()) {
+          keepUp();
+          savedNanos = System.nanoTime();
+        }
       }
       return Waiting.on(work);
     } catch (InterruptedException e) {
