@@ -71,6 +71,11 @@ public record Flag(
     return new Flag(name, letter, kind, fallback, requirement, usage);
   }
 
+  /// {@return this switch, on unless it is given as `=false`}
+  public Flag onByDefault() {
+    return new Flag(name, shorthand, kind, "true", requirement, usage);
+  }
+
   /// {@return this flag, without which the command refuses to run}
   public Flag required() {
     return new Flag(name, shorthand, kind, fallback, Requirement.REQUIRED, usage);

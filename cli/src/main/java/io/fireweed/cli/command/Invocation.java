@@ -9,9 +9,11 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /// What one call of a command was given: arguments, flags (checked), and where to print.
 ///
@@ -141,6 +143,25 @@ public record Invocation(
   /// {@return each value of a flag, if it is one that is [repeated][Flag#repeated]}
   public List<String> all(String flag) {
     return isGiven(flag) ? List.of(text(flag).split("\0", -1)) : List.of();
+  }
+
+  /// {@return the choice that a flag names, in any letter case}
+  public <T extends Enum<T>> T choice(String flag, List<T> choices) {
+    return choices.stream()
+        .filter(one -> one.name().equalsIgnoreCase(text(flag)))
+        .findFirst()
+        .orElseThrow(
+            () ->
+                new CommandFailure(
+                    ExitCode.USAGE,
+                    "--"
+                        + flag
+                        + " must be one of "
+                        + choices.stream()
+                            .map(one -> one.name().toLowerCase(Locale.ROOT))
+                            .collect(Collectors.joining(", "))
+                        + ", not "
+                        + text(flag)));
   }
 
   /// {@return an argument as a path}

@@ -48,7 +48,7 @@ final class CommandGuide {
       # To take the whole cluster back and lose every later write, first back up the present
       fireweed backup
       # Then write the plan
-      fireweed recover --at 'today 14:05' --drop-stale-locks
+      fireweed recover --at 'today 14:05'
       # Then stop etcd on every machine
       fireweed node stop
       # Then run this on every machine
@@ -58,7 +58,7 @@ final class CommandGuide {
   private static final String EXPORT =
       """
       # Export any moment of the backups as a snapshot file
-      fireweed extract '@10m ago' --bump auto --output snapshot.db -c /etc/fireweed/fireweed.yaml
+      fireweed extract '@10m ago' --output snapshot.db -c /etc/fireweed/fireweed.yaml
       # List keys with their values as JSON
       fireweed ls @latest /shop/ --values -w json -c /etc/fireweed/fireweed.yaml
       """;
@@ -68,7 +68,7 @@ final class CommandGuide {
       # Save a snapshot of the running cluster
       fireweed save backup.db
       # Make a snapshot of any moment of the backups
-      fireweed extract '@10m ago' --bump auto --output snapshot.db -c /etc/fireweed/fireweed.yaml
+      fireweed extract '@10m ago' --output snapshot.db -c /etc/fireweed/fireweed.yaml
       # Check a snapshot
       fireweed verify backup.db
       # Build data directories from a snapshot
@@ -185,7 +185,7 @@ final class CommandGuide {
       # Make a snapshot the first backup of the cluster etcd
       fireweed import backup.db s3://backups/etcd --cluster etcd --identity recovery-kit.txt
       # Export the state of ten minutes ago
-      fireweed extract 's3://backups/etcd@10m ago' --bump auto --output snapshot.db
+      fireweed extract 's3://backups/etcd@10m ago' --output snapshot.db
       # List the saved files of every machine
       fireweed files ls s3://backups/etcd@latest -i recovery-kit.txt
       # Copy the saved certificates into the directory old

@@ -10,8 +10,8 @@ import java.io.PrintStream;
 public record RevisionWarning(Bump bump, Words words) {
   /// Whose flags are named.
   public enum Words {
-    FIREWEED("--bump 1000000000, or --bump auto --evidence DIR,... if data directories are left"),
-    ETCDUTL("--bump-revision 1000000000 --mark-compacted");
+    FIREWEED("without --bump none"),
+    ETCDUTL("with --bump-revision 1000000000 --mark-compacted");
 
     private final String flags;
 
@@ -25,7 +25,7 @@ public record RevisionWarning(Bump bump, Words words) {
     if (!(bump instanceof Bump.None)) {
       return;
     }
-    String add = "; restore with " + words.flags;
+    String add = "; restore " + words.flags;
     switch (keyspace) {
       case EMPTY -> {}
       case KUBERNETES ->

@@ -111,7 +111,8 @@ class DeadDirectoryTest {
   @Test
   void keysOfKubernetesAreNamedInTheWarningOfNoBump() {
     Path early = CrashedCluster.unpack("first-release", scratch).resolve("early");
-    assertThat(restore(early).requireExit(0).err()).contains("Kubernetes", "--bump 1000000000");
+    assertThat(restore(early, "--bump=none").requireExit(0).err())
+        .contains("Kubernetes", "without --bump none");
   }
 
   @Test

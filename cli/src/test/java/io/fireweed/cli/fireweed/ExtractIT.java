@@ -54,7 +54,8 @@ class ExtractIT extends BackupScene {
     long hash = old.hashKv();
     repo.save(old.write(5), "a");
 
-    assertThat(field(extract("rev:" + revision, "s.db"), "recorded")).isEqualTo("false");
+    assertThat(field(extract("rev:" + revision, "s.db", "--bump=none"), "recorded"))
+        .isEqualTo("false");
 
     assertThat(repo.files("restore")).isEmpty();
     RecordedCluster back = restoredByGo(release, folder.resolve("s.db"), "back");
@@ -70,7 +71,7 @@ class ExtractIT extends BackupScene {
     repo.save(old, "a");
     repo.save(old.write(9), "a");
 
-    String told = extract("rev:8", "s.db", "--bump=auto");
+    String told = extract("rev:8", "s.db");
 
     long start = old.revision() + 1_000_000_000;
     assertThat(told).contains("\"start_revision\":" + start, "\"recorded\":true");
@@ -106,7 +107,7 @@ class ExtractIT extends BackupScene {
 
     Path output = folder.resolve("s.db");
     assertThat(
-            FireweedRun.of("extract", saved + "@rev:7", "-n", "shop", "-o", output)
+            FireweedRun.of("extract", saved + "@rev:7", "-n", "shop", "--bump=none", "-o", output)
                 .requireExit(0)
                 .err())
         .contains("1 lease");

@@ -66,7 +66,7 @@ class ExtractVerbTest {
     Path file = Fixtures.copyFile(name, folder.resolve("source"));
     for (long revision = first; revision <= last; revision++) {
       String point = file + "@rev:" + revision;
-      String told = extract(point, "-w", "json").requireExit(0).out();
+      String told = extract(point, "--bump=none", "-w", "json").requireExit(0).out();
 
       assertThat(field(told, "hash_kv"))
           .isEqualTo(field(verified(point), "hash_kv"))
@@ -91,6 +91,14 @@ class ExtractVerbTest {
   }
 
   @Test
+  void aFileIsBumpedByAFixedAmountUnlessThatIsDeclined() throws IOException {
+    assertThat(extract(snapshot).requireExit(0).out()).contains("14, moved up to 1000000014");
+    Files.delete(output);
+    assertThat(extract(snapshot, "--bump=none").requireExit(0).err())
+        .contains("starts again at revision 14");
+  }
+
+  @Test
   void aSecondBumpTakesThePlaceOfTheFirst() throws IOException {
     Path bumped = Fixtures.copyFile("v35-bump/db", folder.resolve("bumped"));
     assertThat(extract(bumped, "--bump=1").requireExit(0).out()).contains("4 keys", "1000015");
@@ -107,7 +115,8 @@ class ExtractVerbTest {
   @Test
   void prefixesKeepTheirLivingKeysAndTheRevision() throws IOException {
     FireweedRun run =
-        extract(snapshot, "--prefix=t", "--prefix=bi", "--prefix=z\033").requireExit(0);
+        extract(snapshot, "--bump=none", "--prefix=t", "--prefix=bi", "--prefix=z\033")
+            .requireExit(0);
 
     assertThat(run.err()).contains("no key of the snapshot begins with z\\x1b");
     assertThat(keys(output).lines())
@@ -130,7 +139,7 @@ class ExtractVerbTest {
   @Test
   void usersStayOnlyWithAllKeysAndAlarmsNever() throws IOException {
     Path guarded = Fixtures.copyFile("v35-auth/db", folder.resolve("guarded"));
-    assertThat(extract(guarded).requireExit(0).err()).contains("the alarm CORRUPT");
+    assertThat(extract(guarded, "--bump=none").requireExit(0).err()).contains("the alarm CORRUPT");
     assertThat(rows(output, EtcdBucket.ALARM)).isEmpty();
     for (EtcdBucket bucket : EnumSet.complementOf(EnumSet.of(EtcdBucket.ALARM))) {
       assertThat(rows(output, bucket)).as(bucket.label()).isEqualTo(rows(guarded, bucket));
@@ -162,6 +171,7 @@ class ExtractVerbTest {
     "'', --prefix=, 2, an empty text",
     "'', --namespace=, 2, must not be empty",
     "'', --hex --prefix=6, 2, hexadecimal",
+    "'', --users=newest, 2, keeps its own users",
     "'', --bump=0, 2, a number from 1",
     "'', --bump=auto, 4, --bump 1000000000",
     "'', --bump=9223372036854775807, 4, at most",

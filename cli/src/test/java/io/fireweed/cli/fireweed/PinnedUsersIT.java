@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 /// Users change without a revision, and a pin or a time keeps those that it had.
 class PinnedUsersIT extends BackupScene {
   private List<String> usersAt(String point, String name) throws IOException {
-    repo.restore(point, plan, folder.resolve(name), "--format=3.4").requireExit(0);
+    repo.restore(point, plan, folder.resolve(name), "--format=3.4", "--users=then").requireExit(0);
     return only(name)
         .client
         .ask(Rpc.USER_LIST, AuthUserListRequest.getDefaultInstance())

@@ -118,8 +118,10 @@ class RevisionsTest {
 
   @Test
   void aRestoreWithoutABumpWarns() {
-    assertThat(restore(snapshot).err()).contains("warning: revisions start again", "--bump ");
-    assertThat(restore(snapshot, "--plan").err()).contains("warning: revisions start again");
-    assertThat(restore(snapshot, "--bump", 1000).err()).isEmpty();
+    assertThat(restore(snapshot, "--bump=none").err())
+        .contains("warning: revisions start again", "--bump ");
+    assertThat(restore(snapshot, "--bump=none", "--plan").err())
+        .contains("warning: revisions start again");
+    assertThat(restore(snapshot).err()).isEmpty();
   }
 }

@@ -15,7 +15,7 @@
 /// | `repository` | opens, tests and verifies a whole repository |
 /// | `files` | restores the certificates and other files that were saved beside the data |
 /// | `compare` | decides whether a point lacks writes that were saved elsewhere |
-/// | `locks` | finds the locks that an earlier point would give back |
+/// | `later`, `locks` | find the users, Jobs and locks that an earlier point would bring back |
 /// | `plan` | reads and writes recovery plans, which restores and undo must also know |
 /// | `drill` | rehearses a restore, and compares what comes back |
 ///

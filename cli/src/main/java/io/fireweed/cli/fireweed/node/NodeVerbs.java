@@ -284,7 +284,7 @@ public final class NodeVerbs {
             call.findText("plan"),
             call.findText("history"),
             RecoverVerb.decisions(call),
-            RecoverVerb.choice(call, "directory", List.of(NodeOptions.Directory.values())),
+            call.choice("directory", List.of(NodeOptions.Directory.values())),
             peerUrls(call, machine),
             copy.isPresent() ? NodeOptions.Access.COPY : NodeOptions.Access.SHARED,
             role == NodeOptions.Verb.JOIN

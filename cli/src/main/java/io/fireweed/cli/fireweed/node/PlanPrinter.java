@@ -9,6 +9,7 @@ import io.fireweed.format.fault.StoredAdvice;
 import io.fireweed.format.text.Humanize;
 import io.fireweed.format.text.Json;
 import io.fireweed.recovery.node.OpenPhase;
+import io.fireweed.restore.later.UsersChoice;
 import io.fireweed.restore.plan.Candidate;
 import io.fireweed.restore.plan.Peer;
 import io.fireweed.restore.plan.Plan;
@@ -26,9 +27,19 @@ import java.util.Map;
 import java.util.Optional;
 
 /// Prints recovery plans. In JSON, each plan is one line.
-record PlanPrinter(PrintStream out, WriteOut format, InstantSource clock) {
+///
+/// @param jobs those that will run again. A plan is not encrypted, so it does not store their names
+record PlanPrinter(PrintStream out, WriteOut format, InstantSource clock, List<String> jobs) {
   private record Line(
       String name, String state, List<String> peerUrls, String release, String disk) {}
+
+  PlanPrinter(PrintStream out, WriteOut format, InstantSource clock) {
+    this(out, format, clock, List.of());
+  }
+
+  PlanPrinter naming(List<String> repeatedJobs) {
+    return new PlanPrinter(out, format, clock, repeatedJobs);
+  }
 
   void print(Plan plan) throws IOException {
     PlanDefinition definition = plan.definition();
@@ -115,12 +126,18 @@ record PlanPrinter(PrintStream out, WriteOut format, InstantSource clock) {
                         + ", once every machine has reported"));
         definition
             .findDroppedLocks()
+            .filter(locks -> locks.count() > 0)
             .ifPresent(
                 locks ->
                     out.println(
                         "locks     "
                             + Humanize.count(locks.count(), "key")
                             + " left out as stale"));
+        definition
+            .findUsers()
+            .map(users -> users.choice() == UsersChoice.NEWEST ? "the newest backup" : "the point")
+            .ifPresent(whose -> out.println("users     those of " + whose));
+        jobs.forEach(job -> out.println("again     " + StoredText.shown(job)));
       }
       case JSON -> {
         Json json =
@@ -154,6 +171,10 @@ record PlanPrinter(PrintStream out, WriteOut format, InstantSource clock) {
         definition
             .findDroppedLocks()
             .ifPresent(locks -> json.name("dropped_locks").value(locks.count()));
+        definition.findUsers().ifPresent(users -> json.name("users").value(users.choice().word()));
+        if (!jobs.isEmpty()) {
+          json.name("jobs_run_again").values(jobs);
+        }
         recoveryPoint.ifPresent(fixed -> describe(json, fixed));
         out.println(json.end());
       }

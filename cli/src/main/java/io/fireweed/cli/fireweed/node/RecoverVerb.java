@@ -11,9 +11,9 @@ import io.fireweed.cli.command.ExitCode;
 import io.fireweed.cli.command.Flag;
 import io.fireweed.cli.command.Invocation;
 import io.fireweed.cli.command.ProgressLine;
+import io.fireweed.cli.fireweed.flags.BackFlags;
 import io.fireweed.cli.fireweed.flags.Configuration;
 import io.fireweed.cli.fireweed.flags.DryRunFlag;
-import io.fireweed.cli.fireweed.flags.LocksFlag;
 import io.fireweed.cli.fireweed.flags.PointFlags;
 import io.fireweed.cli.fireweed.flags.RepositoryFlags;
 import io.fireweed.cli.fireweed.output.RemarkPrinter;
@@ -38,13 +38,15 @@ import io.fireweed.recovery.saved.Backups;
 import io.fireweed.recovery.saved.OtherRepository;
 import io.fireweed.recovery.saved.RecentHeads;
 import io.fireweed.restore.cluster.MembersFile;
-import io.fireweed.restore.locks.DroppedLocks;
-import io.fireweed.restore.locks.LockPolicy;
-import io.fireweed.restore.locks.StaleLocks;
 import io.fireweed.restore.plan.Peer;
 import io.fireweed.restore.plan.Plan;
+import io.fireweed.restore.plan.PlanDefinition;
 import io.fireweed.restore.plan.Plans;
 import io.fireweed.restore.plan.Step;
+import io.fireweed.restore.point.BackCheck;
+import io.fireweed.restore.point.BackDecisions;
+import io.fireweed.restore.point.BackOptions;
+import io.fireweed.restore.point.PointRemark;
 import io.fireweed.restore.repository.OpenRepository;
 import io.fireweed.restore.salvage.UncommittedTail;
 import io.fireweed.settings.Settings;
@@ -52,9 +54,7 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.time.Instant;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// `fireweed recover [status|cancel] REPO`: writes and shows plans, and touches no machine.
@@ -66,6 +66,7 @@ public final class RecoverVerb {
       point (--at rev:N, proven or a time), or with a founder. Then run fireweed node recover on each
       machine. For the same members and the newest point, that command alone is enough.
 
+      An earlier point loses its stale locks, and needs --users if users or roles have changed since.
       With only --lost, --without or --uncommitted, it adds that decision to the open plan.
 
         fireweed recover status REPO    shows every machine of the newest plan
@@ -75,8 +76,9 @@ public final class RecoverVerb {
       the old members stay guarded, until cancel --lost names every member that the plan has made,
       and none of those is seen to run.
 
-      Exit codes: 0 done; 3 the backups are damaged; 4 a plan is open, or histories contradict each
-      other; 5 no backups, or no plan.
+      Exit codes: 0 done; 3 the backups are damaged, or the plan was written although its point
+      could not be compared with the newest backup; 4 a plan is open, histories contradict each other,
+      or --users is needed; 5 no backups, or no plan.
       """;
 
   private RecoverVerb() {}
@@ -93,7 +95,8 @@ public final class RecoverVerb {
                 "latest",
                 "the `point`; any other than latest leaves out what surviving disks hold"),
             Flag.string("founder", "", "the `name` of the member that starts alone"),
-            LocksFlag.flag(),
+            BackFlags.locksFlag(),
+            BackFlags.usersFlag(),
             DryRunFlag.flag(),
             DryRunFlag.synonym(),
             Flag.string(ID, "", "the `plan` to show or to cancel"));
@@ -124,25 +127,7 @@ public final class RecoverVerb {
     return new OperatorDecisions(
         call.list("lost"),
         call.list("without"),
-        choice(call, "uncommitted", List.of(UncommittedTail.KEEP, UncommittedTail.DROP)));
-  }
-
-  static <T extends Enum<T>> T choice(Invocation call, String flag, List<T> choices) {
-    return choices.stream()
-        .filter(one -> one.name().equalsIgnoreCase(call.text(flag)))
-        .findFirst()
-        .orElseThrow(
-            () ->
-                new CommandFailure(
-                    ExitCode.USAGE,
-                    "--"
-                        + flag
-                        + " must be one of "
-                        + choices.stream()
-                            .map(one -> one.name().toLowerCase(Locale.ROOT))
-                            .collect(Collectors.joining(", "))
-                        + ", not "
-                        + call.text(flag)));
+        call.choice("uncommitted", List.of(UncommittedTail.KEEP, UncommittedTail.DROP)));
   }
 
   private static ExitCode run(Invocation call) throws IOException {
@@ -245,38 +230,48 @@ public final class RecoverVerb {
                       "at",
                       "founder",
                       "history",
-                      LocksFlag.NAME,
+                      BackFlags.LOCKS,
+                      BackFlags.USERS,
                       DryRunFlag.NAME,
                       DryRunFlag.SYNONYM)
                   .noneMatch(call::isGiven);
-      Plan plan;
       if (hasOnlyDecisions) {
-        plan = command.requireOpen(call.now());
-      } else {
-        command.requireNoneOpen(call.now());
-        OpenPhase.Draft draft = draft(call, catalog, plans);
-        decisions.requireFit(draft.definition(), List.of());
-        if (DryRunFlag.isOn(call)) {
-          printer.print(draft);
-          return ExitCode.DONE;
-        }
-        plan = command.write(draft.definition(), call.now());
+        decide(call, decisions, command.requireOpen(call.now()), printer);
+        return ExitCode.DONE;
       }
-      decisions.record(plan);
-      decisions
-          .warnings(plan)
-          .forEach(
-              text ->
-                  call.terminal()
-                      .err()
-                      .println("warning: " + Code.WRONG_MEMBERS.tag(StoredText.shown(text))));
-      printer.print(plan);
+      command.requireNoneOpen(call.now());
+      Drafted drafted = draft(call, catalog, plans);
+      PlanDefinition definition = drafted.draft().definition();
+      decisions.requireFit(definition, List.of());
+      PlanPrinter withJobs = printer.naming(drafted.back().jobs());
+      if (DryRunFlag.isOn(call)) {
+        withJobs.print(drafted.draft());
+      } else {
+        decide(call, decisions, command.write(definition, call.now()), withJobs);
+      }
+      return drafted.back().losses().isEmpty() ? ExitCode.DONE : ExitCode.DAMAGED;
     }
-    return ExitCode.DONE;
   }
 
-  private static OpenPhase.Draft draft(Invocation call, Catalog recent, Plans plans)
+  private static void decide(
+      Invocation call, OperatorDecisions decisions, Plan plan, PlanPrinter printer)
       throws IOException {
+    decisions.record(plan);
+    decisions
+        .warnings(plan)
+        .forEach(
+            text ->
+                call.terminal()
+                    .err()
+                    .println("warning: " + Code.WRONG_MEMBERS.tag(StoredText.shown(text))));
+    printer.print(plan);
+  }
+
+  /// A plan that is not written yet, and what going back to its point means.
+  private record Drafted(OpenPhase.Draft draft, BackDecisions back) {}
+
+  private static Drafted draft(Invocation call, Catalog recent, Plans plans) throws IOException {
+    BackOptions options = BackFlags.options(call);
     String at = call.text("at");
     String word = at.substring(at.lastIndexOf('@') + 1);
     Moment moment =
@@ -292,7 +287,7 @@ public final class RecoverVerb {
       call.terminal().err().println("note: --at is read as " + time);
     }
     if (moment instanceof Moment.Latest) {
-      LocksFlag.refuse(call, "an earlier point in --at");
+      BackFlags.refuseLocks(call, "an earlier point in --at");
     }
     Catalog catalog = recent.reaching(moment);
     Optional<List<Peer>> members =
@@ -373,34 +368,16 @@ public final class RecoverVerb {
                                 .and("\nhint: on that machine: ")
                                 .runAnywhere("fireweed doctor")));
       }
-      if (backups.undoesChangeOfUsers(draft.definition())) {
-        RemarkPrinter.note(
-            call,
-            "users, roles or passwords have changed since this point, and go back too; clients and cluster.user will need their passwords of that time");
+      if (moment instanceof Moment.Latest) {
+        return new Drafted(draft, BackDecisions.NONE);
       }
-      return checkLocks(call, backups, draft);
+      RemarkPrinter remarks = new RemarkPrinter(call.terminal());
+      BackDecisions back =
+          backups.compare(
+              draft.definition(), new BackCheck(options, Optional.empty(), remarks, call.now()));
+      back.losses().forEach(text -> remarks.hear(new PointRemark.Missing(text)));
+      return new Drafted(draft.with(back), back);
     }
-  }
-
-  /// {@return the draft, without its stale locks if the operator has asked for that}
-  private static OpenPhase.Draft checkLocks(Invocation call, Backups backups, OpenPhase.Draft draft)
-      throws IOException {
-    LockPolicy policy = LocksFlag.policy(call);
-    StaleLocks stale = backups.staleLocks(draft.definition(), policy);
-    if (policy == LockPolicy.DROP) {
-      DroppedLocks dropped = DroppedLocks.of(stale);
-      RemarkPrinter.note(call, stale.toldAsDropped());
-      return draft.dropping(dropped);
-    }
-    stale
-        .findWarning(
-            Advice.of("to leave those keys out, run the command again with --drop-stale-locks")
-                .and(
-                    DryRunFlag.isOn(call)
-                        ? Advice.NONE
-                        : Advice.of(", after: ").run("fireweed recover cancel REPO")))
-        .ifPresent(warning -> call.terminal().err().println(warning.asWarning()));
-    return draft;
   }
 
   private static List<Peer> members(Invocation call) throws IOException {

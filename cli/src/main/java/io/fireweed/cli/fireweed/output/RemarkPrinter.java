@@ -16,7 +16,7 @@ import io.fireweed.format.text.ShellWord;
 import io.fireweed.host.Progress;
 import io.fireweed.restore.directory.RevisionCeiling;
 import io.fireweed.restore.folder.TakenFile;
-import io.fireweed.restore.locks.StaleLocks;
+import io.fireweed.restore.later.UsersChoice;
 import io.fireweed.restore.packed.Packing;
 import io.fireweed.restore.point.PointListener;
 import io.fireweed.restore.point.PointRemark;
@@ -24,6 +24,9 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// Puts the remarks about a point, and the progress towards it, on standard error.
@@ -98,8 +101,12 @@ public final class RemarkPrinter implements PointListener {
       case PointRemark.Missing(Advice text) -> Advice.of("missing: ").and(text);
       case PointRemark.LocksKept(Finding warning) -> warning.asWarning();
       case PointRemark.Repeated(String text) -> Advice.of("note: " + text);
-      case PointRemark.LocksDropped(StaleLocks locks) ->
-          Advice.of("note: " + locks.toldAsDropped());
+      case PointRemark.LocksDropped(String text) -> Advice.of("note: " + text);
+      case PointRemark.UsersDiffer(List<String> changes, Optional<UsersChoice> choice) ->
+          Advice.of(
+              lines("since this point: ", changes)
+                  + choice.map(one -> "\nnote: " + chosen(one)).orElse(""));
+      case PointRemark.JobsRunAgain(List<String> jobs) -> Advice.of(lines("runs again: ", jobs));
       case PointRemark.OneOfSeveral(Path directory) ->
           Advice.of(
                   "warning: "
@@ -134,6 +141,21 @@ public final class RemarkPrinter implements PointListener {
           Advice.of(
               "warning: the restore was not recorded, so backups of the new cluster will count as another history: "
                   + Failures.message(cause));
+    };
+  }
+
+  private static String lines(String label, List<String> texts) {
+    return texts.stream()
+        .map(text -> label + StoredText.shown(text))
+        .collect(Collectors.joining("\n"));
+  }
+
+  private static String chosen(UsersChoice choice) {
+    return switch (choice) {
+      case NEWEST ->
+          "those changes stay: users, roles and passwords are those of the newest backup";
+      case THEN ->
+          "those changes are undone, so clients and cluster.user need their passwords of that time";
     };
   }
 

@@ -15,7 +15,6 @@ import io.fireweed.format.text.Printable;
 import io.fireweed.format.text.ShellWord;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.host.verify.Examination;
-import io.fireweed.restore.directory.RevisionCeiling;
 import io.fireweed.restore.files.ServerToken;
 import io.fireweed.restore.snapshot.Cut;
 import io.fireweed.restore.snapshot.WrittenSnapshot;
@@ -66,10 +65,7 @@ record ExtractPrinter(Terminal terminal, WriteOut format) {
       err.println(
           "warning: a cluster that is restored from it starts again at revision "
               + cut.revision()
-              + ", and clients that saw later ones may miss changes; if it is to replace one, add"
-              + (report.built().isPresent()
-                  ? " --bump auto"
-                  : " --bump " + RevisionCeiling.MARGIN));
+              + ", and clients that saw later ones may miss changes; if it is to replace one, leave out --bump none");
     }
   }
 

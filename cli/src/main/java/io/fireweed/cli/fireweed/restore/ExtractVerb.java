@@ -7,7 +7,8 @@ import io.fireweed.cli.command.CommandFailure;
 import io.fireweed.cli.command.ExitCode;
 import io.fireweed.cli.command.Flag;
 import io.fireweed.cli.command.Invocation;
-import io.fireweed.cli.fireweed.flags.LocksFlag;
+import io.fireweed.cli.fireweed.flags.BackFlags;
+import io.fireweed.cli.fireweed.flags.BumpFlag;
 import io.fireweed.cli.fireweed.flags.ObjectFlags;
 import io.fireweed.cli.fireweed.flags.PastFlags;
 import io.fireweed.cli.fireweed.flags.PointFlags;
@@ -20,7 +21,7 @@ import io.fireweed.format.text.Printable;
 import io.fireweed.format.text.RawWords;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.restore.cluster.Bump;
-import io.fireweed.restore.locks.LockPolicy;
+import io.fireweed.restore.point.BackOptions;
 import io.fireweed.restore.point.LaterWrites;
 import io.fireweed.restore.point.PointName;
 import io.fireweed.restore.snapshot.KeySelection;
@@ -38,12 +39,13 @@ public record ExtractVerb(Disk disk) implements Action {
       """
       Writes a point as a plain snapshot with its SHA-256, which etcdutl and the restore commands of
       k3s, RKE2, Talos and OpenShift take. POINT is a snapshot, a db file, the data directory of a
-      stopped member, or FILE@rev:N. The snapshot has the HashKV of the point, and no alarms.
+      stopped member, or FILE@rev:N. The snapshot has no alarms.
 
       --bump keeps revisions from running backwards for clients, as in fireweed restore: N adds N
       revisions; auto goes beyond all that REPO or the data directory knows. Older versions are
       left out and marked as compacted, so that watchers list again. A bump of all keys is recorded
-      in REPO, so that the next one goes beyond it.
+      in REPO, so that the next one goes beyond it. With --bump none, the snapshot has the history,
+      the locks and the HashKV of the point.
 
       For a point of k3s or RKE2 in a REPO, it says which of the saved tokens fits the snapshot.
 
@@ -56,7 +58,8 @@ public record ExtractVerb(Disk disk) implements Action {
 
       Exit codes: 0 written; 2 wrong usage; 3 the point is damaged, or was written although it lacks
       something; 4 FILE exists, the revision is compacted or still to come, the log of a directory
-      holds more than its db, or --bump auto has only a snapshot; 5 no such point, or no such key.
+      holds more than its db, --users is needed, or --bump auto has only a snapshot; 5 no such point,
+      or no such key.
       """;
 
   public static Command command() {
@@ -71,8 +74,9 @@ public record ExtractVerb(Disk disk) implements Action {
             ObjectFlags.namespaceFlag(),
             ObjectFlags.etcdPrefixFlag(),
             PastFlags.hexFlag(),
-            Flag.string("bump", "none", "how far to raise the revision: `auto|N|none`"),
-            LocksFlag.flag()),
+            BumpFlag.flag(),
+            BackFlags.locksFlag(),
+            BackFlags.usersFlag()),
         new Command.Body.Leaf(ArgumentCount.exactly(1), PointFlags.unpacking(ExtractVerb::new)));
   }
 
@@ -80,18 +84,24 @@ public record ExtractVerb(Disk disk) implements Action {
   public ExitCode run(Invocation call) throws IOException {
     WriteOut format = WriteOut.of(call);
     KeySelection keys = keys(call);
-    Optional<Bump> bump = bump(call.text("bump"));
-    LockPolicy locks = LocksFlag.policy(call, bump);
+
     Path output = call.pathFlag("output");
     SalvageVerb.requireNew(disk, output);
     PointName point = PointFlags.name(disk, call, 0);
+    boolean isOfRepository = point instanceof PointName.InRepository;
+    Optional<Bump> bump = BumpFlag.of(call, isOfRepository ? BumpFlag.AUTO : BumpFlag.FOR_A_FILE);
+    BackOptions options = BackFlags.options(call, bump);
+    if (!isOfRepository) {
+      BackFlags.refuseNewestUsers(call);
+    }
     Optional<LaterWrites.Search> search =
         point instanceof PointName.InRepository saved && keys.isAll()
             ? LaterSources.findSearch(
                 call, saved, RepositoryFlags.findSettings(call, saved.location()))
             : Optional.empty();
     ExtractReport report =
-        new Extraction(point, keys, bump, locks, output).run(PointFlags.opener(disk, call), search);
+        new Extraction(point, keys, bump, options, output)
+            .run(PointFlags.opener(disk, call), search);
     new ExtractPrinter(call.terminal(), format).print(report);
     return PointQuality.exitCodeOfFolder(
         report.taken(), PointQuality.exitCode(report.built(), ExitCode.DONE));
@@ -112,19 +122,6 @@ public record ExtractVerb(Disk disk) implements Action {
       return call.isOn("hex") ? Bytes.fromHex(word) : Bytes.of(RawWords.bytes(word));
     } catch (IllegalArgumentException notHex) {
       throw usage("with --hex, --prefix", "pairs of hexadecimal digits", word);
-    }
-  }
-
-  /// {@return nothing for auto}
-  private static Optional<Bump> bump(String word) {
-    try {
-      return switch (word) {
-        case "auto" -> Optional.empty();
-        case "none" -> Optional.of(new Bump.None());
-        default -> Optional.of(new Bump.By(Long.parseLong(word)));
-      };
-    } catch (IllegalArgumentException notCount) {
-      throw usage("--bump", "auto, none or a number from 1", word);
     }
   }
 

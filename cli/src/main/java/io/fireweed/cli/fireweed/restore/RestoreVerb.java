@@ -7,8 +7,9 @@ import io.fireweed.cli.command.CommandFailure;
 import io.fireweed.cli.command.ExitCode;
 import io.fireweed.cli.command.Flag;
 import io.fireweed.cli.command.Invocation;
+import io.fireweed.cli.fireweed.flags.BackFlags;
+import io.fireweed.cli.fireweed.flags.BumpFlag;
 import io.fireweed.cli.fireweed.flags.DryRunFlag;
-import io.fireweed.cli.fireweed.flags.LocksFlag;
 import io.fireweed.cli.fireweed.flags.PointFlags;
 import io.fireweed.cli.fireweed.flags.RepositoryFlags;
 import io.fireweed.cli.fireweed.output.PointQuality;
@@ -61,9 +62,12 @@ public final class RestoreVerb implements Action {
       1,000,000,000 beyond the highest revision that POINT and the --evidence prove (data directories
       or db files of the lost cluster), or just beyond it if the logs of all its voters are there;
       none leaves the revision where the snapshot has it. --evidence alone means --bump auto.
+      From a file it is 1,000,000,000 unless given, which is equal on every machine.
       From a REPO it is auto unless given: 1,000,000,000 beyond the highest revision known there, or
       50,000 for each second since that was written if that is more.
 
+      An earlier point of a REPO loses its stale locks, and needs --users if users or roles have
+      changed since.
       --dry-run prints what would be done and what could trouble the new cluster, and writes nothing.
 
       members.yaml:
@@ -75,8 +79,8 @@ public final class RestoreVerb implements Action {
 
       Exit codes: 0 restored; 2 wrong usage; 3 the snapshot is damaged, or was restored all the same
       with --accept-damage, or @latest was restored and later writes are within reach; 4 a target is
-      taken, the log of a directory holds more than its db or is not there, or --bump auto lacks
-      evidence; 5 not found.
+      taken, the log of a directory holds more than its db or is not there, --users is needed, or
+      --bump auto lacks evidence; 5 not found.
       """;
 
   private final Disk disk;
@@ -96,10 +100,7 @@ public final class RestoreVerb implements Action {
             Flag.string("output-dir", ".", "where members without a dir of their own go"),
             Flag.string(
                 "token", "", "cluster token (default that of the file, or made from the content)"),
-            Flag.string(
-                "bump",
-                "",
-                "how far to raise the revision: `auto|N|none`; by default auto for a repository, and none for files"),
+            BumpFlag.flag(),
             Flag.strings(
                 "evidence",
                 "",
@@ -113,7 +114,8 @@ public final class RestoreVerb implements Action {
             Flag.onOff(
                 "accept-damage",
                 "restore what is left of a snapshot whose rows are damaged or missing"),
-            LocksFlag.flag(),
+            BackFlags.locksFlag(),
+            BackFlags.usersFlag(),
             DryRunFlag.flag(),
             DryRunFlag.synonym()),
         new Command.Body.Leaf(ArgumentCount.exactly(1), PointFlags.unpacking(RestoreVerb::new)));
@@ -176,7 +178,7 @@ public final class RestoreVerb implements Action {
     new Restore(disk, Progress.NONE).requireFree(members);
     Optional<Settings> settings = RepositoryFlags.findSettings(call, name.location());
     Optional<LaterWrites.Search> search = LaterSources.findSearch(call, name, settings);
-    Optional<Bump> bump = givenBump(call, "auto");
+    Optional<Bump> bump = givenBump(call, BumpFlag.AUTO);
     PointRestore restore =
         PointRestore.of(
             DryRunFlag.isOn(call) ? opener : PointRestore.buildingBeside(opener, members),
@@ -186,7 +188,7 @@ public final class RestoreVerb implements Action {
             bump,
             settings.flatMap(found -> found.agent().standby()),
             search,
-            LocksFlag.policy(call, bump));
+            BackFlags.options(call, bump));
     Optional<Settings.Member> own =
         settings
             .filter(found -> found.configured().own().isPresent())
@@ -201,13 +203,14 @@ public final class RestoreVerb implements Action {
   }
 
   private PointRestore prepare(Invocation call, PointOpener opener, Path given) throws IOException {
-    LocksFlag.refuse(call, "a point of a repository, which knows what happened later");
+    BackFlags.refuseLocks(call, "a point of a repository, which knows what happened later");
+    BackFlags.refuseNewestUsers(call);
     RestoreSource source = new RestoreSource(disk, given, evidence(call), opener.listener());
     return PointRestore.of(
         opener,
         source,
         plan(call, source.file(), proof(call, source.isDirectory())),
-        givenBump(call, call.isGiven("evidence") ? "auto" : "none"));
+        givenBump(call, call.isGiven("evidence") ? BumpFlag.AUTO : BumpFlag.FOR_A_FILE));
   }
 
   private static RestoreSource.Evidence evidence(Invocation call) {
@@ -280,21 +283,14 @@ public final class RestoreVerb implements Action {
   }
 
   /// {@return the bump that the flag says, or else `usual`; nothing for auto}
-  private static Optional<Bump> givenBump(Invocation call, String usual) {
-    String word = call.isGiven("bump") ? call.text("bump") : usual;
-    if (call.isGiven("evidence") && !word.equals("auto")) {
+  private static Optional<Bump> givenBump(Invocation call, Optional<Bump> usual) {
+    Optional<Bump> bump = BumpFlag.of(call, usual);
+    if (call.isGiven("evidence") && bump.isPresent()) {
       throw new CommandFailure(
-          ExitCode.USAGE, "--evidence requires --bump auto, not --bump " + word);
+          ExitCode.USAGE,
+          "--evidence requires --bump auto, not --bump " + call.text(BumpFlag.NAME));
     }
-    try {
-      return switch (word) {
-        case "auto" -> Optional.empty();
-        case "none" -> Optional.of(new Bump.None());
-        default -> Optional.of(new Bump.By(Long.parseLong(word)));
-      };
-    } catch (IllegalArgumentException notCount) {
-      throw usage("--bump", "auto, none or a number from 1", word);
-    }
+    return bump;
   }
 
   private static CommandFailure usage(String flag, String expected, String found) {

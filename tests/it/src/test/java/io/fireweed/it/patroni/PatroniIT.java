@@ -111,7 +111,7 @@ class PatroniIT extends Scenarios {
   void goingBackInTimeKeepsThePrimaryAndItsCommits() {
     String life = pg2.value(LIFE);
     site.backup();
-    m1.fireweed("recover --at pin:good --dry-run").ends(0, "[stale-locks]", LEADER + " (moved)");
+    m1.fireweed("recover --at pin:good --dry-run").ends(0, "leaving out", LEADER + " (moved)");
 
     assertThat(follow("Pause Patroni", pg2)).containsPattern("pg2 .* Leader");
     servers.forEach(server -> follow("Stop Patroni", server));

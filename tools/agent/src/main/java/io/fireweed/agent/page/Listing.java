@@ -19,6 +19,7 @@ import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.fault.UnsupportedException;
 import io.fireweed.format.schema.MemberRow;
+import io.fireweed.restore.compare.RestoreGraph;
 import io.fireweed.restore.plan.Plans;
 import io.fireweed.undo.browse.Suggestions;
 import java.io.IOException;
@@ -66,7 +67,7 @@ record Listing(
                 ? Map.of()
                 : new Drills(repository, name)
                     .all(before.flatMap(Listing::found).map(Found::drills).orElse(Map.of())),
-            List.copyOf(catalog.restores().values()),
+            RestoreGraph.of(catalog).all(),
             ClusterMembers.read(catalog, overview.generations()),
             isRecovering(repository, name, now));
     return new Listing(

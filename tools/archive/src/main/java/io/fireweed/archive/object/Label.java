@@ -26,7 +26,7 @@ public final class Label {
   static final int MAX_BYTES = 1 << 20;
   private static final int FORMAT = 1;
 
-  /// The one kind that has the formats 2 and 3, for steps that earlier releases must refuse.
+  /// The one kind that has the formats 2 to 4, for steps that earlier releases must refuse.
   private static final String PLAN = "plan";
 
   private static final Pattern FIRST_LINE = Pattern.compile("fireweed (\\d{1,9}) ([a-z]+)\n");
@@ -79,7 +79,7 @@ public final class Label {
           where + ": sha256 of the label expected " + last.group(1) + ", found " + digest.toHex());
     }
     int format = Integer.parseInt(first.group(1));
-    int newest = kind.equals(PLAN) ? 3 : FORMAT;
+    int newest = kind.equals(PLAN) ? 4 : FORMAT;
     if (format < FORMAT || format > newest) {
       throw new UnsupportedException(
           where

@@ -17,8 +17,9 @@ import java.util.Optional;
 /// @param sawAccounts what stood for its users and roles in the heads then; empty if not told
 /// @param last the restored revision, by which the cluster is known again; it has no link
 /// @param peerUrls the first of each new member; empty if not told
-/// @param droppedLocks a bit for each key with a lease, set if the key was left out; empty without
-///     `--drop-stale-locks`
+/// @param droppedLocks a bit for each key with a lease, set if the key was left out; empty if stale
+///     locks were kept
+/// @param users whose users the operator chose; empty if they did not differ from the newest
 /// @param exported stands for the rows in the file of an extract; empty if not told
 public record RestoreRecord(
     String history,
@@ -34,6 +35,7 @@ public record RestoreRecord(
     Position last,
     List<String> peerUrls,
     Bytes droppedLocks,
+    String users,
     Bytes exported) {
   public RestoreRecord {
     peerUrls = List.copyOf(peerUrls);
@@ -61,6 +63,7 @@ public record RestoreRecord(
             findBytes(label, "tip-puts")),
         label.all("peer-url"),
         findBytes(label, "dropped-locks"),
+        label.find("users").orElse(""),
         findBytes(label, "exported"));
   }
 
@@ -79,6 +82,7 @@ public record RestoreRecord(
         .withAll("peer-url", peerUrls)
         .withAll(
             "dropped-locks", droppedLocks.isEmpty() ? List.of() : List.of(droppedLocks.toHex()))
+        .withAll("users", users.isEmpty() ? List.of() : List.of(users))
         .withAll("exported", exported.isEmpty() ? List.of() : List.of(exported.toHex()));
   }
 
@@ -114,6 +118,7 @@ public record RestoreRecord(
         last,
         peerUrls,
         droppedLocks,
+        users,
         digest);
   }
 

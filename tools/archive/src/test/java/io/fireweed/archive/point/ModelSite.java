@@ -321,6 +321,7 @@ final class ModelSite implements AutoCloseable {
                     made.tip(writing.keys(), revision),
                     List.of(),
                     Bytes.EMPTY,
+                    "",
                     Bytes.EMPTY)
                 .label(fresh()));
     return made;

@@ -38,6 +38,10 @@ record Fields(Node node) {
         : 0;
   }
 
+  boolean isTrue(String... path) {
+    return at(path).node instanceof Node.Literal(String json) && json.equals("true");
+  }
+
   Stream<Fields> items(String... path) {
     return at(path).node instanceof Node.Sequence(List<Node> items)
         ? items.stream().map(Fields::new)

@@ -7,9 +7,11 @@
 /// | [Stages] | orders the writes, such as those that bring a namespace back |
 /// | [Hazards], [Volumes] | find what could do harm, and what would delete data |
 /// | [Workloads] | knows what makes controllers start pods again |
+/// | [RepeatedJobs] | finds the Jobs that run again if a whole cluster goes back in time |
 /// | [Keyspace] | is how they all see a point and a cluster |
 ///
-/// Callers: `undo.putback`. Invariants: nothing here writes; values are not kept in memory.
+/// Callers: `undo.putback` and `restore.later`. Invariants: nothing here writes; values are not
+/// kept in memory.
 @NullMarked
 package io.fireweed.kubernetes.revival;
 

@@ -51,10 +51,12 @@ import io.fireweed.restore.cluster.Placement;
 import io.fireweed.restore.cluster.Proof;
 import io.fireweed.restore.cluster.RestorePlan;
 import io.fireweed.restore.cluster.RestoreReport;
-import io.fireweed.restore.locks.StaleLocks;
+import io.fireweed.restore.later.AuthRows;
+import io.fireweed.restore.later.UsersDecision;
 import io.fireweed.restore.plan.Plan;
 import io.fireweed.restore.plan.RecoveryPoint;
 import io.fireweed.restore.plan.Report;
+import io.fireweed.restore.plan.Rewind;
 import io.fireweed.restore.point.RepositoryRestore;
 import io.fireweed.restore.salvage.DbEvidence;
 import io.fireweed.restore.salvage.Inquest;
@@ -97,26 +99,11 @@ public record LocalDbOperations(
   }
 
   @Override
-  public void warnOfStaleLocks(Plan plan) throws IOException {
-    StaleLocks stale = backups.recentStaleLocks(plan.definition());
-    plan.definition()
-        .findDroppedLocks()
-        .map(stale::beyond)
-        .orElse(stale)
-        .findWarning(
-            Advice.of(
-                "keep the former holders stopped until those leases have expired; to leave such keys out, a plan needs --drop-stale-locks"))
-        .ifPresent(
-            found ->
-                context
-                    .waiter()
-                    .warn(
-                        found.code(),
-                        Advice.of(found.message())
-                            .and(
-                                found.hint().isEmpty()
-                                    ? Advice.NONE
-                                    : Advice.of("; ").and(found.hint()))));
+  public void requireCurrentRewind(Plan plan) throws IOException {
+    Optional<Rewind> rewind = plan.definition().rewind();
+    if (rewind.isPresent()) {
+      new OutdatedRewind(context, backups, plan, rewind.get()).requireNone();
+    }
   }
 
   @Override
@@ -326,7 +313,17 @@ public record LocalDbOperations(
     if (findIn(built, UncommittedTail.KEEP, Ancestry::authRevisionOf).orElse(0L) <= 1) {
       return false;
     }
+    Optional<UsersDecision> chosen = plan.definition().findUsers();
     try (Later point = later(plan, recoveryPoint)) {
+      Optional<AuthRows> given =
+          chosen.isPresent()
+              ? chosen.get().findRows(backups.catalog(), backups.scratch())
+              : Optional.empty();
+      if (given.isPresent()) {
+        return findIn(built, UncommittedTail.KEEP, AuthRows::of)
+            .filter(rows -> !rows.equals(given.get()))
+            .isPresent();
+      }
       return point.of(built, UncommittedTail.KEEP).equals(Optional.of(Ancestry.HAS_OTHER_USERS));
     } catch (CorruptException | NotFoundException | RefusedException unbuilt) {
       context
@@ -383,7 +380,7 @@ public record LocalDbOperations(
                 new Bump.To(recoveryPoint.startRevision()),
                 recoveryPoint.release(),
                 Optional.of(recoveryPoint.release()))
-            .leavingOut(backups.droppedRows(plan.definition(), point));
+            .amended(backups.amendment(plan.definition(), point));
     RestoreReport _ =
         restoreOf(point).execute(disk, restore, backups.scratch(), backups.progress());
     planDb.noteStaged(plan, point, stage);
@@ -412,7 +409,7 @@ public record LocalDbOperations(
       throws IOException {
     if (revision > point.revision()
         && !point.contents().status().hasBumpRecord()
-        && restore.leftOut().isEmpty()) {
+        && restore.amendment().leftOut().isEmpty()) {
       return Integer.toUnsignedLong(
           Crc32c.update(
               point.contents().hashKv().hash(),
@@ -488,6 +485,7 @@ public record LocalDbOperations(
                       recoveryPoint.startRevision(),
                       undoneUpTo,
                       plan.definition().findDroppedLocks(),
+                      plan.definition().findUsers(),
                       plan.definition().time());
               return point;
             });

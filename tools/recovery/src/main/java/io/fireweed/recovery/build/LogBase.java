@@ -11,13 +11,15 @@ import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.fault.RefusedException;
-import io.fireweed.format.schema.Revision;
 import io.fireweed.recovery.context.CommandContext;
 import io.fireweed.recovery.evidence.BackupLineage;
 import io.fireweed.recovery.saved.Backups;
+import io.fireweed.restore.later.Amendment;
+import io.fireweed.restore.later.UsersDecision;
 import io.fireweed.restore.locks.DroppedLocks;
 import io.fireweed.restore.plan.Plan;
 import io.fireweed.restore.plan.RecoveryPoint;
+import io.fireweed.restore.point.BackDecisions;
 import io.fireweed.restore.salvage.BaseCandidate;
 import io.fireweed.restore.salvage.DbEvidence;
 import io.fireweed.restore.salvage.Inquest;
@@ -33,7 +35,6 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 
 /// Finds a snapshot in the backups on which to replay a log whose db is lost.
 ///
@@ -145,19 +146,22 @@ record LogBase(CommandContext context, Backups backups) {
                   backups.catalog(),
                   new Moment.AtRevision(restore.get().revision()),
                   Optional.of(restore.get().history()));
-      // The keys that `--drop-stale-locks` left out are read from the plan first, because a restore
-      // record that release 0.2.0 has copied from the other repository does not list them.
-      Optional<DroppedLocks> dropped =
-          plan.flatMap(maker -> maker.definition().findDroppedLocks())
-              .or(() -> DroppedLocks.find(restore.get()));
-      Set<Revision> leftOut =
-          dropped.isPresent() ? dropped.get().rowsIn(aside.disk(), point) : Set.of();
+      Amendment amendment =
+          plan.isPresent()
+              ? earlier.amendment(plan.get().definition(), point)
+              : BackDecisions.fixed(
+                      DroppedLocks.find(restore.get()),
+                      UsersDecision.find(restore.get()),
+                      backups.catalog(),
+                      point,
+                      aside)
+                  .amendment();
       Path file = backups.scratch().fresh("start.db");
       WrittenSnapshot _ =
           SnapshotWriter.write(
               aside.disk(),
               point.file(),
-              new Cut(point.revision(), KeySelection.ALL, restore.get().startRevision(), leftOut),
+              new Cut(point.revision(), KeySelection.ALL, restore.get().startRevision(), amendment),
               file,
               backups.progress());
       return Optional.of(file);

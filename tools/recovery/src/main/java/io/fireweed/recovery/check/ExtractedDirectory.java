@@ -11,7 +11,6 @@ import io.fireweed.format.fault.FailureText;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.wal.WalMetadata;
 import io.fireweed.recovery.context.CommandContext;
-import io.fireweed.restore.compare.RestoreGraph;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -25,7 +24,7 @@ public record ExtractedDirectory(CommandContext context) {
   public void claim() throws IOException {
     Catalog catalog = context.backups().catalog();
     Path db = context.machine().place().db();
-    if (RestoreGraph.of(catalog).all().stream().noneMatch(RestoreRecord::isExtract)
+    if (catalog.restores().values().stream().noneMatch(RestoreRecord::isExtract)
         || !DISK.exists(db)) {
       return;
     }

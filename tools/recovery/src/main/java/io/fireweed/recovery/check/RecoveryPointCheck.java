@@ -67,10 +67,7 @@ public final class RecoveryPointCheck {
           Advice.of("to go back again: ")
               .run("fireweed recover cancel REPO")
               .and("; ")
-              .run(
-                  "fireweed recover REPO --at "
-                      + rewind.word(generation)
-                      + rewind.dropped().map(_ -> " --drop-stale-locks").orElse(""))
+              .run("fireweed recover REPO --at " + rewind.word(generation) + rewind.flags())
               .and(". To have those writes after all, end both plans: ")
               .run("fireweed recover cancel REPO")
               .and("; ")

@@ -44,8 +44,8 @@ public interface DbOperations {
   /// Uploads to the repository the backups that wait in this machine's spool.
   void uploadSpool(Plan plan) throws IOException;
 
-  /// Warns of the locks that a plan for an earlier point would give back to former holders.
-  void warnOfStaleLocks(Plan plan) throws IOException;
+  /// Refuses a plan for an earlier point if locks or users have changed since it was written.
+  void requireCurrentRewind(Plan plan) throws IOException;
 
   /// Salvages a stopped member's directory, and uploads the writes that the backups lack.
   ///

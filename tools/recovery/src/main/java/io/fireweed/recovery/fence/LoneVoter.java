@@ -99,7 +99,7 @@ public final class LoneVoter {
         RecoveryRecords.Restored.find(catalog, cluster)
             .filter(_ -> voters.size() == 1 && !catalog.hasBackupsOf(cluster));
     return RestoreGraph.of(catalog).all().stream()
-        .filter(other -> own.isPresent() && other.clusterId() != 0 && other.clusterId() != cluster)
+        .filter(other -> own.isPresent() && other.clusterId() != cluster)
         .filter(other -> other.reached() == own.orElseThrow().record().reached())
         .findFirst()
         .map(

@@ -7,16 +7,17 @@ import io.fireweed.archive.object.HistoryRecord;
 import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.object.RestoreRecord;
 import io.fireweed.format.fault.Advice;
+import io.fireweed.format.fault.CorruptException;
 import io.fireweed.recovery.evidence.SuccessorSearch;
 import io.fireweed.recovery.safety.OpeningChecks;
 import io.fireweed.recovery.saved.BackupView;
 import io.fireweed.restore.compare.RestoreGraph;
-import io.fireweed.restore.locks.DroppedLocks;
 import io.fireweed.restore.plan.Peer;
 import io.fireweed.restore.plan.Plan;
 import io.fireweed.restore.plan.PlanDefinition;
 import io.fireweed.restore.plan.Plans;
 import io.fireweed.restore.plan.Rewind;
+import io.fireweed.restore.point.BackDecisions;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.LinkedHashSet;
@@ -31,8 +32,14 @@ public record OpenPhase(BackupView backups, Plans plans) {
   ///
   /// @param revision that the repository alone gives
   public record Draft(PlanDefinition definition, long revision, long dbBytes, List<Advice> losses) {
-    public Draft dropping(DroppedLocks locks) {
-      return new Draft(definition.dropping(locks), revision, dbBytes, losses);
+    /// {@return this draft of a plan that goes back, with its locks and users decided}
+    public Draft with(BackDecisions decided) {
+      Rewind rewind =
+          definition
+              .rewind()
+              .orElseThrow()
+              .with(decided.locks(), decided.users(), decided.losses());
+      return new Draft(definition.withRewind(rewind), revision, dbBytes, losses);
     }
   }
 
@@ -45,7 +52,7 @@ public record OpenPhase(BackupView backups, Plans plans) {
       Instant now)
       throws IOException {
     OpeningChecks.beforeReadingTheBackups(backups, plans, now);
-    BackupView.Saved newest = backups.read(new Moment.Latest(), history);
+    BackupView.Saved newest = readNewest(moment, history);
     OpeningChecks.afterReadingTheBackups(backups, plans, newest, history);
     BackupView.Saved point =
         moment instanceof Moment.Latest ? newest : backups.read(moment, history);
@@ -90,6 +97,18 @@ public record OpenPhase(BackupView backups, Plans plans) {
     return new Draft(definition, point.revision(), point.dbBytes(), point.losses());
   }
 
+  /// The newest backup names the old members. If it is damaged, an earlier point must do that.
+  private BackupView.Saved readNewest(Moment moment, Optional<String> history) throws IOException {
+    try {
+      return backups.read(new Moment.Latest(), history);
+    } catch (CorruptException damaged) {
+      if (moment instanceof Moment.Latest) {
+        throw damaged;
+      }
+      return backups.read(moment, history);
+    }
+  }
+
   /// {@return the cluster that was restored from an extract of all that the backups have}
   ///
   /// Its disks count even before its first backup. After an extract of an earlier point, the
@@ -99,7 +118,7 @@ public record OpenPhase(BackupView backups, Plans plans) {
     List<RestoreRecord> extracts = catalog.extracts();
     return RestoreGraph.of(catalog).all().reversed().stream()
         .findFirst()
-        .filter(last -> !last.isExtract() && extracts.stream().anyMatch(last::isSameCall))
+        .filter(last -> extracts.stream().anyMatch(last::isSameCall))
         .filter(
             last ->
                 newest.generation().contains(last.history())

@@ -135,8 +135,8 @@ public final class ReportingChecks {
         "too little room for the new member",
         () -> context.dbOperations().requireRoom(saved.dbBytes()));
     CHECKS.run(
-        "locks that would return to former holders",
-        () -> context.dbOperations().warnOfStaleLocks(plan));
+        "locks or users that have changed since the plan",
+        () -> context.dbOperations().requireCurrentRewind(plan));
     Optional<Lack> backedUp =
         CHECKS.ask(
             "later writes in the work directory or standby",

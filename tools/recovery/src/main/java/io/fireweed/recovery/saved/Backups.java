@@ -7,7 +7,6 @@ import io.fireweed.archive.catalog.ClusterGenerations;
 import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.catalog.Moment;
 import io.fireweed.archive.compare.Agreement;
-import io.fireweed.archive.health.StaleUsersCheck;
 import io.fireweed.archive.object.Label;
 import io.fireweed.archive.object.ObjectKind;
 import io.fireweed.archive.object.ObjectName;
@@ -28,17 +27,17 @@ import io.fireweed.format.fault.FailureText;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.fault.StoredAdvice;
 import io.fireweed.format.schema.EtcdVersion;
-import io.fireweed.format.schema.Revision;
 import io.fireweed.host.NamedOutput;
 import io.fireweed.host.Progress;
-import io.fireweed.restore.locks.DroppedLocks;
-import io.fireweed.restore.locks.LockPolicy;
+import io.fireweed.restore.later.Amendment;
 import io.fireweed.restore.locks.LockSearch;
 import io.fireweed.restore.locks.StaleLocks;
 import io.fireweed.restore.plan.Candidate;
 import io.fireweed.restore.plan.Plan;
 import io.fireweed.restore.plan.PlanDefinition;
 import io.fireweed.restore.plan.Rewind;
+import io.fireweed.restore.point.BackCheck;
+import io.fireweed.restore.point.BackDecisions;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -48,7 +47,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -257,37 +255,23 @@ public final class Backups implements BackupView {
             .toList());
   }
 
-  /// {@return whether a plan goes back to before a change of users, roles or passwords}
-  public boolean undoesChangeOfUsers(PlanDefinition definition) throws IOException {
-    if (definition.at().isEmpty()) {
-      return false;
-    }
+  /// Compares the point of a plan that goes back with the later backups.
+  public BackDecisions compare(PlanDefinition definition, BackCheck check) throws IOException {
     BuiltPoint point = build(definition);
-    return new StaleUsersCheck(catalog, point.generation()).haveChangedSince(point.chain());
+    return check.of(catalog, point, scratch);
   }
 
-  /// {@return the stale locks in the point of a plan} The newest point has none.
-  public StaleLocks staleLocks(PlanDefinition definition, LockPolicy policy) throws IOException {
-    if (definition.at().isEmpty()) {
-      return StaleLocks.NONE;
-    }
-    BuiltPoint point = build(definition);
-    return LockSearch.ofAllKeys(policy).inBackups(catalog, point, scratch, progress);
-  }
-
-  /// {@return the stale locks that recent changes show in the point of a plan}
+  /// {@return the stale locks that recent changes show in the point of a plan that goes back}
   public StaleLocks recentStaleLocks(PlanDefinition definition) throws IOException {
-    if (definition.at().isEmpty()) {
-      return StaleLocks.NONE;
-    }
     BuiltPoint point = build(definition);
     return LockSearch.inRecentChanges(catalog, point, definition.time(), scratch, progress);
   }
 
-  /// {@return the rows that a plan leaves out of its point}
-  public Set<Revision> droppedRows(PlanDefinition definition, BuiltPoint point) throws IOException {
-    Optional<DroppedLocks> locks = definition.findDroppedLocks();
-    return locks.isPresent() ? locks.get().rowsIn(scratch.disk(), point) : Set.of();
+  /// {@return what a plan changes of its point}
+  public Amendment amendment(PlanDefinition definition, BuiltPoint point) throws IOException {
+    return BackDecisions.fixed(
+            definition.findDroppedLocks(), definition.findUsers(), catalog, point, scratch)
+        .amendment();
   }
 
   /// {@return a pin on the objects that made up a plan's point when the plan was written}

@@ -27,7 +27,7 @@ import io.fireweed.restore.cluster.RestorePlan;
 import io.fireweed.restore.cluster.RestoreReport;
 import io.fireweed.restore.directory.RevisionCeiling;
 import io.fireweed.restore.history.History;
-import io.fireweed.restore.locks.LockPolicy;
+import io.fireweed.restore.point.BackOptions;
 import io.fireweed.restore.point.OpenPoint;
 import io.fireweed.restore.point.PointName;
 import io.fireweed.restore.point.PointOpener;
@@ -149,7 +149,7 @@ class LibraryRoundTripIT {
             Optional.empty(),
             Optional.empty(),
             Optional.empty(),
-            LockPolicy.KEEP)) {
+            BackOptions.DEFAULT)) {
       RestoreReport report = restore.execute();
       assertThat(report.snapshotRevision()).isEqualTo(6);
       assertThat(report.revision()).isEqualTo(6 + RevisionCeiling.MARGIN);

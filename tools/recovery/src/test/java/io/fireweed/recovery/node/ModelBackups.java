@@ -174,6 +174,7 @@ final class ModelBackups implements BackupView {
                     new Position(revision, Bytes.EMPTY, Bytes.EMPTY, Bytes.EMPTY),
                     List.of(),
                     Bytes.EMPTY,
+                    "",
                     Bytes.EMPTY)
                 .label(catalog.nextRestoreSerial()));
     catalog = Catalog.read(world.repository, "");

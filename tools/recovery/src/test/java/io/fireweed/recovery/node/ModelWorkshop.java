@@ -196,7 +196,7 @@ record ModelWorkshop(CommandContext context, ModelMachine machine) implements Db
   public void uploadSpool(Plan plan) {}
 
   @Override
-  public void warnOfStaleLocks(Plan plan) {}
+  public void requireCurrentRewind(Plan plan) {}
 
   @Override
   public boolean isWhole(MemberDir place) {

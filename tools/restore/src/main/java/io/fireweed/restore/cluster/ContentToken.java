@@ -24,12 +24,14 @@ import java.util.Set;
 ///
 /// ```
 /// fireweed-<first 16 hex digits of SHA-256(text)>
-/// text = "revision <R>\nhashkv <H>\nround <n>\n", then each peer URL and "\n", sorted
+/// text = "revision <R>\nhashkv <H>\nround <n>\n", "bump <B>\n" if there is a bump,
+///        then each peer URL and "\n", sorted
 /// ```
 ///
 /// All of it is the same on every machine that restores the same state for the same members, from
-/// whichever member's snapshot. The round is 0, and counts on while the members in the snapshot
-/// have an id that would come out: then it was saved from a cluster restored from the same state.
+/// whichever member's snapshot. Members with different bumps would diverge, so they get different
+/// tokens. The round is 0, and counts on while the members in the snapshot have an id that would
+/// come out: then it was saved from a cluster restored from the same state.
 final class ContentToken {
   private static final String PREFIX = "fireweed-";
   private static final int DIGITS = 16;
@@ -38,20 +40,23 @@ final class ContentToken {
   private ContentToken() {}
 
   /// {@return `cluster` with that token, and the ids that follow from it}
-  static NewCluster name(NewCluster cluster, HashKv content, ReadTx snapshot) {
+  static NewCluster name(NewCluster cluster, HashKv content, long bump, ReadTx snapshot) {
     Set<String> old = members(snapshot);
-    NewCluster named = named(cluster, content, 0);
+    NewCluster named = named(cluster, content, bump, 0);
     for (int round = 1; round < MAX_ROUNDS && sharesAnId(named, old); round++) {
-      named = named(cluster, content, round);
+      named = named(cluster, content, bump, round);
     }
     return named;
   }
 
-  private static NewCluster named(NewCluster cluster, HashKv content, int round) {
+  private static NewCluster named(NewCluster cluster, HashKv content, long bump, int round) {
     StringBuilder text = new StringBuilder();
     text.append("revision ").append(content.hashRevision()).append('\n');
     text.append("hashkv ").append(content.unsignedHash()).append('\n');
     text.append("round ").append(round).append('\n');
+    if (bump > 0) {
+      text.append("bump ").append(bump).append('\n');
+    }
     cluster.members().stream()
         .map(NewMember::peerUrlTexts)
         .flatMap(List::stream)

@@ -17,6 +17,7 @@ import io.fireweed.format.schema.MetaKey;
 import io.fireweed.format.schema.MetaRows;
 import io.fireweed.format.schema.Revision;
 import io.fireweed.format.schema.RevisionKey;
+import io.fireweed.restore.later.AuthRows;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.TreeSet;
@@ -31,6 +32,7 @@ import java.util.TreeSet;
 /// | `meta` | `consistent_index` = number of members, `term` = 1 |
 /// | `key`, `meta` | with a bump: see [BumpRecord] |
 /// | `key` | without the rows that the plan leaves out, as if deleted and compacted in the bump |
+/// | `auth`, `authRoles`, `authUsers` | replaced, if the plan has other users |
 ///
 /// The same for every member of the cluster, so it is worked out once, on a draft.
 ///
@@ -66,6 +68,7 @@ final class DbEdit {
       WriteBucket keys = require(tx, EtcdBucket.KEY, file);
       replaceMembers(tx, plan.cluster());
       tx.createBucketIfAbsent(EtcdBucket.CLUSTER.bytes());
+      plan.amendment().users().ifPresent(users -> replaceUsers(tx, users));
       fitting.apply(tx);
       long index = plan.cluster().members().size();
       meta.put(MetaKey.CONSISTENT_INDEX.bytes(), MetaRows.encodeNumber(index));
@@ -73,10 +76,10 @@ final class DbEdit {
         meta.put(MetaKey.TERM.bytes(), MetaRows.encodeNumber(TERM));
       }
       long by = plan.bump().above(last);
-      if (by == 0 && !plan.leftOut().isEmpty()) {
+      if (by == 0 && !plan.amendment().leftOut().isEmpty()) {
         throw new IllegalArgumentException("keys can be left out only with a bump");
       }
-      for (Revision row : new TreeSet<>(plan.leftOut())) {
+      for (Revision row : new TreeSet<>(plan.amendment().leftOut())) {
         keys.delete(RevisionKey.put(row).encode());
       }
       long revision = by > 0 ? bump(keys, meta, Revision.of(last), by, file) : last;
@@ -94,6 +97,17 @@ final class DbEdit {
     for (NewMember member : cluster.members()) {
       members.put(member.row().key(), member.row().value());
     }
+  }
+
+  private static void replaceUsers(WriteTx tx, AuthRows users) {
+    users
+        .buckets()
+        .forEach(
+            (bucket, rows) -> {
+              tx.deleteBucket(bucket.bytes());
+              WriteBucket fresh = tx.createBucket(bucket.bytes());
+              rows.forEach(fresh::put);
+            });
   }
 
   private static long bump(

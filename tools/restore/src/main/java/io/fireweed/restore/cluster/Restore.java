@@ -89,7 +89,7 @@ public final class Restore {
       Judged judged = judge(plan, image, built.examination());
       DbEdit.Edited edit = judged.draft(image, DbOptions.copy());
       writeLogs(judged.plan(), publication);
-      new MemberDbs(disk, built, rows, edit, plan.leftOut())
+      new MemberDbs(disk, built, rows, edit, plan.amendment().leftOut())
           .place(publication.builds().stream().map(MemberDir::db).toList(), use, progress);
       RestoreReport report = report(judged, edit, publication);
       publication.publish();

@@ -8,8 +8,8 @@ import io.fireweed.format.peers.InitialCluster;
 import io.fireweed.format.peers.NewCluster;
 import io.fireweed.format.peers.PeerUrl;
 import io.fireweed.format.schema.EtcdRelease;
-import io.fireweed.format.schema.Revision;
 import io.fireweed.format.schema.hash.HashKv;
+import io.fireweed.restore.later.Amendment;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -24,7 +24,6 @@ import java.util.Set;
 /// @param placements the members to build here, at least one; the cluster may have more
 /// @param release whose restore tool the log is written like
 /// @param fit the release the db is made to fit; without it the rows stay as they are
-/// @param leftOut rows of the bucket `key`, each the only one of its key; needs a bump
 public record RestorePlan(
     Path source,
     NewCluster cluster,
@@ -34,7 +33,7 @@ public record RestorePlan(
     Bump bump,
     EtcdRelease release,
     Optional<EtcdRelease> fit,
-    Set<Revision> leftOut,
+    Amendment amendment,
     NoSpaceAlarms noSpaceAlarms) {
   /// What becomes of the old members' NOSPACE alarms, if the db is not made to fit a release.
   public enum NoSpaceAlarms {
@@ -54,7 +53,6 @@ public record RestorePlan(
 
   public RestorePlan {
     placements = List.copyOf(placements);
-    leftOut = Set.copyOf(leftOut);
     if (placements.isEmpty()) {
       throw new IllegalArgumentException("a restore needs at least one placement");
     }
@@ -79,7 +77,7 @@ public record RestorePlan(
         bump,
         release,
         fit,
-        Set.of(),
+        Amendment.NONE,
         NoSpaceAlarms.KEPT);
   }
 
@@ -127,7 +125,7 @@ public record RestorePlan(
         new Bump.None(),
         EtcdRelease.V3_7,
         Optional.empty(),
-        Set.of(),
+        Amendment.NONE,
         NoSpaceAlarms.KEPT);
   }
 
@@ -137,17 +135,17 @@ public record RestorePlan(
 
   public RestorePlan withSource(Path other) {
     return new RestorePlan(
-        other, cluster, naming, placements, proof, bump, release, fit, leftOut, noSpaceAlarms);
+        other, cluster, naming, placements, proof, bump, release, fit, amendment, noSpaceAlarms);
   }
 
   public RestorePlan withBump(Bump other) {
     return new RestorePlan(
-        source, cluster, naming, placements, proof, other, release, fit, leftOut, noSpaceAlarms);
+        source, cluster, naming, placements, proof, other, release, fit, amendment, noSpaceAlarms);
   }
 
-  public RestorePlan leavingOut(Set<Revision> rows) {
+  public RestorePlan amended(Amendment other) {
     return new RestorePlan(
-        source, cluster, naming, placements, proof, bump, release, fit, rows, noSpaceAlarms);
+        source, cluster, naming, placements, proof, bump, release, fit, other, noSpaceAlarms);
   }
 
   public RestorePlan withoutNoSpaceAlarms() {
@@ -160,14 +158,14 @@ public record RestorePlan(
         bump,
         release,
         fit,
-        leftOut,
+        amendment,
         NoSpaceAlarms.DROPPED);
   }
 
   /// {@return this plan, with the log written as the tool of `other` does}
   public RestorePlan withRelease(EtcdRelease other) {
     return new RestorePlan(
-        source, cluster, naming, placements, proof, bump, other, fit, leftOut, noSpaceAlarms);
+        source, cluster, naming, placements, proof, bump, other, fit, amendment, noSpaceAlarms);
   }
 
   /// {@return this plan, with log and db made for `target`}
@@ -181,7 +179,7 @@ public record RestorePlan(
         bump,
         target,
         Optional.of(target),
-        leftOut,
+        amendment,
         noSpaceAlarms);
   }
 
@@ -189,7 +187,10 @@ public record RestorePlan(
   RestorePlan named(HashKv content, ReadTx snapshot) {
     return switch (naming) {
       case GIVEN -> this;
-      case BY_CONTENT -> renamed(ContentToken.name(cluster, content, snapshot), naming);
+      case BY_CONTENT ->
+          renamed(
+              ContentToken.name(cluster, content, bump.above(content.hashRevision()), snapshot),
+              naming);
     };
   }
 
@@ -206,7 +207,7 @@ public record RestorePlan(
                         named.requireMember(placement.member().name()), placement.places()))
             .toList();
     return new RestorePlan(
-        source, named, how, moved, proof, bump, release, fit, leftOut, noSpaceAlarms);
+        source, named, how, moved, proof, bump, release, fit, amendment, noSpaceAlarms);
   }
 
   private static void requireDistinctDirectories(List<Placement> placements) {

@@ -19,7 +19,8 @@ import java.util.stream.Collectors;
 ///
 /// The nodes are cluster ids, and each [RestoreRecord] is an edge. It leaves its source at
 /// `revision`, and enters the new cluster at `startRevision`. A restore under the old cluster token
-/// is a loop. Unless a method says otherwise, it lists the oldest restore first.
+/// is a loop. An extracted snapshot counts only once a cluster has claimed it, because most are
+/// never started. Unless a method says otherwise, it lists the oldest restore first.
 ///
 /// Only [#of] reads from the storage.
 public final class RestoreGraph {
@@ -35,7 +36,8 @@ public final class RestoreGraph {
   }
 
   public static RestoreGraph of(Catalog catalog) throws IOException {
-    return new RestoreGraph(catalog, List.copyOf(catalog.restores().values()));
+    return new RestoreGraph(
+        catalog, catalog.restores().values().stream().filter(one -> !one.isExtract()).toList());
   }
 
   /// {@return whether two revisions are so far apart that only the bump of a restore explains it}
@@ -93,7 +95,7 @@ public final class RestoreGraph {
 
   /// {@return the restores that have created a cluster without any of these plans}
   public List<RestoreRecord> manual(List<Plan> plans) {
-    return where(restore -> !restore.isExtract() && !isPlanned(restore, plans));
+    return where(restore -> !isPlanned(restore, plans));
   }
 
   /// {@return whether a restore of an earlier point has deliberately given up this revision}
@@ -124,7 +126,7 @@ public final class RestoreGraph {
   public List<RestoreRecord> afterLastWrite() {
     Instant saved = lastBackup();
     // A backup's clock may be ahead, so only a later revision shows that it came afterwards.
-    return where(one -> !one.isExtract() && (one.time().isAfter(saved) || isAtEndOfSource(one)));
+    return where(one -> one.time().isAfter(saved) || isAtEndOfSource(one));
   }
 
   /// {@return the other manual restores from the last day of backups, the newest first}

@@ -35,7 +35,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SequencedSet;
+import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.ObjLongConsumer;
 import java.util.function.Predicate;
 
 /// The history that one snapshot or db holds.
@@ -258,6 +260,23 @@ public final class History implements AutoCloseable {
                 : new KeyEvent.Put(row.revision(), view.toKeyValue()));
       }
     }
+  }
+
+  /// Hands every row after a revision to `rows`, oldest first, together with its revision.
+  public void forEachRowAfter(long after, ObjLongConsumer<KeyValueView> rows) {
+    Cursor cursor = tx.requireBucket(EtcdBucket.KEY.bytes()).cursor();
+    KeyValueView view = new KeyValueView();
+    Origin where = new Origin(file() + ": bucket key", 0);
+    Bytes first = RevisionKey.put(Revision.of(after + 1)).encode();
+    for (boolean found = cursor.seek(first.segment()); found; found = cursor.next()) {
+      view.require(cursor.value(), 0, cursor.value().byteSize(), where);
+      rows.accept(view, RevisionKey.mainAt(cursor.key(), 0));
+    }
+  }
+
+  /// {@return the ids of its leases}
+  public Set<Long> leaseIds() {
+    return ClusterMetadata.of(tx).leases().keySet();
   }
 
   /// {@return the first so many keys that pass a test, of those with an event up to a revision}

@@ -40,13 +40,13 @@ public record DroppedLocks(Bytes bits) {
           Code.STALE_LOCKS,
           "cannot leave out stale locks: the point has more than %d keys with a lease"
               .formatted(MAX_POSITIONS),
-          "run the command again without --drop-stale-locks, and keep clients out until those leases have expired");
+          "run the command again with --drop-stale-locks=false, and keep clients out until those leases have expired");
     }
     return new DroppedLocks(
         positions.isEmpty() ? Bytes.of((byte) 0) : Bytes.of(positions.toByteArray()));
   }
 
-  /// {@return those of a recorded restore, if it was told to leave out stale locks}
+  /// {@return those of a recorded restore, unless it has kept its stale locks}
   public static Optional<DroppedLocks> find(RestoreRecord restore) {
     return Optional.of(restore.droppedLocks())
         .filter(bits -> !bits.isEmpty())

@@ -2,8 +2,8 @@ package io.fireweed.restore.locks;
 
 /// What becomes of the [StaleLocks] of a point.
 public enum LockPolicy {
-  /// They are restored, with a warning.
+  /// They are restored with a warning, as `--drop-stale-locks=false` and `--bump none` ask.
   KEEP,
-  /// They are left out, as `--drop-stale-locks` asks.
+  /// They are left out. This is the default.
   DROP
 }

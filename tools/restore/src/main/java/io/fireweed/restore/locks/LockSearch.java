@@ -1,28 +1,13 @@
 package io.fireweed.restore.locks;
 
 import io.fireweed.archive.catalog.Catalog;
-import io.fireweed.archive.catalog.ClusterGeneration;
-import io.fireweed.archive.catalog.ClusterGenerations;
-import io.fireweed.archive.catalog.Folder;
-import io.fireweed.archive.catalog.Moment.AtRevision;
-import io.fireweed.archive.catalog.Moment.Latest;
-import io.fireweed.archive.point.PointBuilder;
-import io.fireweed.archive.point.choose.PointRequest;
 import io.fireweed.archive.point.replay.Scratch;
 import io.fireweed.archive.point.write.BuiltPoint;
-import io.fireweed.archive.timeline.Period;
-import io.fireweed.archive.timeline.Timeline;
-import io.fireweed.format.fault.Advice;
-import io.fireweed.format.fault.Code;
-import io.fireweed.format.fault.ConflictException;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.FailureText;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.fault.RefusedException;
-import io.fireweed.format.fault.UnavailableException;
-import io.fireweed.format.fault.UnsupportedException;
-import io.fireweed.format.schema.Revision;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.host.Progress;
 import io.fireweed.kubernetes.key.ObjectKey;
@@ -30,194 +15,121 @@ import io.fireweed.kubernetes.meta.Metadata;
 import io.fireweed.restore.history.History;
 import io.fireweed.restore.history.Moment;
 import io.fireweed.restore.history.MomentCursor;
+import io.fireweed.restore.later.LaterBackups;
+import io.fireweed.restore.later.LaterRows;
 import io.fireweed.storage.mvcc.KeyRange;
 import java.io.IOException;
-import java.io.InterruptedIOException;
-import java.nio.file.Files;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 
 /// Finds the [StaleLocks] of a point.
 ///
 /// The full search compares two states, because the changes between them may have expired. A key
-/// that is back on its old lease is not stale. The events and master leases of Kubernetes are
-/// ignored: they expire all the time, and grant nothing.
+/// that is back on its old lease is not stale, and neither is one of the [JointDeletions]. The
+/// events and master leases of Kubernetes are ignored: they expire all the time, and grant nothing.
 ///
 /// A restore that goes back revives old locks, so the newest backup alone would hide them. The end
 /// of each history that such a restore has left behind is compared too.
 ///
 /// @param selection the keys that are restored
-public record LockSearch(LockPolicy policy, Predicate<Bytes> selection) {
-  public static LockSearch ofAllKeys(LockPolicy policy) {
-    return new LockSearch(policy, _ -> true);
-  }
-
-  /// A key of the point that has a lease.
-  record Leased(Bytes key, long lease, int position, Revision row) {
-    StaleLocks.Lock stale(StaleLocks.Fate fate) {
-      return new StaleLocks.Lock(key, position, row, fate);
-    }
-  }
+public record LockSearch(Predicate<Bytes> selection) {
+  public static final LockSearch OF_ALL_KEYS = new LockSearch(_ -> true);
 
   /// Compares an earlier revision of a db with its newest.
-  public StaleLocks inFile(History db, long revision) {
-    return revision < db.revision() ? compare(leased(db, revision), db) : StaleLocks.NONE;
+  public StaleLocks inFile(History db, long revision) throws IOException {
+    return revision < db.revision()
+        ? compare(leased(db, revision), db, db.revision(), LaterRows.inFile(db, revision))
+        : StaleLocks.NONE;
   }
 
-  /// Compares a point with the newest backup of its cluster, or of the cluster that has replaced
-  /// it, and with the [ClusterGenerations#deadEnds] between them. They are built only if the point
-  /// has a key that could be stale.
+  /// Compares a point with the newest backup, and with the dead ends between them. They are built
+  /// only if the point has a key that could be stale.
   ///
-  /// @throws Fault if the newest backup cannot be built, and the policy is to leave the keys out
-  public StaleLocks inBackups(Catalog catalog, BuiltPoint point, Scratch scratch, Progress progress)
-      throws IOException {
+  /// @throws Fault if the newest backup cannot be built
+  public StaleLocks inBackups(LaterBackups later) throws IOException {
     return search(
-        catalog,
-        point,
-        scratch,
-        (leased, history, isHeir) -> {
-          PointRequest request =
-              new PointRequest(
-                  new Latest(),
-                  Optional.of(history),
-                  PointRequest.Shape.COMPACTED,
-                  PointRequest.Dissent.REFUSED);
-          try (Scratch aside = new Scratch(Files.createDirectory(scratch.fresh("newest")))) {
-            BuiltPoint newest =
-                new PointBuilder(catalog, request, aside, progress).build(List.of());
-            if (!isHeir && newest.revision() <= point.revision()) {
-              throw new CorruptException(
-                  "no backup after revision %d can be read".formatted(point.revision()));
-            }
-            try (History db =
-                History.open(aside.disk(), newest.examination(), History.Trust.PROVEN)) {
-              return compare(leased, db);
-            }
+        later,
+        (leased, end) -> {
+          BuiltPoint state = later.build(end);
+          if (!end.isHeir() && state.revision() <= later.point().revision()) {
+            throw new CorruptException(
+                "no backup after revision %d can be read".formatted(later.point().revision()));
+          }
+          try (History db = History.open(later.disk(), state.examination(), History.Trust.PROVEN)) {
+            return compare(leased, db, state.chain().revision(), later.rowsUpTo(end));
           }
         });
   }
 
   /// Searches again after [#inBackups], and builds no db, because clients are waiting by now. It
-  /// may miss keys that the first search has found.
+  /// may miss keys that the first search has found, and a failure is part of its result.
   ///
   /// @param searched when the first search ran
   public static StaleLocks inRecentChanges(
       Catalog catalog, BuiltPoint point, Instant searched, Scratch scratch, Progress progress)
       throws IOException {
-    return ofAllKeys(LockPolicy.KEEP)
-        .search(
-            catalog,
-            point,
-            scratch,
-            (leased, history, _) -> {
-              long last =
-                  new ClusterGenerations(catalog)
-                      .choose(new Latest(), Optional.of(history))
-                      .lastRevision();
-              long after = RecentChanges.start(catalog.folders(), point.revision(), last, searched);
-              Period period =
-                  new Period(
-                      new Period.Start.After(new AtRevision(after)),
-                      new Latest(),
-                      Optional.of(history));
-              try (Timeline timeline = Timeline.open(catalog, period, scratch, progress)) {
-                return RecentChanges.compare(leased, timeline);
-              }
-            });
-  }
-
-  private interface Comparison {
-    /// @param history whose newest backup is compared
-    /// @param isHeir whether that history has replaced the point's
-    StaleLocks of(List<Leased> leased, String history, boolean isHeir) throws IOException;
-  }
-
-  private StaleLocks search(
-      Catalog catalog, BuiltPoint point, Scratch scratch, Comparison comparison)
-      throws IOException {
-    try {
-      ClusterGenerations generations = new ClusterGenerations(catalog);
-      ClusterGeneration own =
-          generations.choose(new Latest(), Optional.of(point.chain().folder().id()));
-      Optional<String> heir = generations.findSuccessor(own).map(Folder::id);
-      if (heir.isEmpty() && own.lastRevision() <= point.revision()) {
-        return StaleLocks.NONE;
-      }
-      List<Leased> leased;
-      try (History db = History.open(scratch.disk(), point.examination(), History.Trust.NONE)) {
-        leased = leased(db, db.revision());
-      }
-      if (leased.isEmpty()) {
-        return StaleLocks.NONE;
-      }
-      StaleLocks stale = comparison.of(leased, heir.orElse(own.id()), heir.isPresent());
-      for (ClusterGeneration left : generations.deadEnds(own)) {
-        if (left.lastRevision() > point.revision()) {
-          stale = stale.and(inDeadEnd(comparison, leased, left.id(), !left.equals(own)));
-        }
-      }
-      return stale;
+    try (LaterBackups later = new LaterBackups(catalog, point, scratch, progress)) {
+      return OF_ALL_KEYS.search(
+          later,
+          (leased, end) -> {
+            long after =
+                RecentChanges.start(
+                    catalog.folders(), point.revision(), later.lastRevision(end), searched);
+            return RecentChanges.compare(leased, later.rowsBetween(after, end));
+          });
     } catch (Fault | IOException failure) {
-      if (failure instanceof InterruptedIOException || Thread.currentThread().isInterrupted()) {
-        throw failure;
-      }
-      if (policy == LockPolicy.KEEP) {
-        return new StaleLocks(List.of(), Optional.of(FailureText.of(failure)));
-      }
-      if (failure instanceof Fault fault) {
-        throw withWayOn(fault);
-      }
-      throw failure;
+      return new StaleLocks(List.of(), Optional.of(LaterBackups.whyUnread(failure)));
     }
   }
 
-  /// A replaced history expires in the end, so its lack must not stop a restore.
+  private interface Comparison {
+    StaleLocks of(List<LeasedKey> leased, LaterBackups.End end) throws IOException;
+  }
+
+  private StaleLocks search(LaterBackups later, Comparison comparison) throws IOException {
+    if (!later.haveLaterRows()) {
+      return StaleLocks.NONE;
+    }
+    List<LeasedKey> leased;
+    try (History db = History.open(later.disk(), later.point().examination(), History.Trust.NONE)) {
+      leased = leased(db, db.revision());
+    }
+    if (leased.stream().noneMatch(LeasedKey::mayBeLock)) {
+      return StaleLocks.NONE;
+    }
+    StaleLocks stale = comparison.of(leased, later.newest());
+    for (LaterBackups.End end : later.deadEnds()) {
+      stale = stale.and(inDeadEnd(comparison, leased, end));
+    }
+    return stale;
+  }
+
+  /// A replaced history expires in the end, so its lack is no damage.
   private static StaleLocks inDeadEnd(
-      Comparison comparison, List<Leased> leased, String history, boolean isHeir)
-      throws IOException {
+      Comparison comparison, List<LeasedKey> leased, LaterBackups.End end) throws IOException {
     try {
-      return comparison.of(leased, history, isHeir);
+      return comparison.of(leased, end);
     } catch (CorruptException | NotFoundException | RefusedException unread) {
       return new StaleLocks(
           List.of(),
           Optional.of(
               "the end of history %s cannot be read: %s"
-                  .formatted(Bytes.ofUtf8(history), FailureText.of(unread))));
+                  .formatted(Bytes.ofUtf8(end.history()), FailureText.of(unread))));
     }
   }
 
-  /// The point itself is sound, so the operator can still restore it with its locks.
-  private static Fault withWayOn(Fault cause) {
-    String message =
-        "cannot leave out stale locks, because the newest backup cannot be built for comparison: "
-            + FailureText.of(cause);
-    Advice hint =
-        Advice.of(
-                "run the command again without --drop-stale-locks, and keep clients out until the restored leases have expired")
-            .and(cause.hint().map(own -> Advice.of(". Or: ").and(own)).orElse(Advice.NONE));
-    return switch (cause) {
-      case CorruptException _, NotFoundException _ ->
-          new CorruptException(cause.code().orElse(Code.BACKUP_DAMAGED), message, hint);
-      case UnavailableException _ ->
-          new UnavailableException(cause.code().orElse(Code.STORAGE_UNREACHABLE), message, hint);
-      case RefusedException _, ConflictException _, UnsupportedException _ ->
-          new RefusedException(cause.code().orElse(Code.STALE_LOCKS), message, hint);
-    };
-  }
-
-  private List<Leased> leased(History db, long revision) {
-    List<Leased> leased = new ArrayList<>();
+  private List<LeasedKey> leased(History db, long revision) {
+    List<LeasedKey> leased = new ArrayList<>();
     try (Moment moment = db.at(revision, KeyRange.all())) {
-      int position = 0;
       for (MomentCursor keys = moment.cursor(); keys.next(); ) {
         if (keys.lease() != 0) {
-          if (selection.test(keys.key()) && !isOfKubernetes(keys)) {
-            leased.add(new Leased(keys.key(), keys.lease(), position, keys.lastPut()));
-          }
-          position++;
+          boolean mayBeLock = selection.test(keys.key()) && !isOfKubernetes(keys);
+          leased.add(
+              new LeasedKey(keys.key(), keys.lease(), leased.size(), keys.lastPut(), mayBeLock));
         }
       }
     }
@@ -230,18 +142,38 @@ public record LockSearch(LockPolicy policy, Predicate<Bytes> selection) {
         .isPresent();
   }
 
-  private static StaleLocks compare(List<Leased> leased, History later) {
-    List<StaleLocks.Lock> stale = new ArrayList<>();
+  /// @param leasesRevision the later state has the leases that existed at this revision
+  private static StaleLocks compare(
+      List<LeasedKey> leased, History later, long leasesRevision, LaterRows between)
+      throws IOException {
+    List<StaleLocks.Lock> moved = new ArrayList<>();
+    List<LeasedKey> gone = new ArrayList<>();
     try (Moment now = later.at(later.revision(), KeyRange.all())) {
-      for (Leased old : leased) {
+      for (LeasedKey old : leased.stream().filter(LeasedKey::mayBeLock).toList()) {
         MomentCursor found = now.cursorFrom(old.key());
-        boolean exists = found.next() && found.key().equals(old.key());
-        if (!exists || found.lease() != old.lease()) {
-          StaleLocks.Fate fate = exists ? StaleLocks.Fate.MOVED : StaleLocks.Fate.DELETED;
-          stale.add(old.stale(fate));
+        if (!found.next() || !found.key().equals(old.key())) {
+          gone.add(old);
+        } else if (found.lease() != old.lease()) {
+          moved.add(old.stale(StaleLocks.Fate.MOVED));
         }
       }
     }
-    return new StaleLocks(stale, Optional.empty());
+    if (!gone.isEmpty()) {
+      Set<Long> living = later.leaseIds();
+      JointDeletions joint =
+          new JointDeletions(
+              gone,
+              leased,
+              (lease, revision) -> revision <= leasesRevision && living.contains(lease));
+      // A key whose deletion is not in the backups counts as a lock.
+      Optional<String> _ = between.read(joint);
+      Set<Bytes> spared = joint.keys();
+      gone.removeIf(old -> spared.contains(old.key()));
+    }
+    return new StaleLocks(moved, Optional.empty())
+        .and(
+            new StaleLocks(
+                gone.stream().map(old -> old.stale(StaleLocks.Fate.DELETED)).toList(),
+                Optional.empty()));
   }
 }

@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 /// @param failure why the point could not be compared in full
 public record StaleLocks(List<Lock> locks, Optional<String> failure) {
   public static final StaleLocks NONE = new StaleLocks(List.of(), Optional.empty());
-  private static final int MAX_NAMED_KEYS = 5;
+  private static final int MAX_NAMED_KEYS = 20;
 
   /// The more dangerous comes first.
   public enum Fate {
@@ -46,7 +46,7 @@ public record StaleLocks(List<Lock> locks, Optional<String> failure) {
     return new StaleLocks(List.copyOf(byPosition.values()), failure.or(other::failure));
   }
 
-  /// {@return those that still deserve a warning, once the keys to leave out are fixed} Leases
+  /// {@return those that still count, once the keys to leave out are fixed} Leases
   /// expire while the operator keeps clients out, so only a new holder counts.
   public StaleLocks beyond(DroppedLocks dropped) {
     return new StaleLocks(
@@ -85,16 +85,15 @@ public record StaleLocks(List<Lock> locks, Optional<String> failure) {
                 remedy));
   }
 
-  /// {@return what to tell an operator whose restore leaves them out}
-  public String toldAsDropped() {
+  /// {@return what to tell an operator whose restore leaves them out, if there is anything}
+  public Optional<String> findToldAsDropped() {
     if (locks.isEmpty()) {
-      return failure
-          .map(why -> "no key is left out, but old locks may come back, because " + why)
-          .orElse("the point has no stale locks, so no key is left out");
+      return failure.map(why -> "no key is left out, but old locks may come back, because " + why);
     }
-    return "leaving out "
-        + described()
-        + failure.map(why -> "; other old locks may come back, because " + why).orElse("");
+    return Optional.of(
+        "leaving out "
+            + described()
+            + failure.map(why -> "; other old locks may come back, because " + why).orElse(""));
   }
 
   private String described() {

@@ -3,14 +3,14 @@
 /// | type | job |
 /// |---|---|
 /// | [LockSearch] | the way in: compares the leased keys of a point with later states |
+/// | [JointDeletions] | tells keys that an accident has deleted from locks that were released |
 /// | [RecentChanges] | a second, cheap search, which reads changes and builds no db |
 /// | [StaleLocks] | the keys that it has found, and the warning about them |
 /// | [LockPolicy] | whether the operator wants them kept or left out |
 /// | [DroppedLocks] | those keys as plans and restore records store them, without their names |
 ///
-/// Callers: `restore.point` for `restore` and `extract`, `recovery.build` and `cli` for plans.
-/// Invariants: nothing is printed or written; a search that fails stops a restore only if the keys
-/// were to be left out.
+/// Callers: `restore.point` for all ways back, and `recovery.build` for the second search of a
+/// plan. Invariants: nothing is printed or written.
 @NullMarked
 package io.fireweed.restore.locks;
 

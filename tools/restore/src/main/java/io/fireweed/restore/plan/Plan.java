@@ -34,10 +34,6 @@ import java.util.stream.Stream;
 public final class Plan {
   static final String KIND = "plan";
 
-  /// The format of a step whose only purpose is to be refused by releases that cannot leave out
-  /// stale locks. See [#shutOutEarlierReleases].
-  private static final int FORMAT_THAT_EARLIER_RELEASES_REFUSE = 3;
-
   private final Plans files;
   private final PlanDefinition first;
 
@@ -405,21 +401,6 @@ public final class Plan {
             recoveryPoint
                 .into(definition().label())
                 .withAll("object", objects.stream().map(ObjectName::text).toList()));
-  }
-
-  /// Makes release 0.2.0 refuse a plan that leaves out stale locks, because that release would
-  /// restore the locks.
-  ///
-  /// The step `addresses` is written in a format that release 0.2.0 does not know. Every command
-  /// that follows a plan reads those steps before it stops anything. The guard and the backups keep
-  /// working, because they do not read them; the steps `open` and `point`, which they do read, keep
-  /// format 1.
-  void shutOutEarlierReleases() throws IOException {
-    if (first.findDroppedLocks().isPresent()) {
-      Label _ =
-          write(
-              Step.ADDRESSES, "locks@plan", blank().inFormat(FORMAT_THAT_EARLIER_RELEASES_REFUSE));
-    }
   }
 
   public Optional<RecoveryPoint> findRecoveryPoint() throws IOException {

@@ -7,6 +7,7 @@ import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.peers.InitialCluster;
 import io.fireweed.format.peers.NewCluster;
 import io.fireweed.format.wire.Bytes;
+import io.fireweed.restore.later.UsersDecision;
 import io.fireweed.restore.locks.DroppedLocks;
 import java.io.IOException;
 import java.time.Instant;
@@ -162,13 +163,17 @@ public record PlanDefinition(
     return rewind.map(Rewind::revision);
   }
 
-  /// {@return the keys that `--drop-stale-locks` leaves out of the earlier point}
+  /// {@return the stale locks that are left out of the earlier point}
   public Optional<DroppedLocks> findDroppedLocks() {
     return rewind.flatMap(Rewind::dropped);
   }
 
-  /// {@return a copy of this definition that leaves the given keys out of its earlier point}
-  public PlanDefinition dropping(DroppedLocks locks) {
+  /// {@return whose users the earlier point gets, if they differed from the newest}
+  public Optional<UsersDecision> findUsers() {
+    return rewind.flatMap(Rewind::users);
+  }
+
+  public PlanDefinition withRewind(Rewind other) {
     return new PlanDefinition(
         id,
         cluster,
@@ -176,7 +181,7 @@ public record PlanDefinition(
         time,
         history,
         scope,
-        Optional.of(rewind.orElseThrow().dropping(locks)),
+        Optional.of(other),
         oldClusters,
         oldVoters,
         oldLearners,

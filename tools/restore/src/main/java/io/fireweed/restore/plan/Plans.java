@@ -334,7 +334,6 @@ public final class Plans {
           Advice.of("set this machine's clock; if the other was wrong: ")
               .run("fireweed recover cancel REPO --id " + plans.getLast().id()));
     }
-    new Plan(this, wanted).shutOutEarlierReleases();
     // Machines compete to create this slot file. Its name has the date, so that the slot of a
     // deleted plan blocks that plan's number for at most a day.
     Label label =

@@ -6,25 +6,31 @@ import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.text.Humanize;
 import io.fireweed.restore.cluster.Bump;
 import io.fireweed.restore.cluster.RestorePlan;
+import io.fireweed.restore.compare.RestoreGraph;
+import io.fireweed.restore.later.Amendment;
+import io.fireweed.restore.later.UsersChoice;
+import io.fireweed.restore.later.UsersDecision;
 import io.fireweed.restore.locks.DroppedLocks;
 import io.fireweed.restore.locks.LockPolicy;
 import java.io.IOException;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 
 /// A recorded restore that this call repeats, as it does when each machine builds its own member.
 ///
 /// Both have the same point, members, token and start revision. They must also leave out the same
-/// keys: members with one cluster id never find out that their keys differ.
-record EarlierRestore(RestoreRecord record, LeftOut leftOut) {
+/// keys and have the same users: members with one cluster id never find out that those differ.
+record EarlierRestore(RestoreRecord record, BackDecisions decisions) {
   /// Chooses the bump of this call.
   interface Bumps {
     Bump of(RestorePlan members) throws IOException;
   }
 
-  /// {@return the newest with this call's policy, else the newest with the other policy}
+  /// {@return the newest that had this call's options, else the newest with others}
   static Optional<EarlierRestore> find(
-      RepositoryPoint point, RestorePlan members, LockPolicy policy, Bumps bumps)
+      RepositoryPoint point, RestorePlan members, BackOptions options, Bumps bumps)
       throws IOException {
     if (members.cluster().members().size() == 1) {
       return Optional.empty();
@@ -32,23 +38,21 @@ record EarlierRestore(RestoreRecord record, LeftOut leftOut) {
     RepositoryRestore restore = new RepositoryRestore(point.catalog(), point.built());
     long revision = point.built().revision();
     Optional<EarlierRestore> other = Optional.empty();
-    for (RestoreRecord record : point.catalog().restores().sequencedValues().reversed()) {
+    for (RestoreRecord record : RestoreGraph.of(point.catalog()).all().reversed()) {
       if (record.revision() != revision
           || point.built().generation().folders().stream()
               .noneMatch(folder -> folder.history().equals(record.history()))) {
         continue;
       }
-      Optional<DroppedLocks> locks = DroppedLocks.find(record);
-      LeftOut leftOut =
-          locks.isPresent()
-              ? new LeftOut(locks.get().rowsIn(point.scratch().disk(), point.built()), locks)
-              : LeftOut.NOTHING;
-      RestorePlan same = members.leavingOut(leftOut.rows());
+      Optional<EarlierRestore> found = findUsable(record, point);
+      if (found.isEmpty()) {
+        continue;
+      }
+      RestorePlan same = members.amended(found.get().decisions().amendment());
       Bump bump = bumps.of(same);
       if (bump.above(revision) == record.startRevision() - revision
           && restore.plan(same, bump).cluster().id().value() == record.clusterId()) {
-        Optional<EarlierRestore> found = Optional.of(new EarlierRestore(record, leftOut));
-        if (locks.isPresent() == (policy == LockPolicy.DROP)) {
+        if (found.get().had(options)) {
           return found;
         }
         other = other.or(() -> found);
@@ -57,30 +61,69 @@ record EarlierRestore(RestoreRecord record, LeftOut leftOut) {
     return other;
   }
 
-  /// {@return what to tell an operator whose call leaves out the same keys}
-  String toldAsRepeated() {
-    return "leaving out the same %s as %s, so that both make one cluster"
-        .formatted(Humanize.count(leftOut.rows().size(), "key"), named());
-  }
-
-  /// {@return what to tell an operator whose plan has other keys, and so another cluster id}
-  ///
-  /// @throws RefusedException if the plan has other keys under the same cluster id
-  Optional<String> compareWith(RestorePlan plan) {
-    if (plan.leftOut().equals(leftOut.rows())) {
+  /// A restore whose users have expired cannot be repeated, and must not block other restores.
+  private static Optional<EarlierRestore> findUsable(RestoreRecord record, RepositoryPoint point)
+      throws IOException {
+    Optional<UsersDecision> users = UsersDecision.find(record);
+    if (users.isPresent() && !users.get().isIn(point.catalog())) {
       return Optional.empty();
     }
-    String flag = (leftOut.locks().isPresent() ? "with" : "without") + " --drop-stale-locks";
+    return Optional.of(
+        new EarlierRestore(
+            record,
+            BackDecisions.fixed(
+                DroppedLocks.find(record),
+                users,
+                point.catalog(),
+                point.built(),
+                point.scratch())));
+  }
+
+  /// {@return whether it made the choices of a call} That call then takes over its decisions.
+  boolean had(BackOptions options) {
+    return decisions.locks().isPresent() == (options.locks() == LockPolicy.DROP)
+        && decisions.users().map(UsersDecision::choice).equals(options.users());
+  }
+
+  /// {@return what to tell an operator whose call takes over its decisions, if there are any}
+  Optional<String> findToldAsRepeated() {
+    Amendment amendment = decisions.amendment();
+    List<String> same = new ArrayList<>();
+    if (!amendment.leftOut().isEmpty()) {
+      same.add("leaving out the same " + Humanize.count(amendment.leftOut().size(), "key"));
+    }
+    if (decisions.users().isPresent()) {
+      same.add("using the same users");
+    }
+    return Optional.of(
+            "%s as %s, so that both make one cluster"
+                .formatted(String.join(" and ", same), named()))
+        .filter(_ -> !same.isEmpty());
+  }
+
+  /// {@return what to tell an operator whose plan has other data, and so another cluster id}
+  ///
+  /// @throws RefusedException if the plan has other data under the same cluster id
+  Optional<String> compareWith(RestorePlan plan) {
+    if (plan.amendment().equals(decisions.amendment())) {
+      return Optional.empty();
+    }
+    boolean hasOtherKeys = !plan.amendment().leftOut().equals(decisions.amendment().leftOut());
+    String flag =
+        hasOtherKeys
+            ? "--drop-stale-locks=" + decisions.locks().isPresent()
+            : "--users "
+                + decisions.users().map(UsersDecision::choice).orElse(UsersChoice.THEN).word();
     if (plan.cluster().id().value() == record.clusterId()) {
       throw new RefusedException(
-          Code.STALE_LOCKS,
-          "cannot restore: %s ran %s, so its members have the same cluster id and other keys; nothing was written"
-              .formatted(named(), flag),
-          "to join those members, run the command again %s; to replace them, restore every member with another --token"
+          hasOtherKeys ? Code.STALE_LOCKS : Code.USERS_DIFFER,
+          "cannot restore: the members of %s have the same cluster id and other %s; nothing was written"
+              .formatted(named(), hasOtherKeys ? "keys" : "users"),
+          "to join those members, run the command again with %s; to replace them, restore every member with another --token"
               .formatted(flag));
     }
     return Optional.of(
-        "these members will not form a cluster with those of %s, which ran %s"
+        "these members will not form a cluster with those of %s; for that, run the command again with %s"
             .formatted(named(), flag));
   }
 

@@ -14,6 +14,7 @@ import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.schema.ClusterId;
 import io.fireweed.format.schema.SnapshotImage;
+import io.fireweed.format.wire.Bytes;
 import io.fireweed.host.Room;
 import io.fireweed.host.verify.Examination;
 import io.fireweed.restore.cluster.Bump;
@@ -21,13 +22,13 @@ import io.fireweed.restore.directory.RevisionCeiling;
 import io.fireweed.restore.folder.ListedFile;
 import io.fireweed.restore.folder.TakenFile;
 import io.fireweed.restore.history.History;
-import io.fireweed.restore.locks.LockSearch;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /// A point as a sound file that stays in its place until this is closed, to be copied from.
 public final class PointFile implements AutoCloseable {
@@ -181,9 +182,12 @@ public final class PointFile implements AutoCloseable {
         : Optional.empty();
   }
 
-  /// Tells the listener of the point's stale locks.
-  public LeftOut checkLocks(LockSearch search, Bump bump) throws IOException {
-    LockCheck check = new LockCheck(search, !(bump instanceof Bump.None), opener.listener());
+  /// Compares the point with what happened afterwards, and tells the listener.
+  ///
+  /// @param part the keys that are wanted, if not all are
+  public BackDecisions goBack(BackOptions options, Optional<Predicate<Bytes>> part)
+      throws IOException {
+    BackCheck check = new BackCheck(options, part, opener.listener(), opener.clock().instant());
     return switch (source) {
       case Source.Given(_, OpenPoint point) -> check.of(point);
       case Source.Saved(PointName.InRepository name, RepositoryPoint point) ->
@@ -235,7 +239,7 @@ public final class PointFile implements AutoCloseable {
   ///
   /// @param snapshot the file, by whose keys a cluster is recognized that was bumped again
   /// @return whether it is written down
-  public boolean recordSnapshot(Path snapshot, long startRevision, LeftOut leftOut) {
+  public boolean recordSnapshot(Path snapshot, long startRevision, BackDecisions decisions) {
     if (!(source instanceof Source.Saved(_, RepositoryPoint point))) {
       return false;
     }
@@ -252,7 +256,8 @@ public final class PointFile implements AutoCloseable {
                   List.of(),
                   startRevision,
                   0,
-                  leftOut.locks(),
+                  decisions.locks(),
+                  decisions.users(),
                   opener.clock().instant())
               .exporting(
                   ExtractClaim.digest(point.catalog().repository().keys(), exported, revision())));

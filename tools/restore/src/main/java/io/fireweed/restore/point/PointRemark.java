@@ -7,9 +7,11 @@ import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Finding;
 import io.fireweed.restore.directory.RevisionCeiling;
 import io.fireweed.restore.folder.TakenFile;
-import io.fireweed.restore.locks.StaleLocks;
+import io.fireweed.restore.later.UsersChoice;
 import io.fireweed.restore.packed.Packing;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
 
 /// Something that an operator should know of a point or its restore, and that stops neither.
 public sealed interface PointRemark {
@@ -56,8 +58,16 @@ public sealed interface PointRemark {
   /// How this restore relates to an earlier one of the same point and members.
   record Repeated(String text) implements PointRemark {}
 
-  /// The stale locks of the point are left out, as the operator has asked.
-  record LocksDropped(StaleLocks locks) implements PointRemark {}
+  /// The stale locks of the point are left out.
+  record LocksDropped(String text) implements PointRemark {}
+
+  /// Users or roles have changed since the point.
+  ///
+  /// @param choice nothing if the operator has yet to choose
+  record UsersDiffer(List<String> changes, Optional<UsersChoice> choice) implements PointRemark {}
+
+  /// These Jobs of Kubernetes have run since the point.
+  record JobsRunAgain(List<String> jobs) implements PointRemark {}
 
   /// The directory that is restored is one member of several, and may have been behind.
   record OneOfSeveral(Path directory) implements PointRemark {}

@@ -31,8 +31,6 @@ import io.fireweed.restore.cluster.RestorePreview;
 import io.fireweed.restore.cluster.RestoreReport;
 import io.fireweed.restore.compare.RestoreGraph;
 import io.fireweed.restore.directory.RevisionCeiling;
-import io.fireweed.restore.locks.LockPolicy;
-import io.fireweed.restore.locks.LockSearch;
 import io.fireweed.restore.secrets.PointSecrets;
 import io.fireweed.restore.secrets.SecretsCheck;
 import io.fireweed.restore.secrets.SecretsReport;
@@ -53,14 +51,17 @@ public final class PointRestore implements AutoCloseable {
   private final PointOpener opener;
   private final RestorePlan plan;
   private final Optional<RepositoryPoint> saved;
-  private final LeftOut leftOut;
+  private final BackDecisions decisions;
 
   private PointRestore(
-      PointOpener opener, RestorePlan plan, Optional<RepositoryPoint> saved, LeftOut leftOut) {
+      PointOpener opener,
+      RestorePlan plan,
+      Optional<RepositoryPoint> saved,
+      BackDecisions decisions) {
     this.opener = opener;
     this.plan = plan;
     this.saved = saved;
-    this.leftOut = leftOut;
+    this.decisions = decisions;
   }
 
   /// {@return the restore of a file or a data directory}
@@ -74,7 +75,7 @@ public final class PointRestore implements AutoCloseable {
         opener,
         members.withSource(source.file()).withBump(bump),
         Optional.empty(),
-        LeftOut.NOTHING);
+        BackDecisions.NONE);
   }
 
   /// {@return the restore of a moment of a repository, which is built by then}
@@ -82,9 +83,9 @@ public final class PointRestore implements AutoCloseable {
   /// @param standby the folder of one, which is used if it fits
   /// @param search for later writes; what it finds, or the evidence has beyond the point, is then
   ///     among its losses
-  /// @param locks [LockPolicy#DROP] needs a bump
-  /// @throws RefusedException if a place is taken, if the members do not fit on their disks, or if
-  ///     an earlier restore has given other keys the same cluster id
+  /// @throws RefusedException if a place is taken, if the members do not fit on their disks, if
+  ///     the users have yet to be chosen, or if an earlier restore has given other data the same
+  ///     cluster id
   public static PointRestore of(
       PointOpener opener,
       PointName.InRepository name,
@@ -93,7 +94,7 @@ public final class PointRestore implements AutoCloseable {
       Optional<Bump> given,
       Optional<Path> standby,
       Optional<LaterWrites.Search> search,
-      LockPolicy locks)
+      BackOptions options)
       throws IOException {
     // Mistakes are told before gigabytes are fetched.
     new Restore(opener.disk(), Progress.NONE).requireFree(wanted);
@@ -122,17 +123,17 @@ public final class PointRestore implements AutoCloseable {
           EarlierRestore.find(
               point,
               wanted,
-              locks,
+              options,
               same ->
                   given.isPresent()
                       ? given.get()
                       : new Bump.To(restore.bump(same, surviving, now).revision()));
-      LockCheck check = new LockCheck(LockSearch.ofAllKeys(locks), isBumped, opener.listener());
-      LeftOut leftOut =
-          locks == LockPolicy.DROP && earlier.flatMap(one -> one.leftOut().locks()).isPresent()
+      BackCheck check = new BackCheck(options, Optional.empty(), opener.listener(), now);
+      BackDecisions decisions =
+          earlier.filter(one -> one.had(options)).isPresent()
               ? check.repeat(point, earlier.orElseThrow())
               : check.of(point, name.moment());
-      RestorePlan members = wanted.leavingOut(leftOut.rows());
+      RestorePlan members = wanted.amended(decisions.amendment());
       Bump bump =
           given.isPresent()
               ? given.get()
@@ -152,8 +153,12 @@ public final class PointRestore implements AutoCloseable {
       return new PointRestore(
           opener,
           plan,
-          Optional.of(point.lacking(later).lacking(twin.stream().map(Advice::of).toList())),
-          leftOut);
+          Optional.of(
+              point
+                  .lacking(decisions.losses())
+                  .lacking(later)
+                  .lacking(twin.stream().map(Advice::of).toList())),
+          decisions);
     } catch (IOException | RuntimeException failure) {
       point.close();
       throw failure;
@@ -201,7 +206,7 @@ public final class PointRestore implements AutoCloseable {
   public PointRestore comparedWith(Settings.Member member, LaterWrites.Search search) {
     List<Advice> later = findLater(member, search);
     later.forEach(text -> opener.listener().hear(new PointRemark.Missing(text)));
-    return new PointRestore(opener, plan, saved.map(point -> point.lacking(later)), leftOut);
+    return new PointRestore(opener, plan, saved.map(point -> point.lacking(later)), decisions);
   }
 
   private List<Advice> findLater(Settings.Member member, LaterWrites.Search search) {
@@ -341,7 +346,8 @@ public final class PointRestore implements AutoCloseable {
                   made.members(),
                   report.revision(),
                   0,
-                  leftOut.locks(),
+                  decisions.locks(),
+                  decisions.users(),
                   opener.clock().instant());
       try {
         restoreOf(point).record(record);

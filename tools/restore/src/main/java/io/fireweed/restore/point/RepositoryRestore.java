@@ -26,7 +26,9 @@ import io.fireweed.restore.cluster.Restore;
 import io.fireweed.restore.cluster.RestorePlan;
 import io.fireweed.restore.cluster.RestoreReport;
 import io.fireweed.restore.cluster.SourceUse;
+import io.fireweed.restore.compare.RestoreGraph;
 import io.fireweed.restore.directory.RevisionCeiling;
+import io.fireweed.restore.later.UsersDecision;
 import io.fireweed.restore.locks.DroppedLocks;
 import java.io.IOException;
 import java.time.Duration;
@@ -55,7 +57,7 @@ public record RepositoryRestore(Catalog catalog, BuiltPoint point) {
     long highest =
         Math.max(
             surviving, catalog.folders().stream().mapToLong(Folder::lastRevision).max().orElse(0));
-    return catalog.restores().sequencedValues().reversed().stream()
+    return RestoreGraph.of(catalog).all().reversed().stream()
         .limit(1)
         .filter(
             last ->
@@ -110,15 +112,14 @@ public record RepositoryRestore(Catalog catalog, BuiltPoint point) {
   }
 
   /// {@return the plan that restores the point with a bump} A token that was not given is one that
-  /// no other bump has, and no restore that leaves out other keys.
+  /// no other bump has, and no restore with other keys or users.
   RestorePlan plan(RestorePlan members, Bump bump) {
     RestorePlan plan = members.withSource(point.file()).withBump(bump).withoutNoSpaceAlarms();
     long by = bump.above(point.revision());
     if (by == 0 || plan.naming() == RestorePlan.Naming.GIVEN) {
       return plan;
     }
-    String leftOut =
-        plan.leftOut().stream().sorted().map(row -> " " + row).collect(Collectors.joining());
+
     Bytes digest =
         Sha256Trailer.of(
             Bytes.ofUtf8(
@@ -127,7 +128,7 @@ public record RepositoryRestore(Catalog catalog, BuiltPoint point) {
                         + point.revision()
                         + " "
                         + by
-                        + leftOut)
+                        + plan.amendment().signature())
                 .segment());
     return plan.withToken("fireweed-" + digest.slice(0, Long.BYTES).toHex());
   }
@@ -153,11 +154,12 @@ public record RepositoryRestore(Catalog catalog, BuiltPoint point) {
       long startRevision,
       long undoneUpTo,
       Optional<DroppedLocks> dropped,
+      Optional<UsersDecision> users,
       Instant now)
       throws IOException {
     if (catalog.restores().values().stream()
         .noneMatch(record -> record.clusterId() == cluster.value())) {
-      record(describe(rows, cluster, List.of(), startRevision, undoneUpTo, dropped, now));
+      record(describe(rows, cluster, List.of(), startRevision, undoneUpTo, dropped, users, now));
     }
   }
 
@@ -176,6 +178,7 @@ public record RepositoryRestore(Catalog catalog, BuiltPoint point) {
       long startRevision,
       long undoneUpTo,
       Optional<DroppedLocks> dropped,
+      Optional<UsersDecision> users,
       Instant now)
       throws IOException {
     Folder folder = point.chain().folder();
@@ -198,6 +201,7 @@ public record RepositoryRestore(Catalog catalog, BuiltPoint point) {
         last(rows),
         members.stream().map(member -> member.peerUrls().getFirst().text()).toList(),
         dropped.map(DroppedLocks::bits).orElse(Bytes.EMPTY),
+        users.map(UsersDecision::text).orElse(""),
         Bytes.EMPTY);
   }
 

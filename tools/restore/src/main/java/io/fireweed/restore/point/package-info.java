@@ -8,7 +8,7 @@
 /// | [RepositoryRestore] | bump, token, members and record of any restore from a repository |
 /// | [PointCheck] | what the newest point lacks of the [LaterWrites] within reach |
 /// | [OtherWrites] | whether evidence that is not later has gone another way |
-/// | [LockCheck] | which locks an earlier point would bring back, and which are [LeftOut] |
+/// | [BackCheck] | turns [BackOptions] and what happened after a point into [BackDecisions] |
 /// | [EarlierRestore] | a recorded restore that a call repeats, and whose keys it must match |
 /// | [PointRemark], [PointListener] | what an operator should know, told as it is found |
 /// | [UnpackingDisk], [ScratchFolders] | packed snapshots, and where temporary files go |

@@ -1,17 +1,14 @@
 package io.fireweed.restore.snapshot;
 
-import io.fireweed.format.schema.Revision;
-import java.util.Set;
+import io.fireweed.restore.later.Amendment;
 
 /// What of a db goes into a snapshot. `1 <= revision <= startRevision`.
 ///
 /// @param revision the keys are as they were then
 /// @param startRevision where a cluster that is restored from it starts
-/// @param leftOut the rows of living keys that it lacks; needs a bump
-public record Cut(long revision, KeySelection keys, long startRevision, Set<Revision> leftOut) {
+public record Cut(long revision, KeySelection keys, long startRevision, Amendment amendment) {
   public Cut {
-    leftOut = Set.copyOf(leftOut);
-    if (startRevision == revision && !leftOut.isEmpty()) {
+    if (startRevision == revision && !amendment.leftOut().isEmpty()) {
       throw new IllegalArgumentException("keys can be left out only with a bump");
     }
     if (revision < 1 || startRevision < revision) {
@@ -21,7 +18,7 @@ public record Cut(long revision, KeySelection keys, long startRevision, Set<Revi
 
   /// {@return everything up to a revision}
   public static Cut upTo(long revision) {
-    return new Cut(revision, KeySelection.ALL, revision, Set.of());
+    return new Cut(revision, KeySelection.ALL, revision, Amendment.NONE);
   }
 
   public boolean isBumped() {

@@ -47,7 +47,9 @@ final class KeptRows {
 
   private boolean isLeftOut() {
     return view.lease() != 0
-        && cut.leftOut().contains(new Revision(main(), RevisionKey.subAt(rows.key(), 0)));
+        && cut.amendment()
+            .leftOut()
+            .contains(new Revision(main(), RevisionKey.subAt(rows.key(), 0)));
   }
 
   /// The row that an earlier bump left has the empty key, and is none.

@@ -23,12 +23,14 @@ import io.fireweed.format.wire.Origin;
 import io.fireweed.host.Progress;
 import io.fireweed.host.Room;
 import io.fireweed.host.verify.Examination;
+import io.fireweed.restore.later.AuthRows;
 import io.fireweed.storage.mvcc.KeyIndex;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -38,7 +40,7 @@ import java.util.TreeMap;
 /// |---|---|---|
 /// | `key` | the rows up to the revision; with a bump only the living | the living |
 /// | `lease` | all, and those that keys need | those that keys need |
-/// | `auth`, `authRoles`, `authUsers` | as they are | as in a new cluster |
+/// | `auth`, `authRoles`, `authUsers` | as they are, or as the cut has them | as in a new cluster |
 /// | `alarm` | empty: they name members, and would stop the writes of the new ones | empty |
 /// | the others | as they are | as they are |
 ///
@@ -153,19 +155,28 @@ public final class SnapshotWriter {
       }
       case AUTH -> {
         if (isAll) {
-          copy(old, writer);
+          writeUsers(EtcdBucket.AUTH, old, writer);
         } else {
           writer.add(AuthKey.REVISION.bytes().segment(), Bytes.ofLong(1).segment());
         }
       }
       case AUTH_ROLES, AUTH_USERS -> {
         if (isAll) {
-          copy(old, writer);
+          writeUsers(EtcdBucket.find(name).orElseThrow(), old, writer);
         }
       }
       case META -> writeMeta(old, writer);
       case CLUSTER, MEMBERS, MEMBERS_REMOVED -> copy(old, writer);
       case null -> copy(old, writer);
+    }
+  }
+
+  private void writeUsers(EtcdBucket bucket, Bucket old, BulkWriter writer) throws IOException {
+    Optional<AuthRows> others = cut.amendment().users();
+    if (others.isPresent()) {
+      add(others.get().rowsOf(bucket), writer);
+    } else {
+      copy(old, writer);
     }
   }
 
@@ -195,6 +206,10 @@ public final class SnapshotWriter {
       // A cluster that was never written to has none yet. A restore sets its own.
       rows.putIfAbsent(MetaKey.CONSISTENT_INDEX.bytes(), MetaRows.encodeNumber(1));
     }
+    add(rows, writer);
+  }
+
+  private static void add(SortedMap<Bytes, Bytes> rows, BulkWriter writer) throws IOException {
     for (Map.Entry<Bytes, Bytes> row : rows.entrySet()) {
       writer.add(row.getKey().segment(), row.getValue().segment());
     }

@@ -38,6 +38,7 @@ class RestoreGraphTest {
         new Position(revision, Bytes.EMPTY, Bytes.EMPTY, Bytes.EMPTY),
         List.of(),
         Bytes.EMPTY,
+        "",
         Bytes.EMPTY);
   }
 
@@ -58,7 +59,7 @@ class RestoreGraphTest {
     RestoreRecord extract = restore(0, 20, 20, 2000, 4);
     RestoreGraph graph = graphOf(bumped, unbumped, loop, extract);
 
-    assertThat(graph.from(1)).containsExactly(bumped, unbumped, loop, extract);
+    assertThat(graph.from(1)).containsExactly(bumped, unbumped, loop);
     assertThat(graph.from(2)).isEmpty();
     assertThat(graph.between(1, 3)).containsExactly(unbumped);
     assertThat(graph.into(1)).containsExactly(loop);

@@ -6,16 +6,15 @@ import io.fireweed.archive.point.replay.Scratch;
 import io.fireweed.format.disk.AtomicFile;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.fault.RefusedException;
-import io.fireweed.format.schema.Revision;
 import io.fireweed.restore.cluster.Bump;
 import io.fireweed.restore.files.ServerToken;
 import io.fireweed.restore.files.TokenSearch;
 import io.fireweed.restore.history.History;
 import io.fireweed.restore.history.Moment;
-import io.fireweed.restore.locks.LockPolicy;
-import io.fireweed.restore.locks.LockSearch;
+import io.fireweed.restore.later.Amendment;
+import io.fireweed.restore.point.BackDecisions;
+import io.fireweed.restore.point.BackOptions;
 import io.fireweed.restore.point.LaterWrites;
-import io.fireweed.restore.point.LeftOut;
 import io.fireweed.restore.point.PointFile;
 import io.fireweed.restore.point.PointName;
 import io.fireweed.restore.point.PointOpener;
@@ -29,14 +28,12 @@ import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Path;
 import java.util.Optional;
-import java.util.Set;
 
 /// Makes a plain snapshot of a point.
 ///
 /// @param bump nothing for the one that a restore would compute
-/// @param locks [LockPolicy#DROP] needs a bump
 public record Extraction(
-    PointName point, KeySelection keys, Optional<Bump> bump, LockPolicy locks, Path output) {
+    PointName point, KeySelection keys, Optional<Bump> bump, BackOptions options, Path output) {
   /// Writes the snapshot in a hidden directory beside the output, proves it, and gives it its name.
   ///
   /// @param search for later writes, as a restore does
@@ -44,7 +41,7 @@ public record Extraction(
   /// @throws io.fireweed.format.fault.CorruptException if the point is damaged
   /// @throws io.fireweed.format.fault.NotFoundException if keys are selected, and there is none
   /// @throws RefusedException if the log of a directory holds more than its db, if a bump cannot be
-  ///     computed, or if there is no room
+  ///     computed, if the users have yet to be chosen, or if there is no room
   public ExtractReport run(PointOpener opener, Optional<LaterWrites.Search> search)
       throws IOException {
     Disk disk = opener.disk();
@@ -62,8 +59,9 @@ public record Extraction(
                 search)) {
       KeySelection selected = inOneTenant(disk, source);
       Bump chosen = bump.isPresent() ? bump.get() : source.autoBump();
-      LeftOut leftOut = source.checkLocks(new LockSearch(locks, selected::matches), chosen);
-      Cut cut = cut(selected, source.revision(), chosen, leftOut.rows());
+      BackDecisions decisions =
+          source.goBack(options, keys.isAll() ? Optional.empty() : Optional.of(selected::matches));
+      Cut cut = cut(selected, source.revision(), chosen, decisions.amendment());
       Path file = beside.fresh("snapshot");
       WrittenSnapshot snapshot;
       try {
@@ -79,13 +77,13 @@ public record Extraction(
       boolean isRecorded =
           cut.isBumped()
               && keys.isAll()
-              && source.recordSnapshot(output, cut.startRevision(), leftOut);
+              && source.recordSnapshot(output, cut.startRevision(), decisions);
       return new ExtractReport(
           output,
           cut,
           snapshot,
           source.contents().hashKv().hashRevision(),
-          source.built(),
+          source.built().map(built -> built.lacking(decisions.losses())),
           source.taken(),
           isRecorded,
           token);
@@ -114,7 +112,7 @@ public record Extraction(
     }
   }
 
-  private static Cut cut(KeySelection keys, long revision, Bump chosen, Set<Revision> leftOut) {
+  private static Cut cut(KeySelection keys, long revision, Bump chosen, Amendment amendment) {
     long by = chosen.above(revision);
     if (by > Long.MAX_VALUE - revision) {
       throw new RefusedException(
@@ -122,6 +120,6 @@ public record Extraction(
               .formatted(by, Long.MAX_VALUE - revision, revision),
           "a bump of the writes that may be lost is enough; larger ones cannot be taken back");
     }
-    return new Cut(revision, keys, revision + by, leftOut);
+    return new Cut(revision, keys, revision + by, amendment);
   }
 }

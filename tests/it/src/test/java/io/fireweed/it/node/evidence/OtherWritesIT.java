@@ -206,6 +206,7 @@ class OtherWritesIT extends Scenarios {
                 1_000_000_000,
                 0,
                 Optional.empty(),
+                Optional.empty(),
                 site.now().minus(Duration.ofHours(1)));
       }
     }

@@ -54,7 +54,7 @@ class EarlierMomentsIT extends Scenarios {
     String time = beginWithRoot();
     changeAndSave(change);
 
-    m1.fireweed("recover --at " + at.replace("TIME", time)).ends(0);
+    m1.fireweed("recover --at " + at.replace("TIME", time) + " --users then").ends(0);
 
     recoverWithRootAlone();
     site.requireRecovered();
@@ -84,12 +84,15 @@ class EarlierMomentsIT extends Scenarios {
   }
 
   @Test
-  void usersThatChangeWhileThePlanIsOpenStayOut() {
+  void usersThatChangeWhileThePlanIsOpenNeedANewPlan() {
     beginWithRoot();
     m1.fireweed("recover --at pin:good").ends(0);
-    m1.fireweed("pin " + site.repository + " --remove good").ends(0);
     changeAndSave("user add later:x");
-
+    m1.kill();
+    m1.node("recover").ends(4, "[users-differ]", "fireweed recover cancel", "--at pin:good");
+    m1.fireweed("recover cancel").ends(0);
+    m1.fireweed("recover --at pin:good --users then").ends(0);
+    m1.fireweed("pin " + site.repository + " --remove good").ends(0);
     recoverWithRootAlone();
   }
 
@@ -97,15 +100,14 @@ class EarlierMomentsIT extends Scenarios {
   void usersThatWereUndoneDoNotComeBackWithTheNextOutage() {
     beginWithRoot();
     changeAndSave("user add later:x");
-    m1.fireweed("recover --at pin:good").ends(0);
+    m1.fireweed("recover --at pin:good --users then").ends(0);
     recoverWithRootAlone();
     m1.wipe();
 
     m1.fireweed("ls @latest").ends(3, "@pin:good");
-    m1.node("recover").ends(4, "--at pin:good");
-
+    m1.node("recover").ends(4, "--at pin:good --users then");
     m1.fireweed("recover cancel").ends(0);
-    m1.fireweed("recover --at pin:good").ends(0);
+    m1.fireweed("recover --at pin:good --users then").ends(0);
     recoverWithRootAlone();
   }
 
@@ -145,7 +147,7 @@ class EarlierMomentsIT extends Scenarios {
     beginWithRoot();
     changeAndSave("user add later:x");
     m1.kill();
-    restorePoint("@pin:good", List.of(m1));
+    restorePoint("@pin:good --users then", List.of(m1));
     m1.header();
     Instant time = site.now();
     site.backup();

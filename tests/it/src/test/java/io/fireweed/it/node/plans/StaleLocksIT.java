@@ -5,14 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fireweed.archive.object.ObjectKind;
 import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.object.RestoreRecord;
-import io.fireweed.fixtures.EarlierRelease;
-import io.fireweed.fixtures.ProgramRun;
 import io.fireweed.fixtures.Slow;
 import io.fireweed.it.node.site.Box;
 import io.fireweed.it.node.site.Call;
 import io.fireweed.it.node.site.Scenarios;
 import io.fireweed.it.node.site.Site;
-import io.fireweed.restore.plan.Step;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,6 +26,7 @@ import org.junit.jupiter.api.Test;
 class StaleLocksIT extends Scenarios {
   private static final String WARNING = "warning: [stale-locks]";
   private static final String FLAG = " --drop-stale-locks";
+  private static final String KEEP = FLAG + "=false";
   private static final List<String> STALE = List.of("/leader", "/released", "/app/events/a/b");
   private static final List<String> HARMLESS =
       List.of(
@@ -91,36 +89,42 @@ class StaleLocksIT extends Scenarios {
   }
 
   @Test
-  void everyWayToAnEarlierPointWarns() throws IOException {
+  void everyWayToAnEarlierPointLeavesThemOutUnlessTheyAreKept() throws IOException {
     site.size = 1;
     long revision = pinAndPassLocksOn();
     Path saved = site.folder.resolve("now.db");
     m1.etcdctl("snapshot save " + saved).requireSuccess();
     String pin = site.repository + "@pin:good";
 
-    for (String words :
-        List.of(
-            restore("pin:good", "a") + " --dry-run",
-            restore("rev:" + revision, "a") + " --bump none",
-            extract(pin, "a.db"),
-            extract(saved + "@rev:" + revision, "b.db"),
-            "recover --at pin:good --dry-run",
-            "recover --at pin:good")) {
-      requireNamed(m1.fireweed(words).ends(0, WARNING, FLAG).text());
+    for (String flag : List.of("", KEEP)) {
+      for (String words :
+          List.of(
+              restore("pin:good", "a") + " --dry-run",
+              extract(pin, "a.db" + flag.length()),
+              extract(saved + "@rev:" + revision, "b.db" + flag.length()),
+              "recover --at pin:good --dry-run")) {
+        requireNamed(
+            m1.fireweed(words + flag).ends(0, flag.isEmpty() ? "leaving out" : WARNING).text());
+      }
     }
+    assertThat(m1.fireweed("ls " + site.folder.resolve("b.db0")).ends(0).text())
+        .contains(HARMLESS)
+        .doesNotContain(STALE);
+    requireNamed(
+        m1.fireweed(restore("rev:" + revision, "a") + " --bump none").ends(0, WARNING).text());
+    m1.fireweed("recover --at pin:good" + KEEP).ends(0, WARNING);
     for (String words :
         List.of(
             restore("latest", "b") + " --dry-run",
             restore("rev:5", "b") + " --dry-run",
             extract(pin, "c.db") + " --prefix /held")) {
-      assertThat(m1.fireweed(words).ends(0).text()).doesNotContain("stale-locks");
+      assertThat(m1.fireweed(words).ends(0).text()).doesNotContain("stale-locks", "leaving out");
     }
     m1.kill();
     requireNamed(m1.node("recover").ends(0, WARNING).text());
 
     site.forgetAllBut(pinned);
     site.requireRecovered();
-    assertThat(site.plan().has(Step.ADDRESSES, "locks@plan")).isFalse();
     assertThat(site.plan().definition().findDroppedLocks()).isEmpty();
   }
 
@@ -133,7 +137,7 @@ class StaleLocksIT extends Scenarios {
     }
     pinAndPassLocksOn();
 
-    Call written = m1.fireweed("recover --at pin:good" + FLAG).ends(0, "locks     3 keys");
+    Call written = m1.fireweed("recover --at pin:good").ends(0, "locks     3 keys");
     requireNamed(written.text());
     m1.fireweed("recover status -w json").ends(0, "\"dropped_locks\":3");
     site.all().forEach(Box::kill);
@@ -157,7 +161,7 @@ class StaleLocksIT extends Scenarios {
   void aMemberThatJoinsTheFounderLacksThemToo() {
     site.size = 2;
     pinAndPassLocksOn();
-    m1.fireweed("recover --at pin:good --founder m1" + FLAG).ends(0);
+    m1.fireweed("recover --at pin:good --founder m1").ends(0);
     site.all().forEach(Box::kill);
 
     site.finish(List.of(m1.node("restore"), m2.node("join")), 0);
@@ -167,27 +171,32 @@ class StaleLocksIT extends Scenarios {
   }
 
   @Test
-  void aLockThatMovesAfterThePlanIsNamedByTheMachine() {
+  void aLockThatMovesAfterThePlanNeedsANewPlan() {
     site.size = 1;
     pinAndPassLocksOn();
-    m1.fireweed("recover --at pin:good" + FLAG).ends(0);
+    m1.fireweed("recover --at pin:good").ends(0);
     put("/held", grant());
     m1.delete("/taken-again");
     site.backup();
     m1.kill();
 
-    Call call = m1.node("recover").ends(0, WARNING, "1 key ", "/held");
-
+    Call call = m1.node("recover").ends(4, "[stale-locks]", "1 key ", "/held");
     assertThat(call.text()).doesNotContain("/taken-again", "/leader");
+
+    m1.fireweed("recover cancel").ends(0);
+    m1.fireweed("recover --at pin:good").ends(0, "locks     5 keys");
+    site.recover();
+    List.of("/held", "/taken-again").forEach(pinned::remove);
     expectPinWithoutStaleLocks();
+    site.requireRecovered();
   }
 
-  /// The lost segment leaves no way to build a later db, so the warning shows that none is needed.
+  /// The lost segment leaves no way to build a later db, so the refusal shows that none is needed.
   @Test
   void theMachineReadsOnlyTheLaterChanges() throws IOException {
     site.size = 1;
     long revision = pinAndPassLocksOn();
-    m1.fireweed("recover --at pin:good" + FLAG).ends(0);
+    m1.fireweed("recover --at pin:good").ends(0);
     List<Path> lost = objects(ObjectKind.SEGMENT, revision);
     put("/held", grant());
     site.backup();
@@ -196,9 +205,7 @@ class StaleLocksIT extends Scenarios {
       Files.delete(segment);
     }
 
-    m1.node("recover").ends(0, WARNING, "1 key ", "/held");
-
-    expectPinWithoutStaleLocks();
+    m1.node("recover").ends(4, "[stale-locks]", "1 key ", "/held");
   }
 
   /// {@return the stored objects of a kind that end after a revision}
@@ -218,7 +225,7 @@ class StaleLocksIT extends Scenarios {
   }
 
   @Test
-  void aNewestBackupThatCannotBeBuiltLeavesAWayOn() throws IOException {
+  void aNewestBackupThatCannotBeBuiltStopsNothingAndIsALoss() throws IOException {
     site.size = 1;
     pinAndPassLocksOn();
     m1.kill();
@@ -230,11 +237,12 @@ class StaleLocksIT extends Scenarios {
       Files.delete(base);
       Files.write(base, bytes);
     }
-    String words = extract(site.repository + "@pin:good", "a.db") + " --bump auto";
-
-    m1.fireweed(words + FLAG).ends(3, "cannot leave out stale locks", "without" + FLAG);
-
-    m1.fireweed(words).ends(0, "[check-skipped]");
+    String pin = site.repository + "@pin:good";
+    String loss = "old locks may return";
+    m1.fireweed(extract(pin, "a.db")).ends(3, loss);
+    assertThat(site.folder.resolve("a.db")).exists();
+    m1.fireweed(extract(pin, "b.db") + KEEP).ends(0, "[check-skipped]");
+    m1.fireweed("recover --at pin:good").ends(3, loss, "open");
   }
 
   @Test
@@ -246,12 +254,12 @@ class StaleLocksIT extends Scenarios {
     put("/held", grant());
     site.backup();
 
-    m1.fireweed("recover --at pin:good --dry-run").ends(0, WARNING, "4 keys", "/held");
+    m1.fireweed("recover --at pin:good --dry-run").ends(0, "leaving out 4 keys", "/held");
   }
 
   /// The recovered cluster has the old locks again, so its backup shows nothing.
   private String goBackWithTheLocks() {
-    m1.fireweed("recover --at pin:good").ends(0, WARNING);
+    m1.fireweed("recover --at pin:good" + KEEP).ends(0, WARNING);
     m1.kill();
     String said = m1.node("recover").ends(0).text();
     site.forgetAllBut(pinned);
@@ -260,7 +268,7 @@ class StaleLocksIT extends Scenarios {
   }
 
   @Test
-  void aSecondTryWithTheFlagLeavesOutWhatTheFirstBroughtBack() {
+  void aSecondTryLeavesOutWhatTheFirstBroughtBack() {
     site.size = 1;
     long revision = pinAndPassLocksOn();
     assertThat(goBackWithTheLocks())
@@ -269,12 +277,12 @@ class StaleLocksIT extends Scenarios {
 
     String restore = restore("pin:good", "a") + " --dry-run";
     requireNamed(m1.fireweed(restore + FLAG).ends(0, "leaving out").text());
-    assertThat(m1.fireweed(restore).ends(0, WARNING, "the point with" + FLAG).text())
+    assertThat(m1.fireweed(restore + KEEP).ends(0, WARNING, "without" + KEEP).text())
         .contains("the repository keeps the later backups")
         .doesNotContain("salvage");
-    m1.fireweed(restore + " --bump none").ends(0, "with a bump and" + FLAG);
+    m1.fireweed(restore + " --bump none").ends(0, "without --bump none");
     m1.fireweed(restore("latest", "a") + " --dry-run").ends(0, "salvage may have it");
-    requireNamed(m1.fireweed("recover --at pin:good" + FLAG).ends(0, "locks     3 keys").text());
+    requireNamed(m1.fireweed("recover --at pin:good").ends(0, "locks     3 keys").text());
     m1.kill();
     assertThat(site.recover()).doesNotContain(WARNING, "[check-skipped]");
 
@@ -295,7 +303,7 @@ class StaleLocksIT extends Scenarios {
     site.backup();
     goBackWithTheLocks();
 
-    Call call = m1.fireweed("recover --at pin:good --dry-run").ends(0, WARNING, "3 keys");
+    Call call = m1.fireweed("recover --at pin:good --dry-run").ends(0, "leaving out 3 keys");
 
     assertThat(call.text())
         .contains("/held (moved)", "/leader (moved)")
@@ -323,7 +331,7 @@ class StaleLocksIT extends Scenarios {
   void aLogWithoutItsDbIsReplayedOnThePointWithoutThem() throws IOException {
     site.size = 1;
     pinAndPassLocksOn();
-    m1.fireweed("recover --at pin:good" + FLAG).ends(0);
+    m1.fireweed("recover --at pin:good").ends(0);
     m1.kill();
     site.recover();
     expectPinWithoutStaleLocks();
@@ -374,35 +382,38 @@ class StaleLocksIT extends Scenarios {
     site.size = 1;
     pinAndPassLocksOn();
     String token = " --token same";
-    restoreTwo("first", FLAG + token).ends(0);
-    restoreTwo("first-unnamed", FLAG).ends(0);
+    restoreTwo("first", token).ends(0);
+    restoreTwo("first-unnamed", "").ends(0);
     m1.delete("/taken-again");
-    put("/held", grant());
     site.backup();
 
-    restoreTwo("second", FLAG + token).ends(0, "the same 3 keys", WARNING, "/held");
+    restoreTwo("second", FLAG + token).ends(0, "the same 3 keys");
     restoreTwo("second-unnamed", FLAG).ends(0, "the same 3 keys");
 
     assertThat(keysIn("second/b")).contains(HARMLESS).doesNotContain(STALE);
     assertThat(site.catalog().restores().values().stream().map(RestoreRecord::clusterId).distinct())
         .hasSize(2);
+
+    put("/held", grant());
+    site.backup();
+    restoreTwo("third", token).ends(4, "[stale-locks]", "/held", "another --token");
     restoreTwo("other", FLAG + " --token other").ends(0, "5 keys");
   }
 
   @Test
-  void aRestoreThatForgetsTheFlagNeverJoinsTheOthers() {
+  void aRestoreThatKeepsThemNeverJoinsTheOthers() {
     site.size = 1;
     pinAndPassLocksOn();
     restoreTwo("a", FLAG + " --token dropped").ends(0);
-    restoreTwo("b", " --token kept").ends(0);
+    restoreTwo("b", KEEP + " --token kept").ends(0);
     restoreTwo("c", FLAG).ends(0);
 
-    restoreTwo("d", " --token dropped").ends(4, "[stale-locks]", "with" + FLAG, "--token");
-    restoreTwo("d", FLAG + " --token kept").ends(4, "[stale-locks]", "without" + FLAG);
+    restoreTwo("d", KEEP + " --token dropped").ends(4, "[stale-locks]", FLAG + "=true", "--token");
+    restoreTwo("d", FLAG + " --token kept").ends(4, "[stale-locks]", "with" + KEEP);
 
     assertThat(site.folder.resolve("d")).doesNotExist();
-    restoreTwo("d", " --token kept").ends(0);
-    restoreTwo("e", "").ends(0, "will not form a cluster");
+    restoreTwo("d", KEEP + " --token kept").ends(0);
+    restoreTwo("e", KEEP).ends(0, "will not form a cluster");
   }
 
   @Test
@@ -412,9 +423,9 @@ class StaleLocksIT extends Scenarios {
     String extract = extract(site.repository + "@pin:good", "a.db") + FLAG;
     m1.fireweed("recover" + FLAG).ends(2, "--at");
     m1.fireweed(restore("pin:good", "a") + " --bump none" + FLAG).ends(2, "--bump");
-    m1.fireweed(extract).ends(2, "--bump");
+    m1.fireweed(extract + " --bump none").ends(2, "--bump");
 
-    requireNamed(m1.fireweed(extract + " --bump auto").ends(0).text());
+    requireNamed(m1.fireweed(extract).ends(0).text());
     String listed = m1.fireweed("ls " + site.folder.resolve("a.db")).ends(0).text();
     assertThat(listed).contains(HARMLESS).doesNotContain(STALE);
     m1.fireweed(
@@ -430,6 +441,46 @@ class StaleLocksIT extends Scenarios {
     expectPinWithoutStaleLocks();
     site.requireRecovered();
     site.requireBackupsGoOn();
+  }
+
+  /// The end of a lease deletes several keys at once too, and a lock may have moved before the
+  /// accident. Neither makes a lock come back.
+  @Test
+  void keysThatWereDeletedTogetherWithOthersComeBack() {
+    site.size = 1;
+    site.begin();
+    List<String> data = List.of("/app/session", "/app/web-1", "/own/a", "/own/b");
+    List<String> locks = List.of("/app/leader", "/ended/leader", "/ended/member", "/released");
+    String living = grant();
+    String ended = grant();
+    put("/app/session", grant());
+    List.of("/app/web-1", "/app/leader", "/own/a", "/own/b", "/released")
+        .forEach(key -> put(key, living));
+    List.of("/ended/leader", "/ended/member").forEach(key -> put(key, ended));
+    m1.put("/app/plain");
+    site.backup();
+    pinned.putAll(m1.keys());
+    long revision = m1.header().getRevision();
+
+    put("/app/leader", grant());
+    m1.delete("/released");
+    List.of("lease revoke " + ended, "del --prefix /own/", "del --prefix /app/")
+        .forEach(words -> m1.etcdctl(words).requireSuccess());
+    site.backup();
+    Path saved = site.folder.resolve("now.db");
+    m1.etcdctl("snapshot save " + saved).requireSuccess();
+
+    for (String words :
+        List.of(extract(saved + "@rev:" + revision, "a.db"), "recover --at rev:" + revision)) {
+      assertThat(m1.fireweed(words).ends(0, "leaving out 4 keys").text())
+          .contains(locks)
+          .doesNotContain(data);
+    }
+    m1.kill();
+    site.recover();
+    locks.forEach(pinned::remove);
+    site.forgetAllBut(pinned);
+    site.requireRecovered();
   }
 
   /// Members with other keys must never get one cluster id.
@@ -448,38 +499,6 @@ class StaleLocksIT extends Scenarios {
     assertThat(token.apply(FLAG))
         .hasSize(1)
         .isEqualTo(token.apply(FLAG))
-        .isNotEqualTo(token.apply(""));
-  }
-
-  @Test
-  void theEarlierReleaseRefusesThePlanBeforeItStopsAnything() throws IOException {
-    EarlierRelease earlier = EarlierRelease.assume("4fd1e051");
-    site.backupSettings = "";
-    Function<String, ProgramRun> onM3 =
-        words -> earlier.run(List.of((words + " -c " + m3.configure()).split(" ")));
-    Path stopped = m3.home.resolve("stopped");
-    m3.settings = "clients: {stop: 'touch %s', start: 'true'}".formatted(stopped);
-    pinAndPassLocksOn();
-    m1.fireweed("recover --at pin:good" + FLAG).ends(0);
-    onM3.apply("backup").requireSuccess();
-    List.of(m1, m2).forEach(Box::kill);
-
-    ProgramRun refused = onM3.apply("node recover");
-    assertThat(refused.err()).contains("format expected 1 or 2, found 3", "upgrade fireweed");
-    assertThat(refused.exitCode()).isNotZero();
-    assertThat(m3.findPid()).isPresent();
-    assertThat(stopped).doesNotExist();
-    assertThat(site.plan().standing("m3")).isEqualTo("awaited");
-
-    m3.kill();
-    site.onEach(List.of(m1, m2), "recover --without m3", 0);
-    ProgramRun guard = onM3.apply("node guard");
-    assertThat(guard.exitCode()).as(guard.err()).isEqualTo(4);
-    assertThat(guard.err()).contains("has replaced");
-
-    // The plan is over, so the member gets its data from the leader.
-    onM3.apply("node join").requireSuccess();
-    expectPinWithoutStaleLocks();
-    site.requireRecovered();
+        .isNotEqualTo(token.apply(KEEP));
   }
 }

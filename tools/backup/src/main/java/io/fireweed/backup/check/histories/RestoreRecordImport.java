@@ -108,6 +108,7 @@ public final class RestoreRecordImport {
             restore.last(),
             restore.peerUrls(),
             restore.droppedLocks(),
+            restore.users(),
             restore.exported());
     ObjectName _ = own.repository().put(origin.get().path(), copy.label(own.nextRestoreSerial()));
     run.note("the restore that made this cluster is known from the other repository");

@@ -1,0 +1,236 @@
+package io.fireweed.restore.point;
+
+import io.fireweed.archive.catalog.Catalog;
+import io.fireweed.archive.catalog.Moment;
+import io.fireweed.archive.point.replay.Scratch;
+import io.fireweed.archive.point.write.BuiltPoint;
+import io.fireweed.format.fault.Advice;
+import io.fireweed.format.fault.Code;
+import io.fireweed.format.fault.Fault;
+import io.fireweed.format.fault.Finding;
+import io.fireweed.format.wire.Bytes;
+import io.fireweed.restore.history.History;
+import io.fireweed.restore.later.Amendment;
+import io.fireweed.restore.later.JobSearch;
+import io.fireweed.restore.later.LaterBackups;
+import io.fireweed.restore.later.LaterRows;
+import io.fireweed.restore.later.UsersChoice;
+import io.fireweed.restore.later.UsersDecision;
+import io.fireweed.restore.later.UsersDifference;
+import io.fireweed.restore.locks.DroppedLocks;
+import io.fireweed.restore.locks.LockPolicy;
+import io.fireweed.restore.locks.LockSearch;
+import io.fireweed.restore.locks.StaleLocks;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+
+/// Compares an earlier point with what happened afterwards, for every command that goes back in
+/// time. It decides on stale locks and users, and tells the listener.
+///
+/// Later backups that cannot be read stop nothing, because their damage may be the very reason for
+/// going back. Each comparison that is missed then counts as a loss.
+public final class BackCheck {
+  private final BackOptions options;
+  private final Optional<Predicate<Bytes>> part;
+  private final PointListener listener;
+  private final Instant now;
+  private final SortedMap<String, List<String>> missedByCause = new TreeMap<>();
+
+  /// @param part the keys that are restored, if not all are. A part has no users
+  public BackCheck(
+      BackOptions options, Optional<Predicate<Bytes>> part, PointListener listener, Instant now) {
+    this.options = options;
+    this.part = part;
+    this.listener = listener;
+    this.now = now;
+  }
+
+  /// Compares a revision of a db with its newest. A db has no earlier users.
+  BackDecisions of(OpenPoint point) throws IOException {
+    History db = point.history();
+    if (point.revision() == db.revision()) {
+      return BackDecisions.NONE;
+    }
+    StaleLocks stale = new LockSearch(selection()).inFile(db, point.revision());
+    tell(stale);
+    return told(
+        new BackDecisions(
+            new Amendment(stale.droppedRows(options.locks()), Optional.empty()),
+            Optional.empty(),
+            Optional.empty(),
+            JobSearch.in(
+                db, point.revision(), selection(), LaterRows.inFile(db, point.revision()), now),
+            List.of()));
+  }
+
+  BackDecisions of(RepositoryPoint point, Moment asked) throws IOException {
+    return asked instanceof Moment.Latest
+        ? BackDecisions.NONE
+        : told(of(point.catalog(), point.built(), point.scratch()));
+  }
+
+  /// A plan prints its Jobs and losses itself.
+  private BackDecisions told(BackDecisions decisions) {
+    if (!decisions.jobs().isEmpty()) {
+      listener.hear(new PointRemark.JobsRunAgain(decisions.jobs()));
+    }
+    decisions.losses().forEach(text -> listener.hear(new PointRemark.Missing(text)));
+    return decisions;
+  }
+
+  /// Compares a point of a repository with the later backups.
+  ///
+  /// @throws RefusedException if the users differ, and the operator has not chosen
+  public BackDecisions of(Catalog catalog, BuiltPoint point, Scratch scratch) throws IOException {
+    Optional<UsersDifference> users;
+    StaleLocks stale;
+    List<String> jobs;
+    try (LaterBackups later = new LaterBackups(catalog, point, scratch, listener.progress())) {
+      users = part.isEmpty() ? compareUsers(later) : Optional.empty();
+      stale = compareLocks(later);
+      jobs = compareJobs(later);
+    } finally {
+      listener.stepsEnded();
+    }
+    tell(stale);
+    Optional<UsersDecision> decision = users.map(one -> one.decide(options.users().orElseThrow()));
+    return new BackDecisions(
+        new Amendment(
+            stale.droppedRows(options.locks()),
+            users.filter(_ -> wants(UsersChoice.NEWEST)).map(UsersDifference::newest)),
+        options.locks() == LockPolicy.DROP ? Optional.of(DroppedLocks.of(stale)) : Optional.empty(),
+        decision,
+        jobs,
+        losses());
+  }
+
+  private Optional<UsersDifference> compareUsers(LaterBackups later) throws IOException {
+    Optional<UsersDifference> difference = Optional.empty();
+    Optional<String> unread;
+    try {
+      difference = UsersDifference.find(later);
+      unread = later.takeShortfall();
+    } catch (Fault | IOException failure) {
+      unread = Optional.of(LaterBackups.whyUnread(failure));
+    }
+    if (!wants(UsersChoice.THEN)) {
+      unread.ifPresent(why -> miss("deleted users and old passwords may work again", why));
+    }
+    if (difference.isPresent()) {
+      listener.stepsEnded();
+      listener.hear(new PointRemark.UsersDiffer(difference.get().changes(), options.users()));
+      if (options.users().isEmpty()) {
+        throw new Finding(
+                Code.USERS_DIFFER,
+                "cannot go back yet: the users or roles of this point differ from those of the newest backup",
+                "to keep today's users, roles and passwords, run the command again with --users newest\nhint: if those changes are what you want to undo, run it again with --users then")
+            .refusal();
+      }
+    }
+    return difference;
+  }
+
+  private StaleLocks compareLocks(LaterBackups later) throws IOException {
+    StaleLocks stale = StaleLocks.NONE;
+    Optional<String> unread;
+    try {
+      stale = new LockSearch(selection()).inBackups(later);
+      unread = later.takeShortfall();
+    } catch (Fault | IOException failure) {
+      unread = Optional.of(LaterBackups.whyUnread(failure));
+    }
+    if (unread.isPresent() && options.locks() == LockPolicy.KEEP) {
+      return new StaleLocks(stale.locks(), unread);
+    }
+    unread.ifPresent(why -> miss("old locks may return to their former holders", why));
+    return stale;
+  }
+
+  private List<String> compareJobs(LaterBackups later) throws IOException {
+    BuiltPoint point = later.point();
+    if (!later.haveLaterRows()) {
+      return List.of();
+    }
+    try (History db = History.open(later.disk(), point.examination(), History.Trust.NONE)) {
+      return JobSearch.in(db, db.revision(), selection(), later.rowsUpTo(later.newest()), now);
+    } catch (Fault | IOException failure) {
+      miss("Jobs that have finished may run again", LaterBackups.whyUnread(failure));
+      return List.of();
+    }
+  }
+
+  private void miss(String danger, String cause) {
+    missedByCause.computeIfAbsent(cause, _ -> new ArrayList<>()).add(danger);
+  }
+
+  private List<Advice> losses() {
+    return missedByCause.entrySet().stream()
+        .map(
+            missed ->
+                Advice.of(
+                    "%s, because the point could not be compared with the newest backup: %s; check that before you let clients in"
+                        .formatted(String.join(", and ", missed.getValue()), missed.getKey())))
+        .toList();
+  }
+
+  /// Repeats what an earlier restore has decided, and refuses if locks have moved since.
+  BackDecisions repeat(RepositoryPoint point, EarlierRestore earlier) throws IOException {
+    earlier.findToldAsRepeated().ifPresent(text -> listener.hear(new PointRemark.Repeated(text)));
+    Optional<DroppedLocks> dropped = earlier.decisions().locks();
+    // Once the new cluster runs, its own clients take locks.
+    if (dropped.isPresent() && !point.catalog().hasBackupsOf(earlier.record().clusterId())) {
+      StaleLocks stale;
+      try {
+        stale =
+            LockSearch.inRecentChanges(
+                point.catalog(),
+                point.built(),
+                earlier.record().time(),
+                point.scratch(),
+                listener.progress());
+      } finally {
+        listener.stepsEnded();
+      }
+      Optional<Finding> found =
+          stale
+              .beyond(dropped.get())
+              .findWarning(
+                  Advice.of(
+                      "to leave those keys out too, restore every member with another --token"));
+      if (found.filter(one -> one.code() == Code.STALE_LOCKS).isPresent()) {
+        throw found.orElseThrow().refusal();
+      }
+      found.ifPresent(warning -> listener.hear(new PointRemark.LocksKept(warning)));
+    }
+    return earlier.decisions();
+  }
+
+  private void tell(StaleLocks stale) {
+    switch (options.locks()) {
+      case KEEP ->
+          stale
+              .findWarning(
+                  Advice.of(
+                      "to leave those keys out, go back without --drop-stale-locks=false and without --bump none"))
+              .ifPresent(warning -> listener.hear(new PointRemark.LocksKept(warning)));
+      case DROP ->
+          stale
+              .findToldAsDropped()
+              .ifPresent(text -> listener.hear(new PointRemark.LocksDropped(text)));
+    }
+  }
+
+  private boolean wants(UsersChoice choice) {
+    return options.users().equals(Optional.of(choice));
+  }
+
+  private Predicate<Bytes> selection() {
+    return part.orElse(_ -> true);
+  }
+}
