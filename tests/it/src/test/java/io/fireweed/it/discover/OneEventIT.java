@@ -28,7 +28,7 @@ class OneEventIT {
       "repository: /mnt/backup/etcd\ncluster: {name: prod, endpoints: '127.0.0.1:2379'}\n";
   private static final String UNIT = "/etc/systemd/system/etcd.service";
   private static final String KEYS = "/var/lib/kubernetes/keys.yaml";
-  private static final String SAME_DISK = "[storage-misconfigured]";
+  private static final String SAME_DISK = "[repository-on-data-disk]";
   private static final String KEY_MISSING = "[api-server-key-missing]";
 
   @TempDir Path folder;

@@ -20,7 +20,7 @@ public record Alarm(Kind kind, Code code, String text) {
               Map.of(
                   Code.DATA_DIR_EMPTY, "empty-data-dir",
                   Code.MEMBER_LEFT_OUT, "left-out",
-                  Code.STORAGE_MISCONFIGURED, "same-disk",
+                  Code.REPOSITORY_ON_DATA_DISK, "same-disk",
                   Code.API_SERVER_KEY_MISSING, "unsaved-keys",
                   Code.OLD_API_KEYS_NOT_SAVED, "unsaved-v2-keys")));
 

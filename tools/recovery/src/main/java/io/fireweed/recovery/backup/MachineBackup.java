@@ -57,7 +57,7 @@ public record MachineBackup(
   public static Optional<Advice> findRemedyOfRisk(Code code) {
     return Optional.ofNullable(
         Map.of(
-                Code.STORAGE_MISCONFIGURED, SameDiskCheck.HINT,
+                Code.REPOSITORY_ON_DATA_DISK, SameDiskCheck.HINT,
                 Code.API_SERVER_KEY_MISSING, ApiServerKeyFiles.HINT,
                 Code.OLD_API_KEYS_NOT_SAVED, V2Keys.HINT)
             .get(code));

@@ -22,7 +22,7 @@ import java.util.TreeMap;
 public record RecentHeads(SortedMap<String, Head> byMachine, List<Clocks.Skew> skews) {
   /// These alarms hinder no recovery, and every machine's `doctor` finds their causes by itself.
   private static final Set<Code> OF_THE_WHOLE_CLUSTER =
-      Set.of(Code.STORAGE_MISCONFIGURED, Code.OLD_API_KEYS_NOT_SAVED);
+      Set.of(Code.REPOSITORY_ON_DATA_DISK, Code.OLD_API_KEYS_NOT_SAVED);
 
   /// What the last run of a machine has found wrong in its configuration.
   public record WrongSetting(String machine, Code code, String text) {}

@@ -56,7 +56,7 @@ public record SameDiskCheck(Settings settings, String location) {
         .map(
             _ ->
                 new Finding(
-                    Code.STORAGE_MISCONFIGURED,
+                    Code.REPOSITORY_ON_DATA_DISK,
                     "every copy of the backups is on %s, like the data of the only member; the loss of that device would lose both"
                         .formatted(backups.source()),
                     HINT));

@@ -160,7 +160,7 @@ class HeadNotesGoldenTest {
     assertThat(head("/head-with-risks.txt").alarms())
         .map(Alarm::code)
         .containsExactly(
-            Code.STORAGE_MISCONFIGURED, Code.API_SERVER_KEY_MISSING, Code.OLD_API_KEYS_NOT_SAVED);
+            Code.REPOSITORY_ON_DATA_DISK, Code.API_SERVER_KEY_MISSING, Code.OLD_API_KEYS_NOT_SAVED);
   }
 
   @Test
