@@ -115,7 +115,7 @@ public final class PointRestore implements AutoCloseable {
       QuotaCheck.of(point.catalog())
           .findWarning(point.built())
           .ifPresent(full -> opener.listener().hear(new PointRemark.NearQuota(full)));
-      trySecrets(opener, point);
+      List<Advice> keyless = trySecrets(opener, point);
       RepositoryRestore restore = restoreOf(point);
       long surviving = given.isEmpty() && source.hasEvidence() ? source.ceiling().proven() : 0;
       Instant now = opener.clock().instant();
@@ -156,6 +156,7 @@ public final class PointRestore implements AutoCloseable {
           Optional.of(
               point
                   .lacking(decisions.losses())
+                  .lacking(keyless)
                   .lacking(later)
                   .lacking(twin.stream().map(Advice::of).toList())),
           decisions);
@@ -165,8 +166,8 @@ public final class PointRestore implements AutoCloseable {
     }
   }
 
-  /// A missing key is only a warning here, so that a script goes on to start the members.
-  private static void trySecrets(PointOpener opener, RepositoryPoint point) throws IOException {
+  /// {@return the loss of Kubernetes' values, if no saved key decrypts them}
+  private static List<Advice> trySecrets(PointOpener opener, RepositoryPoint point) throws IOException {
     PointListener listener = opener.listener();
     try {
       SecretsReport report =
@@ -174,10 +175,12 @@ public final class PointRestore implements AutoCloseable {
               PointSecrets.of(opener.disk(), point.built().file()), point.savedKeys());
       report.findLack().ifPresent(lack -> listener.hear(new PointRemark.KeyMissing(lack)));
       report.unchecked().forEach(text -> listener.hear(new PointRemark.SecretsUnchecked(text)));
+      return report.findLack().map(lack -> Advice.of(lack.message())).stream().toList();
     } catch (UnavailableException ofStore) {
       listener.hear(
           new PointRemark.SecretsUnchecked(
               "Kubernetes' Secrets were not checked: " + FailureText.of(ofStore)));
+      return List.of();
     }
   }
 

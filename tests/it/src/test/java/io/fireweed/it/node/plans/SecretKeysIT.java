@@ -87,7 +87,7 @@ class SecretKeysIT extends SuccessorScenarios {
     m1.fireweed(
             "restore @latest --members m1=%s --output-dir %s --plan%s"
                 .formatted(m1.peerUrl, site.folder.resolve("restored"), identity))
-        .ends(0, "warning: " + MISSING);
+        .ends(3, "warning: " + MISSING);
     recover("").ends(3, MISSING);
     assertThat(m1.keys()).containsKey(SECRET);
   }
