@@ -167,7 +167,8 @@ public final class PointRestore implements AutoCloseable {
   }
 
   /// {@return the loss of Kubernetes' values, if no saved key decrypts them}
-  private static List<Advice> trySecrets(PointOpener opener, RepositoryPoint point) throws IOException {
+  private static List<Advice> trySecrets(PointOpener opener, RepositoryPoint point)
+      throws IOException {
     PointListener listener = opener.listener();
     try {
       SecretsReport report =
