@@ -120,14 +120,20 @@ public final class RecoverVerb {
         Flag.string(
             "uncommitted",
             "keep",
-            "writes that may or may not have been acknowledged: `keep|drop`"));
+            "writes that may or may not have been acknowledged: `keep|drop`"),
+        Flag.onOff(
+            "allow-open-cluster",
+            "start without authentication if it was enabled after the last full snapshot, and no disk has the users"));
   }
 
   static OperatorDecisions decisions(Invocation call) {
     return new OperatorDecisions(
         call.list("lost"),
         call.list("without"),
-        call.choice("uncommitted", List.of(UncommittedTail.KEEP, UncommittedTail.DROP)));
+        call.choice("uncommitted", List.of(UncommittedTail.KEEP, UncommittedTail.DROP)),
+        call.isOn("allow-open-cluster")
+            ? OperatorDecisions.OpenCluster.ALLOWED
+            : OperatorDecisions.OpenCluster.REFUSED);
   }
 
   private static ExitCode run(Invocation call) throws IOException {

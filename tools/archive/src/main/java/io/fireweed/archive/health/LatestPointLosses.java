@@ -22,8 +22,8 @@ import java.util.stream.Stream;
 ///
 /// A point lacks users if it is built from a base from before their change, and lies after the
 /// start of the segment that tells of the change: the revision of the change is unknown, unless the
-/// runs of another machine narrow it down. The newest point also lacks them while `locked-out`
-/// equals `reached` in the newest head, and authentication is off in its base.
+/// runs of another machine narrow it down. The newest point also lacks them while
+/// [UnsavedAuthentication] finds a machine locked out.
 public final class LatestPointLosses {
   /// Orders chains by revision. At the same revision, newer users, newer leases and a later proof
   /// rank higher.
@@ -103,13 +103,9 @@ public final class LatestPointLosses {
               Code.BACKUP_DAMAGED, "the newest changes of leases or members cannot be restored"));
     }
     LostSuccessor.find(catalog, generation, revision).map(this::lostHistory).ifPresent(losses::add);
-    generation.folders().stream()
-        .flatMap(folder -> folder.head().stream())
-        .max(Comparator.comparing(Head::reached))
-        // If the base has authentication on, the login may merely be missing from the
-        // configuration.
-        .filter(Head::hasOpenBase)
-        .filter(head -> head.isLockedOut() && !chain.base().isAfter(head.written()))
+    new UnsavedAuthentication(generation.folders())
+        .findLockedOut()
+        .filter(head -> !chain.base().isAfter(head.written()))
         .ifPresent(_ -> losses.add(RepositoryProblem.of(Code.LOGIN_REFUSED, LOCKED_OUT)));
     chain
         .folder()

@@ -9,6 +9,7 @@
 /// | Which times can be restored, and how far back without a break? | [TimeWindows], [Reach] |
 /// | What does the newest point lack? | [LatestPointLosses], [LostSuccessor] |
 /// | May a point's users be out of date? | [StaleUsersCheck] |
+/// | Was authentication enabled after the last base? | [UnsavedAuthentication] |
 /// | Did a restore leave writes behind? | [RollbackWarning] |
 /// | Which alarms in the machines' heads still count? | [Alarms] |
 @NullMarked

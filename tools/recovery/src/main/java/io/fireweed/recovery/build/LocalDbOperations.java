@@ -28,10 +28,12 @@ import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.fault.UnavailableException;
 import io.fireweed.format.peers.NewCluster;
 import io.fireweed.format.peers.NewMember;
+import io.fireweed.format.schema.AuthKey;
 import io.fireweed.format.schema.BumpRecord;
 import io.fireweed.format.schema.ClusterId;
 import io.fireweed.format.schema.EtcdRelease;
 import io.fireweed.format.schema.Revision;
+import io.fireweed.format.schema.SnapshotImage;
 import io.fireweed.format.schema.hash.HashKv;
 import io.fireweed.format.schema.hash.RowChecksum;
 import io.fireweed.format.wal.RestoreRelease;
@@ -54,6 +56,7 @@ import io.fireweed.restore.cluster.RestoreReport;
 import io.fireweed.restore.later.AuthRows;
 import io.fireweed.restore.later.UsersDecision;
 import io.fireweed.restore.plan.Plan;
+import io.fireweed.restore.plan.PlanDefinition;
 import io.fireweed.restore.plan.RecoveryPoint;
 import io.fireweed.restore.plan.Report;
 import io.fireweed.restore.plan.Rewind;
@@ -145,6 +148,19 @@ public record LocalDbOperations(
   @Override
   public Users users(Plan plan, RecoveryPoint recoveryPoint) throws IOException {
     return planDb.read(plan, recoveryPoint, (_, rows) -> Users.of(rows));
+  }
+
+  @Override
+  public boolean hasAuthentication(PlanDefinition definition) throws IOException {
+    try (SnapshotImage image = SnapshotImage.open(disk, backups.build(definition).file());
+        ReadTx tx = image.db().read()) {
+      return AuthKey.isEnabled(tx);
+    }
+  }
+
+  @Override
+  public boolean hasAuthentication(MemberDir place) throws IOException {
+    return findIn(place, UncommittedTail.KEEP, AuthKey::isEnabled).orElse(false);
   }
 
   @Override

@@ -1,11 +1,13 @@
 package io.fireweed.recovery.check;
 
 import io.fireweed.archive.catalog.Folder;
+import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.HistoryRecord;
 import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.peers.NewCluster;
+import io.fireweed.format.text.ListText;
 import io.fireweed.recovery.saved.BackupView;
 import io.fireweed.restore.plan.Peer;
 import io.fireweed.restore.plan.Plan;
@@ -44,6 +46,33 @@ public record DraftCheck(BackupView backups, Plans plans) {
                 .run("fireweed recover cancel REPO --id " + plan.id())
                 .and(", then this command again"));
       }
+    }
+  }
+
+  /// Refuses to leave out a voter that the cluster has listed by name, because the backups hold a
+  /// row without a name for it. A member without a name otherwise counts as never started.
+  public void requireListedVoters(PlanDefinition draft) {
+    if (draft.choice() == PlanDefinition.Choice.GIVEN
+        || draft.oldVoters().stream().noneMatch(Peer::isUnnamed)) {
+      return;
+    }
+    List<String> planned = Peer.names(draft.members());
+    List<String> listed =
+        backups.catalog().folders().stream()
+            .filter(folder -> folder.id().equals(draft.history()))
+            .flatMap(folder -> folder.head().stream())
+            .flatMap(head -> head.notes(Head.VOTER).stream())
+            .filter(name -> !name.isEmpty())
+            .toList();
+    if (!Peer.names(draft.oldVoters()).containsAll(listed)) {
+      throw new RefusedException(
+          Code.WRONG_MEMBERS,
+          "cannot plan a recovery: the cluster has listed the voters %s, but its newest backup names only %s"
+              .formatted(ListText.of(listed), ListText.of(planned)),
+          Advice.of("if the cluster runs: ")
+              .run("fireweed backup -c FILE")
+              .and("; if it is lost, name its members: ")
+              .run("fireweed recover REPO --members MEMBERS"));
     }
   }
 

@@ -15,6 +15,7 @@
 /// | Is a recovery plan left from an earlier outage? | [ForgottenPlan] |
 /// | Does an outage meet a plan that goes back in time? | [RewindCheck] |
 /// | Do the newest backups come from a clone? | [CloneBackups] |
+/// | Would the new cluster lack the old one's authentication? | [OpenClusterCheck] |
 /// | What is this machine's role now, and is the restore point fixed? | [CurrentPlan] |
 /// | Can the old cluster still have a quorum? | [FenceWait], with the package `fence` |
 /// | Have all machines reported, and stopped their clients? | [ReportWait] |

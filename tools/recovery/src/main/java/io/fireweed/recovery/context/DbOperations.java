@@ -13,6 +13,7 @@ import io.fireweed.format.wal.WalMetadata;
 import io.fireweed.recovery.directory.Revisions;
 import io.fireweed.recovery.probe.ClientProbe;
 import io.fireweed.restore.plan.Plan;
+import io.fireweed.restore.plan.PlanDefinition;
 import io.fireweed.restore.plan.RecoveryPoint;
 import io.fireweed.restore.plan.Report;
 import io.fireweed.restore.salvage.UncommittedTail;
@@ -133,6 +134,13 @@ public interface DbOperations {
   /// Finds the revision and auth revision that a directory reaches when its log is replayed. The
   /// result is empty if the directory cannot be read.
   Optional<Revisions> findExtent(MemberDir place, UncommittedTail tail) throws IOException;
+
+  /// {@return whether authentication is on in the point that the backups alone give for a plan}
+  boolean hasAuthentication(PlanDefinition definition) throws IOException;
+
+  /// {@return whether authentication is on at the end of a directory's log; false if the directory
+  /// cannot be read}
+  boolean hasAuthentication(MemberDir place) throws IOException;
 
   /// Returns the users and roles in a plan's restore point.
   Users users(Plan plan, RecoveryPoint recoveryPoint) throws IOException;

@@ -17,19 +17,33 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// The flags `--lost`, `--without` and `--uncommitted`: facts and choices that no check can supply.
+/// The flags `--lost`, `--without`, `--uncommitted` and `--allow-open-cluster`: facts and choices
+/// that no check can supply.
 ///
 /// @param lost names or addresses of old members that do not run, and will not
 /// @param without machines that are not waited for
 public record OperatorDecisions(
-    List<String> lost, List<String> without, UncommittedTail uncommitted) {
+    List<String> lost, List<String> without, UncommittedTail uncommitted, OpenCluster openCluster) {
+  /// Whether the new cluster may lack the authentication that the old cluster had.
+  public enum OpenCluster {
+    REFUSED,
+    ALLOWED
+  }
+
+  public OperatorDecisions(List<String> lost, List<String> without, UncommittedTail uncommitted) {
+    this(lost, without, uncommitted, OpenCluster.REFUSED);
+  }
+
   public OperatorDecisions {
     lost = lost.stream().map(PlanDefinition::memberOf).toList();
     without = List.copyOf(without);
   }
 
   public boolean isEmpty() {
-    return lost.isEmpty() && without.isEmpty() && uncommitted != UncommittedTail.DROP;
+    return lost.isEmpty()
+        && without.isEmpty()
+        && uncommitted != UncommittedTail.DROP
+        && openCluster == OpenCluster.REFUSED;
   }
 
   public boolean callsLost(Address address) {
@@ -163,6 +177,9 @@ public record OperatorDecisions(
             "run the command without it");
       }
       plan.note(Step.DROP, "");
+    }
+    if (openCluster == OpenCluster.ALLOWED) {
+      plan.note(Step.UNPROTECTED, "");
     }
     // An address is not turned into a name, because that member may have moved since the last
     // backup.

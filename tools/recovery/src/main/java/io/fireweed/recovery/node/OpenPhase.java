@@ -93,7 +93,7 @@ public record OpenPhase(BackupView backups, Plans plans) {
             members.isPresent() ? PlanDefinition.Choice.GIVEN : PlanDefinition.Choice.AS_THEY_WERE,
             founder,
             Optional.of(new SuccessorSearch(backups, plans).seenRestores()));
-    OpeningChecks.afterDrafting(definition);
+    OpeningChecks.afterDrafting(backups, plans, definition);
     return new Draft(definition, point.revision(), point.dbBytes(), point.losses());
   }
 

@@ -6,6 +6,7 @@ import io.fireweed.recovery.check.DraftCheck;
 import io.fireweed.recovery.check.ExtractedDirectory;
 import io.fireweed.recovery.check.ForgottenPlan;
 import io.fireweed.recovery.check.MachinePreflight;
+import io.fireweed.recovery.check.OpenClusterCheck;
 import io.fireweed.recovery.check.PlanFit;
 import io.fireweed.recovery.check.RepositoryCheck;
 import io.fireweed.recovery.check.ServingCluster;
@@ -97,7 +98,11 @@ public record OpeningChecks(CommandContext context) {
     }
   }
 
-  public static void afterDrafting(PlanDefinition draft) throws IOException {
+  public static void afterDrafting(BackupView backups, Plans plans, PlanDefinition draft)
+      throws IOException {
+    CHECKS.run(
+        "listed voters that the plan leaves out",
+        () -> new DraftCheck(backups, plans).requireListedVoters(draft));
     CHECKS.run(
         "members without their own names and peer URLs",
         () -> DraftCheck.requireDistinctMembers(draft));
@@ -141,6 +146,9 @@ public record OpeningChecks(CommandContext context) {
     CHECKS.run(
         "a newer cluster, or the wrong backups",
         () -> new SuccessorSearch(context).requireNone(draft, context));
+    CHECKS.run(
+        "authentication that the backups and this disk lack",
+        () -> new OpenClusterCheck(context).requireUsersIfAlone(draft));
   }
 
   /// Runs on every machine, whoever has written the plan.

@@ -6,6 +6,7 @@ import io.fireweed.recovery.check.CloneBackups;
 import io.fireweed.recovery.check.CurrentPlan;
 import io.fireweed.recovery.check.FenceWait;
 import io.fireweed.recovery.check.ForgottenPlan;
+import io.fireweed.recovery.check.OpenClusterCheck;
 import io.fireweed.recovery.check.PlanFit;
 import io.fireweed.recovery.check.RecoveryPointCheck;
 import io.fireweed.recovery.check.ReportWait;
@@ -114,6 +115,9 @@ public final class ReportingChecks {
       CHECKS.run("backups of a clone", new CloneBackups(context)::requireNone);
     }
     CHECKS.run("a plan that goes back, met in an outage", () -> rewind.requireNoOwnOutage(role));
+    CHECKS.run(
+        "authentication that the backups and all disks lack",
+        () -> new OpenClusterCheck(context).awaitUsers(current));
   }
 
   /// Waits until the old cluster cannot have a quorum. This is the fence.
@@ -238,7 +242,10 @@ public final class ReportingChecks {
   ///
   /// @return this machine's role, which may have changed because the point fixes the voters too
   public PlanRole afterThePointIsFixed() throws IOException {
-    RecoveryPoint _ = CHECKS.ask("two different points", plan::confirmRecoveryPoint);
+    RecoveryPoint fixed = CHECKS.ask("two different points", plan::confirmRecoveryPoint);
+    CHECKS.run(
+        "authentication that the point lacks",
+        () -> new OpenClusterCheck(context).requireUsersIn(plan, fixed));
     AbsentMachines absent = new AbsentMachines(context, plan);
     CHECKS.run("disks and members that were left out", absent::warnOfLeftOut);
     CHECKS.run("clients that nothing has stopped", absent::warnOfClients);

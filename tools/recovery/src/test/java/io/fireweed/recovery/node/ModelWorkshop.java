@@ -21,6 +21,7 @@ import io.fireweed.recovery.probe.ClientProbe;
 import io.fireweed.restore.plan.Candidate;
 import io.fireweed.restore.plan.Peer;
 import io.fireweed.restore.plan.Plan;
+import io.fireweed.restore.plan.PlanDefinition;
 import io.fireweed.restore.plan.RecoveryPoint;
 import io.fireweed.restore.plan.Report;
 import io.fireweed.restore.plan.Trace;
@@ -190,6 +191,16 @@ record ModelWorkshop(CommandContext context, ModelMachine machine) implements Db
   @Override
   public Users users(Plan plan, RecoveryPoint recoveryPoint) {
     return new Users(1, false, Map.of(), Map.of());
+  }
+
+  @Override
+  public boolean hasAuthentication(PlanDefinition definition) {
+    return false;
+  }
+
+  @Override
+  public boolean hasAuthentication(MemberDir place) {
+    return false;
   }
 
   @Override

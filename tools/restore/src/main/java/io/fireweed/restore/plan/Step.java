@@ -19,6 +19,10 @@ public enum Step {
   WITHOUT,
   /// The operator has asked to drop the log entries that are not known to be committed.
   DROP,
+  /// A machine says whether its disk has the authentication that the backups lack.
+  AUTH,
+  /// The operator has allowed a new cluster without the authentication that the old cluster had.
+  UNPROTECTED,
   /// A machine has stopped its member, and reports what its disk holds.
   REPORT,
   /// The recovery point is fixed.

@@ -478,6 +478,9 @@ class AgentsIT extends Scenarios {
     // An election would end the watch, and the next backup would save the user.
     site.etcdFlags = "--election-timeout 5000";
     begin(m3);
+    // After a snapshot for one change, the agent takes no other before its next run.
+    m2.addUser("early");
+    agents.getFirst().awaitLog("because users or roles changed");
     m2.addUser("late");
     m2.noteCommitted();
     m1.header();
@@ -863,9 +866,9 @@ class AgentsIT extends Scenarios {
     begin(m1);
     Instant time = site.now();
     ObjectName base = site.catalog().folders().getFirst().all(ObjectKind.BASE).getLast();
-    m1.addUser("later");
 
     Call pin = m1.fireweed("pin @" + time + " --name before").says("waiting for the agent");
+    m1.addUser("later");
     site.backup();
     pin.ends(0);
 

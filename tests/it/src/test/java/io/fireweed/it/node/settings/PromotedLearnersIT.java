@@ -3,9 +3,15 @@ package io.fireweed.it.node.settings;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.agent.status.ClusterMembers;
+import io.fireweed.api.rpc.MemberAddRequest;
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.ClusterGeneration;
 import io.fireweed.archive.catalog.ClusterGenerations;
+import io.fireweed.archive.catalog.Folder;
+import io.fireweed.archive.object.Head;
+import io.fireweed.archive.object.Repository;
+import io.fireweed.client.Rpc;
+import io.fireweed.fixtures.FreePorts;
 import io.fireweed.fixtures.Slow;
 import io.fireweed.format.bbolt.Db;
 import io.fireweed.format.bbolt.DbFile;
@@ -13,6 +19,7 @@ import io.fireweed.format.bbolt.DbOptions;
 import io.fireweed.format.bbolt.ReadTx;
 import io.fireweed.format.bbolt.WriteTx;
 import io.fireweed.format.disk.LocalDisk;
+import io.fireweed.format.fault.Code;
 import io.fireweed.format.schema.EtcdBucket;
 import io.fireweed.format.schema.MemberAttributes;
 import io.fireweed.format.schema.MemberRow;
@@ -113,6 +120,34 @@ class PromotedLearnersIT extends Scenarios {
     assertThat(ClusterMembers.read(catalog, List.of(old)))
         .extracting(MemberRow::name)
         .containsExactlyInAnyOrder("m1", "m2", "m3");
+  }
+
+  @Test
+  void noPlanLeavesOutAVoterThatTheClusterHasNamed() throws IOException {
+    m1.ask(
+        client ->
+            client.members().size() > 3
+                || client
+                    .ask(
+                        Rpc.MEMBER_ADD,
+                        MemberAddRequest.newBuilder()
+                            .addPeerURLs("http://127.0.0.1:" + FreePorts.one())
+                            .build())
+                    .hasHeader());
+    site.backup(m1);
+    site.kill(members);
+    m1.fireweed("recover --dry-run").ends(0);
+
+    // The head now knows the new member by a name that the saved rows lack.
+    Catalog catalog = site.catalog();
+    Folder folder = catalog.folders().getFirst();
+    Head head = folder.head().orElseThrow().withNotes(Head.VOTER, List.of("m1", "m2", "m3", "m4"));
+    Repository repository = catalog.repository();
+    repository
+        .store()
+        .put(folder.headPath(), head.label(head.written(), "").encode(repository.keys()));
+    m1.fireweed("recover --dry-run").ends(4, Code.WRONG_MEMBERS, "m4", "--members");
+    m1.fireweed("recover --dry-run --members m1=" + m1.peerUrl).ends(0);
   }
 
   @Test
