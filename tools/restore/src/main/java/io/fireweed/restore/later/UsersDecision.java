@@ -11,6 +11,7 @@ import io.fireweed.format.bbolt.ReadTx;
 import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.CorruptException;
+import io.fireweed.format.schema.AuthRows;
 import io.fireweed.format.schema.SnapshotImage;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.host.NamedOutput;

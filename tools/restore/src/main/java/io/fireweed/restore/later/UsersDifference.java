@@ -4,6 +4,7 @@ import io.fireweed.archive.point.write.BuiltPoint;
 import io.fireweed.archive.rows.Users;
 import io.fireweed.format.bbolt.DbFile;
 import io.fireweed.format.bbolt.ReadTx;
+import io.fireweed.format.schema.AuthRows;
 import io.fireweed.format.wire.Bytes;
 import java.io.IOException;
 import java.util.ArrayList;

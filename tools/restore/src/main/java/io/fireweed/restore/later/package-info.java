@@ -7,10 +7,9 @@
 /// | [UsersDifference] | how the users and roles of two states differ |
 /// | [JobSearch] | which Jobs of Kubernetes would run again |
 /// | [UsersChoice], [UsersDecision] | which users the operator wants, and how that is stored |
-/// | [Amendment], [AuthRows] | what the restored db gets otherwise than the point has it |
 ///
-/// Callers: `restore.locks` and `restore.point` compare; `restore.cluster` and `restore.snapshot`
-/// write an amendment. Invariants: nothing is printed, and the repository is only read.
+/// Callers: `restore.locks`, `restore.point` and `recovery.build`. Invariants: nothing is printed,
+/// and the repository is only read.
 @NullMarked
 package io.fireweed.restore.later;
 

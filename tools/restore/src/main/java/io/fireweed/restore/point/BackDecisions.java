@@ -4,7 +4,7 @@ import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.point.replay.Scratch;
 import io.fireweed.archive.point.write.BuiltPoint;
 import io.fireweed.format.fault.Advice;
-import io.fireweed.restore.later.Amendment;
+import io.fireweed.format.schema.Amendment;
 import io.fireweed.restore.later.UsersDecision;
 import io.fireweed.restore.locks.DroppedLocks;
 import java.io.IOException;

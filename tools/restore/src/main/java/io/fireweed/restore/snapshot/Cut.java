@@ -1,6 +1,6 @@
 package io.fireweed.restore.snapshot;
 
-import io.fireweed.restore.later.Amendment;
+import io.fireweed.format.schema.Amendment;
 
 /// What of a db goes into a snapshot. `1 <= revision <= startRevision`.
 ///

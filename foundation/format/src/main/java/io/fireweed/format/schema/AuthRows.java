@@ -1,10 +1,9 @@
-package io.fireweed.restore.later;
+package io.fireweed.format.schema;
 
 import io.fireweed.format.bbolt.Bucket;
 import io.fireweed.format.bbolt.Cursor;
 import io.fireweed.format.bbolt.ReadTx;
 import io.fireweed.format.checksum.Sha256Trailer;
-import io.fireweed.format.schema.EtcdBucket;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.format.wire.ProtoWriter;
 import java.util.Collections;

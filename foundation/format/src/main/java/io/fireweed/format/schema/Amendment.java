@@ -1,6 +1,5 @@
-package io.fireweed.restore.later;
+package io.fireweed.format.schema;
 
-import io.fireweed.format.schema.Revision;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
