@@ -41,6 +41,12 @@ public record AuthRows(Map<EtcdBucket, SortedMap<Bytes, Bytes>> buckets) {
     return buckets.getOrDefault(bucket, Collections.emptySortedMap());
   }
 
+  /// {@return whether two states of one cluster have had the same changes of users} The passwords
+  /// are not compared, because each member of etcd 3.4 salts them differently.
+  public boolean hasSameChanges(AuthRows other) {
+    return rowsOf(EtcdBucket.AUTH).equals(other.rowsOf(EtcdBucket.AUTH));
+  }
+
   /// {@return a digest of all rows}
   public Bytes digest() {
     ProtoWriter all = new ProtoWriter();

@@ -74,10 +74,9 @@ record OutdatedRewind(CommandContext context, Backups backups, Plan plan, Rewind
                   + LaterBackups.whyUnread(failure));
       return;
     }
-    // That bucket counts the changes. Passwords are not compared, because 3.4 salts them anew.
-    if (!newest
-        .map(rows -> rows.rowsOf(EtcdBucket.AUTH))
-        .equals(planned.map(rows -> rows.rowsOf(EtcdBucket.AUTH)))) {
+    boolean isSame =
+        newest.isPresent() ? planned.filter(newest.get()::hasSameChanges).isPresent() : planned.isEmpty();
+    if (!isSame) {
       throw new Finding(
               Code.USERS_DIFFER,
               "plan %s would undo changes of users or roles that were made after it was written"

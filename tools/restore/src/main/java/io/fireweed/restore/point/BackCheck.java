@@ -1,5 +1,8 @@
 package io.fireweed.restore.point;
 
+import io.fireweed.format.schema.AuthRows;
+import io.fireweed.format.schema.Revision;
+import java.util.Set;
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.Moment;
 import io.fireweed.archive.point.replay.Scratch;
@@ -69,10 +72,12 @@ public final class BackCheck {
             List.of()));
   }
 
-  BackDecisions of(RepositoryPoint point, Moment asked) throws IOException {
+  /// @param earlier a restore that this call repeats, whose locks it takes over
+  BackDecisions of(RepositoryPoint point, Moment asked, Optional<EarlierRestore> earlier)
+      throws IOException {
     return asked instanceof Moment.Latest
         ? BackDecisions.NONE
-        : told(of(point.catalog(), point.built(), point.scratch()));
+        : told(decide(point.catalog(), point.built(), point.scratch(), earlier));
   }
 
   /// A plan prints its Jobs and losses itself.
@@ -88,26 +93,49 @@ public final class BackCheck {
   ///
   /// @throws RefusedException if the users differ, and the operator has not chosen
   public BackDecisions of(Catalog catalog, BuiltPoint point, Scratch scratch) throws IOException {
+    return decide(catalog, point, scratch, Optional.empty());
+  }
+
+  private BackDecisions decide(
+      Catalog catalog, BuiltPoint point, Scratch scratch, Optional<EarlierRestore> earlier)
+      throws IOException {
+    boolean drops = options.locks() == LockPolicy.DROP;
+    Optional<EarlierRestore> withLocks =
+        earlier.filter(one -> drops && one.decisions().locks().isPresent());
     Optional<UsersDifference> users;
     StaleLocks stale;
     List<String> jobs;
     try (LaterBackups later = new LaterBackups(catalog, point, scratch, listener.progress())) {
       users = part.isEmpty() ? compareUsers(later) : Optional.empty();
-      stale = compareLocks(later);
+      stale =
+          withLocks.isPresent()
+              ? findMovedSince(withLocks.get(), catalog, point, scratch)
+              : compareLocks(later);
       jobs = compareJobs(later);
     } finally {
       listener.stepsEnded();
     }
-    tell(stale);
+    Set<Revision> leftOut;
+    Optional<DroppedLocks> locks;
+    if (withLocks.isPresent()) {
+      tellRepeated(withLocks.get(), stale);
+      leftOut = withLocks.get().decisions().amendment().leftOut();
+      locks = withLocks.get().decisions().locks();
+    } else {
+      tell(stale);
+      leftOut = stale.droppedRows(options.locks());
+      locks = drops ? Optional.of(DroppedLocks.of(stale)) : Optional.empty();
+    }
+    Optional<AuthRows> rows =
+        users.filter(_ -> wants(UsersChoice.NEWEST)).map(UsersDifference::newest);
     Optional<UsersDecision> decision = users.map(one -> one.decide(options.users().orElseThrow()));
-    return new BackDecisions(
-        new Amendment(
-            stale.droppedRows(options.locks()),
-            users.filter(_ -> wants(UsersChoice.NEWEST)).map(UsersDifference::newest)),
-        options.locks() == LockPolicy.DROP ? Optional.of(DroppedLocks.of(stale)) : Optional.empty(),
-        decision,
-        jobs,
-        losses());
+    // Another base may have the same users with other salts.
+    if (rows.isPresent() && earlier.filter(one -> one.hasUsersLike(rows.get())).isPresent()) {
+      BackDecisions first = earlier.orElseThrow().decisions();
+      return new BackDecisions(
+          new Amendment(leftOut, first.amendment().users()), locks, first.users(), jobs, losses());
+    }
+    return new BackDecisions(new Amendment(leftOut, rows), locks, decision, jobs, losses());
   }
 
   private Optional<UsersDifference> compareUsers(LaterBackups later) throws IOException {
@@ -179,36 +207,27 @@ public final class BackCheck {
         .toList();
   }
 
-  /// Repeats what an earlier restore has decided, and refuses if locks have moved since.
-  BackDecisions repeat(RepositoryPoint point, EarlierRestore earlier) throws IOException {
-    earlier.findToldAsRepeated().ifPresent(text -> listener.hear(new PointRemark.Repeated(text)));
-    Optional<DroppedLocks> dropped = earlier.decisions().locks();
+  private StaleLocks findMovedSince(
+      EarlierRestore earlier, Catalog catalog, BuiltPoint point, Scratch scratch)
+      throws IOException {
     // Once the new cluster runs, its own clients take locks.
-    if (dropped.isPresent() && !point.catalog().hasBackupsOf(earlier.record().clusterId())) {
-      StaleLocks stale;
-      try {
-        stale =
-            LockSearch.inRecentChanges(
-                point.catalog(),
-                point.built(),
-                earlier.record().time(),
-                point.scratch(),
-                listener.progress());
-      } finally {
-        listener.stepsEnded();
-      }
-      Optional<Finding> found =
-          stale
-              .beyond(dropped.get())
-              .findWarning(
-                  Advice.of(
-                      "to leave those keys out too, restore every member with another --token"));
-      if (found.filter(one -> one.code() == Code.STALE_LOCKS).isPresent()) {
-        throw found.orElseThrow().refusal();
-      }
-      found.ifPresent(warning -> listener.hear(new PointRemark.LocksKept(warning)));
+    return catalog.hasBackupsOf(earlier.record().clusterId())
+        ? StaleLocks.NONE
+        : LockSearch.inRecentChanges(
+                catalog, point, earlier.record().time(), scratch, listener.progress())
+            .beyond(earlier.decisions().locks().orElseThrow());
+  }
+
+  /// @throws RefusedException if a lock has moved that the earlier restore has kept
+  private void tellRepeated(EarlierRestore earlier, StaleLocks moved) {
+    Optional<Finding> found =
+        moved.findWarning(
+            Advice.of("to leave those keys out too, restore every member with another --token"));
+    if (!moved.locks().isEmpty()) {
+      throw found.orElseThrow().refusal();
     }
-    return earlier.decisions();
+    earlier.findToldAsRepeated().ifPresent(text -> listener.hear(new PointRemark.Repeated(text)));
+    found.ifPresent(warning -> listener.hear(new PointRemark.LocksKept(warning)));
   }
 
   private void tell(StaleLocks stale) {

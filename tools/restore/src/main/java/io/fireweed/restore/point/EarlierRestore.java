@@ -1,5 +1,6 @@
 package io.fireweed.restore.point;
 
+import io.fireweed.format.schema.AuthRows;
 import io.fireweed.archive.object.RestoreRecord;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.RefusedException;
@@ -79,26 +80,23 @@ record EarlierRestore(RestoreRecord record, BackDecisions decisions) {
                 point.scratch())));
   }
 
-  /// {@return whether it made the choices of a call} That call then takes over its decisions.
-  boolean had(BackOptions options) {
+  private boolean had(BackOptions options) {
     return decisions.locks().isPresent() == (options.locks() == LockPolicy.DROP)
-        && decisions.users().map(UsersDecision::choice).equals(options.users());
+        && decisions.users().stream().allMatch(one -> options.users().equals(Optional.of(one.choice())));
   }
 
-  /// {@return what to tell an operator whose call takes over its decisions, if there are any}
+  boolean hasUsersLike(AuthRows others) {
+    return decisions.amendment().users().filter(others::hasSameChanges).isPresent();
+  }
+
+  /// {@return what to tell an operator whose call leaves out the same keys, if there are any}
   Optional<String> findToldAsRepeated() {
-    Amendment amendment = decisions.amendment();
-    List<String> same = new ArrayList<>();
-    if (!amendment.leftOut().isEmpty()) {
-      same.add("leaving out the same " + Humanize.count(amendment.leftOut().size(), "key"));
-    }
-    if (decisions.users().isPresent()) {
-      same.add("using the same users");
-    }
-    return Optional.of(
-            "%s as %s, so that both make one cluster"
-                .formatted(String.join(" and ", same), named()))
-        .filter(_ -> !same.isEmpty());
+    int count = decisions.amendment().leftOut().size();
+    return count == 0
+        ? Optional.empty()
+        : Optional.of(
+            "leaving out the same %s as %s, so that both make one cluster"
+                .formatted(Humanize.count(count, "key"), named()));
   }
 
   /// {@return what to tell an operator whose plan has other data, and so another cluster id}
@@ -109,22 +107,30 @@ record EarlierRestore(RestoreRecord record, BackDecisions decisions) {
       return Optional.empty();
     }
     boolean hasOtherKeys = !plan.amendment().leftOut().equals(decisions.amendment().leftOut());
-    String flag =
+    Optional<String> flag =
         hasOtherKeys
-            ? "--drop-stale-locks=" + decisions.locks().isPresent()
-            : "--users "
-                + decisions.users().map(UsersDecision::choice).orElse(UsersChoice.THEN).word();
+            ? Optional.of("--drop-stale-locks=" + decisions.locks().isPresent())
+            : findUsersFlag(plan);
     if (plan.cluster().id().value() == record.clusterId()) {
       throw new RefusedException(
           hasOtherKeys ? Code.STALE_LOCKS : Code.USERS_DIFFER,
           "cannot restore: the members of %s have the same cluster id and other %s; nothing was written"
               .formatted(named(), hasOtherKeys ? "keys" : "users"),
-          "to join those members, run the command again with %s; to replace them, restore every member with another --token"
-              .formatted(flag));
+          flag.map(one -> "to join those members, run the command again with " + one + "; ").orElse("")
+              + "to replace those members, restore every member with another --token");
     }
     return Optional.of(
-        "these members will not form a cluster with those of %s; for that, run the command again with %s"
-            .formatted(named(), flag));
+        "these members will not form a cluster with those of "
+            + named()
+            + flag.map(one -> "; for that, run the command again with " + one).orElse(""));
+  }
+
+  /// {@return the flag that gives a call its users} There is none once the newest have changed.
+  private Optional<String> findUsersFlag(RestorePlan plan) {
+    if (decisions.amendment().users().isEmpty()) {
+      return Optional.of("--users then");
+    }
+    return plan.amendment().users().isEmpty() ? Optional.of("--users newest") : Optional.empty();
   }
 
   private String named() {

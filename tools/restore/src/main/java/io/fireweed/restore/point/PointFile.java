@@ -191,7 +191,7 @@ public final class PointFile implements AutoCloseable {
     return switch (source) {
       case Source.Given(_, OpenPoint point) -> check.of(point);
       case Source.Saved(PointName.InRepository name, RepositoryPoint point) ->
-          check.of(point, name.moment());
+          check.of(point, name.moment(), Optional.empty());
     };
   }
 

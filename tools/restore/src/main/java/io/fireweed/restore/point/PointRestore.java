@@ -130,9 +130,7 @@ public final class PointRestore implements AutoCloseable {
                       : new Bump.To(restore.bump(same, surviving, now).revision()));
       BackCheck check = new BackCheck(options, Optional.empty(), opener.listener(), now);
       BackDecisions decisions =
-          earlier.filter(one -> one.had(options)).isPresent()
-              ? check.repeat(point, earlier.orElseThrow())
-              : check.of(point, name.moment());
+          check.of(point, name.moment(), earlier);
       RestorePlan members = wanted.amended(decisions.amendment());
       Bump bump =
           given.isPresent()

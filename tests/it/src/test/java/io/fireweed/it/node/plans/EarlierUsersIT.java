@@ -192,17 +192,15 @@ class EarlierUsersIT extends Scenarios {
 
   /// Members with other users must never get one cluster id.
   @Test
-  void aRepeatedRestoreHasTheUsersOfTheFirstCall() throws IOException {
+  void aRepeatedRestoreHasTheUsersOfTheFirstCallOrIsRefused() throws IOException {
     pinAndChangeUsers(Kind.GO_3_5, 1);
     Function<String, String> two =
         directory -> restore("a=http://127.0.0.1:1,b=http://127.0.0.1:2", directory) + " --bump 9";
     m1.fireweed(two.apply("a") + " --users newest --token same").ends(0);
     m1.fireweed(two.apply("b") + " --users newest").ends(0);
-    m1.etcdctl("user add later:x" + ROOT).requireSuccess();
-    site.backup();
 
     m1.fireweed(two.apply("c") + " --users then --token same").ends(4, "--users newest");
-    m1.fireweed(two.apply("c") + " --users newest --token same").ends(0, "the same users");
+    m1.fireweed(two.apply("c") + " --users newest --token same").ends(0, "those changes stay");
     m1.fireweed(two.apply("d") + " --users then").ends(0, "will not form a cluster");
     try (DbFile db = DbFile.open(new LocalDisk(), site.folder.resolve("c/b/member/snap/db"));
         ReadTx rows = db.read()) {
@@ -210,6 +208,22 @@ class EarlierUsersIT extends Scenarios {
           .map(Bytes::toString)
           .containsExactly("app", "root");
     }
+
+    m1.etcdctl("user delete app" + ROOT).requireSuccess();
+    site.backup();
+    Call late = m1.fireweed(two.apply("e") + " --users newest --token same").ends(4, "--token");
+    assertThat(late.text()).doesNotContain("to join");
+  }
+
+  @Test
+  void anEarlierRehearsalDoesNotHideLaterChanges() {
+    beginWithUsers(Kind.GO_3_5, 1);
+    pin();
+    String two = "a=http://127.0.0.1:1,b=http://127.0.0.1:2";
+    m1.fireweed(restore(two, "a") + " --bump 9").ends(0);
+    m1.deleteUser("bob");
+    site.backup();
+    m1.fireweed(restore(two, "b") + " --bump 9").ends(4, "user bob was deleted");
   }
 
   @Test
