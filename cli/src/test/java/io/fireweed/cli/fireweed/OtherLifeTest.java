@@ -37,8 +37,12 @@ class OtherLifeTest {
   }
 
   private String restore(String words) {
+    return restore(words, 0);
+  }
+
+  private String restore(String words, int exitCode) {
     return run("restore --plan --members=a=http://h:1 " + words, "--output-dir")
-        .requireExit(0)
+        .requireExit(exitCode)
         .err();
   }
 
@@ -57,10 +61,10 @@ class OtherLifeTest {
   }
 
   @Test
-  void aMemberThatWasBehindIsRestoredWithAWarning() {
+  void aMemberThatWasBehindLacksWhatTheEvidenceHas() {
     unpack("forced-over-a-write");
     assertThat(restore("m3")).contains("is one member of several", "fireweed salvage");
-    assertThat(restore("m3 --evidence m1")).contains("goes further than what is restored");
+    assertThat(restore("m3 --evidence m1", 3)).contains("goes further than what is restored");
   }
 
   @Test

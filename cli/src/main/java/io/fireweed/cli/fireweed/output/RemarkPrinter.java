@@ -126,7 +126,7 @@ public final class RemarkPrinter implements PointListener {
           Advice.of("bump: " + ceiling.told());
       case PointRemark.LaterEvidence(Path evidence) ->
           Advice.of(
-                  "warning: %s %s goes further than what is restored; to get later writes too: "
+                  "missing: %s %s goes further than what is restored; to get later writes too: "
                       .formatted(Code.DATA_DIR_HAS_MORE_WRITES.tag(), evidence))
               .run("fireweed salvage DIR... --output FILE");
       case PointRemark.BumpBeyondBackups(AutoBump bump) ->

@@ -74,7 +74,7 @@ public final class PutBackVerb implements Action {
       Writes keys of a point back into the living cluster, and leaves all others alone. Without
       --confirm it only shows what it would do. By default it only creates what is missing. A key
       that has changed since the preview is never overwritten. Keys whose lease has ended are left
-      out unless --without-lease names it, and a key that another living lease holds needs --force.
+      out unless --without-lease names that lease. A key that another living lease holds needs --force.
       The whole is not atomic; if it is interrupted, call it again. Before its first write it saves
       a plan that takes its work back, and prints the command for that.
 

@@ -78,7 +78,7 @@ public final class RestoreVerb implements Action {
             dir: /var/lib/etcd
 
       Exit codes: 0 restored; 2 wrong usage; 3 the snapshot is damaged, or was restored all the same
-      with --accept-damage, or @latest was restored and later writes are within reach; 4 a target is
+      with --accept-damage, or a file or @latest was restored and later writes are in reach; 4 a target is
       taken, the log of a directory holds more than its db or is not there, --users is needed, or
       --bump auto lacks evidence; 5 not found.
       """;
@@ -155,7 +155,7 @@ public final class RestoreVerb implements Action {
         RestorePreview preview = restore.preview();
         printer.print(preview, restore.passesOverBackups());
         warning.tell(preview.keyspace(), call.terminal().err());
-        return PointQuality.exitCode(restore.built(), code(preview.remarks()));
+        return code(restore, preview.remarks());
       }
       RestoreReport report =
           restore.execute(
@@ -167,7 +167,7 @@ public final class RestoreVerb implements Action {
                       made));
       warning.tell(report.keyspace(), call.terminal().err());
       printer.print(report);
-      return PointQuality.exitCode(restore.built(), code(report.remarks()));
+      return code(restore, report.remarks());
     }
   }
 
@@ -220,10 +220,11 @@ public final class RestoreVerb implements Action {
         call.list("wal-dir"));
   }
 
-  private static ExitCode code(List<Remark> remarks) {
-    return remarks.stream().anyMatch(remark -> remark.kind() == Remark.Kind.DAMAGED)
+  private static ExitCode code(PointRestore restore, List<Remark> remarks) {
+    return restore.isBehindEvidence()
+            || remarks.stream().anyMatch(remark -> remark.kind() == Remark.Kind.DAMAGED)
         ? ExitCode.DAMAGED
-        : ExitCode.DONE;
+        : PointQuality.exitCode(restore.built(), ExitCode.DONE);
   }
 
   private static Proof proof(Invocation call, boolean isDirectory) {

@@ -111,7 +111,7 @@ public final class InitVerb {
             "write the configuration for this machine of a kubeadm control plane"),
         Flag.onOff(
             InitFlags.GUARD,
-            "for kubeadm: complete the guard, which restarts etcd; =false enables no guard"),
+            "for kubeadm: restart etcd now, so that the whole guard is active; --guard=false declines it"),
         Flag.onOff(
             InitFlags.KEYS_ELSEWHERE,
             "with --discover, --kubeadm or --copy-from: you keep the API server's encryption keys yourself"),

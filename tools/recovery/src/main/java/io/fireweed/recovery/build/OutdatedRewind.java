@@ -26,7 +26,7 @@ import java.util.Optional;
 record OutdatedRewind(CommandContext context, Backups backups, Plan plan, Rewind rewind) {
   void requireNone() throws IOException {
     requireSameLocks();
-    if (!rewind.users().equals(Optional.of(new UsersDecision.Then())) && hasLaterBase()) {
+    if (!rewind.users().equals(Optional.of(new UsersDecision.Then()))) {
       requireSameUsers();
     }
   }
@@ -60,23 +60,22 @@ record OutdatedRewind(CommandContext context, Backups backups, Plan plan, Rewind
 
   private void requireSameUsers() throws IOException {
     BuiltPoint point = backups.build(plan.definition());
-    Optional<AuthRows> planned = backups.amendment(plan.definition(), point).users();
-    Optional<AuthRows> newest;
+    boolean haveChanged;
     try (LaterBackups later =
         new LaterBackups(backups.catalog(), point, backups.scratch(), backups.progress())) {
-      newest = UsersDifference.find(later).map(UsersDifference::newest);
+      // A plan that could not compare the users has said so, and ends with that loss.
+      haveChanged =
+          (rewind.losses().isEmpty() && later.lackNewestUsers())
+              || (hasLaterBase() && differFromPlan(later));
     } catch (Fault | IOException failure) {
       context
           .waiter()
           .warn(
               Code.CHECK_SKIPPED,
-              "users may have changed since the plan was written: "
-                  + LaterBackups.whyUnread(failure));
+              "users may have changed since the plan was written: " + LaterBackups.whyUnread(failure));
       return;
     }
-    boolean isSame =
-        newest.isPresent() ? planned.filter(newest.get()::hasSameChanges).isPresent() : planned.isEmpty();
-    if (!isSame) {
+    if (haveChanged) {
       throw new Finding(
               Code.USERS_DIFFER,
               "plan %s would undo changes of users or roles that were made after it was written"
@@ -84,6 +83,13 @@ record OutdatedRewind(CommandContext context, Backups backups, Plan plan, Rewind
               newPlan())
           .refusal();
     }
+  }
+
+  private boolean differFromPlan(LaterBackups later) throws IOException {
+    Optional<AuthRows> planned = backups.amendment(plan.definition(), later.point()).users();
+    return UsersDifference.find(later)
+        .map(difference -> planned.filter(difference.newest()::hasSameChanges).isEmpty())
+        .orElse(planned.isPresent());
   }
 
   private Advice newPlan() throws IOException {

@@ -144,17 +144,31 @@ public record RevisionCeiling(
         highest.told(lastEntry),
         missing,
         bump.isPresent() ? MARGIN_OVER_A_BUMP : MARGIN,
-        later(dbs, logs));
+        later(disk, dbs, logs));
   }
 
-  private static Optional<Path> later(List<Db> dbs, List<Log> logs) {
+  private static Optional<Path> later(Disk disk, List<Db> dbs, List<Log> logs) throws IOException {
     Db snapshot = dbs.getFirst();
-    return Stream.concat(
-            dbs.stream().filter(db -> db.revision > snapshot.revision).map(Db::path),
-            logs.stream()
-                .filter(log -> log.survey.log().lastIndex() > snapshot.index)
-                .map(log -> log.place.walDir()))
-        .findFirst();
+    Optional<Path> db =
+        dbs.stream().filter(one -> one.revision > snapshot.revision).map(Db::path).findFirst();
+    if (db.isPresent()) {
+      return db;
+    }
+    for (Log log : logs) {
+      if (log.survey.log().lastIndex() > snapshot.index && mayHaveMoreThanItsDb(disk, log.place)) {
+        return Optional.of(log.place.walDir());
+      }
+    }
+    return Optional.empty();
+  }
+
+  /// Elections and leases make entries too, which a restore does not miss.
+  private static boolean mayHaveMoreThanItsDb(Disk disk, MemberDir place) throws IOException {
+    try {
+      return !(DirectoryState.look(disk, place).beyond() instanceof Beyond.Nothing);
+    } catch (Fault withoutDb) {
+      return true;
+    }
   }
 
   /// {@return why somebody may have seen a higher revision than the files prove}

@@ -91,15 +91,20 @@ public final class LaterBackups implements AutoCloseable {
     return generations.choose(new Moment.Latest(), Optional.of(end.history()));
   }
 
+  /// {@return whether a change of users is known that no base has yet}
+  public boolean lackNewestUsers() throws IOException {
+    return new StaleUsersCheck(catalog, generationOf(newest())).haveChangedSince(newestChain());
+  }
+
+  private BackupChain newestChain() throws IOException {
+    return PointBuilder.locate(catalog, request(newest())).chain();
+  }
+
   /// Reads only labels. Each change of users causes a base, so the bases decide.
   ///
   /// @param authRevision of the point
-  /// @throws CorruptException if a change of users is known that no base has
-  boolean mayHaveOtherUsers(End end, long authRevision) throws IOException {
-    BackupChain chain = PointBuilder.locate(catalog, request(end)).chain();
-    if (new StaleUsersCheck(catalog, generationOf(end)).haveChangedSince(chain)) {
-      throw new CorruptException("users or roles have changed since the newest full snapshot");
-    }
+  boolean mayHaveOtherUsers(long authRevision) throws IOException {
+    BackupChain chain = newestChain();
     boolean neverHadUsers =
         authRevision <= 1
             && catalog

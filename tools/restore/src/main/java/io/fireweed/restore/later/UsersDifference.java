@@ -29,13 +29,11 @@ public record UsersDifference(List<String> changes, AuthRows newest, String base
   }
 
   /// {@return the difference from the newest backup, if there is any}
-  ///
-  /// @throws CorruptException if no backup has the newest users
   public static Optional<UsersDifference> find(LaterBackups later) throws IOException {
     LaterBackups.End end = later.newest();
     BuiltPoint point = later.point();
     Users then = read(later, point, Users::of);
-    if (!later.mayHaveOtherUsers(end, then.revision())) {
+    if (!later.mayHaveOtherUsers(then.revision())) {
       return Optional.empty();
     }
     BuiltPoint newest = later.build(end);

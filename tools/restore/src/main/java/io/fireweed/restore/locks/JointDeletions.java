@@ -93,9 +93,17 @@ final class JointDeletions implements LaterRows.Reader {
     return !candidates.isEmpty();
   }
 
-  /// {@return those keys, once all rows are read}
-  Set<Bytes> keys() {
+  /// Ends the reading.
+  void finish() {
     endRevision();
-    return found.stream().filter(candidates::containsKey).collect(Collectors.toSet());
+  }
+
+  boolean includes(Bytes key) {
+    return found.contains(key) && candidates.containsKey(key);
+  }
+
+  /// {@return whether a row has deleted the key, or has given it another lease}
+  boolean hasSeenEndOf(Bytes key) {
+    return found.contains(key) || !candidates.containsKey(key);
   }
 }

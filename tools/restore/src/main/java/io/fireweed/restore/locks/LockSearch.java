@@ -1,5 +1,6 @@
 package io.fireweed.restore.locks;
 
+import java.util.Comparator;
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.point.replay.Scratch;
 import io.fireweed.archive.point.write.BuiltPoint;
@@ -146,7 +147,7 @@ public record LockSearch(Predicate<Bytes> selection) {
   private static StaleLocks compare(
       List<LeasedKey> leased, History later, long leasesRevision, LaterRows between)
       throws IOException {
-    List<StaleLocks.Lock> moved = new ArrayList<>();
+    List<StaleLocks.Lock> stale = new ArrayList<>();
     List<LeasedKey> gone = new ArrayList<>();
     try (Moment now = later.at(later.revision(), KeyRange.all())) {
       for (LeasedKey old : leased.stream().filter(LeasedKey::mayBeLock).toList()) {
@@ -154,7 +155,7 @@ public record LockSearch(Predicate<Bytes> selection) {
         if (!found.next() || !found.key().equals(old.key())) {
           gone.add(old);
         } else if (found.lease() != old.lease()) {
-          moved.add(old.stale(StaleLocks.Fate.MOVED));
+          stale.add(old.stale(StaleLocks.Fate.MOVED));
         }
       }
     }
@@ -165,15 +166,16 @@ public record LockSearch(Predicate<Bytes> selection) {
               gone,
               leased,
               (lease, revision) -> revision <= leasesRevision && living.contains(lease));
-      // A key whose deletion is not in the backups counts as a lock.
-      Optional<String> _ = between.read(joint);
-      Set<Bytes> spared = joint.keys();
-      gone.removeIf(old -> spared.contains(old.key()));
+      boolean hasGap = between.read(joint).isPresent();
+      joint.finish();
+      for (LeasedKey old : gone) {
+        if (!joint.includes(old.key())) {
+          boolean isUnseen = hasGap && !joint.hasSeenEndOf(old.key());
+          stale.add(old.stale(isUnseen ? StaleLocks.Fate.VANISHED : StaleLocks.Fate.DELETED));
+        }
+      }
     }
-    return new StaleLocks(moved, Optional.empty())
-        .and(
-            new StaleLocks(
-                gone.stream().map(old -> old.stale(StaleLocks.Fate.DELETED)).toList(),
-                Optional.empty()));
+    stale.sort(Comparator.comparingInt(StaleLocks.Lock::position));
+    return new StaleLocks(stale, Optional.empty());
   }
 }

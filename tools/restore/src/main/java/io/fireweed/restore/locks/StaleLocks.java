@@ -1,5 +1,6 @@
 package io.fireweed.restore.locks;
 
+import java.util.Locale;
 import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Finding;
@@ -26,7 +27,9 @@ public record StaleLocks(List<Lock> locks, Optional<String> failure) {
   public enum Fate {
     /// The key has another lease now, or none.
     MOVED,
-    DELETED
+    DELETED,
+    /// The key was deleted in a gap of the backups, so it may be one of the [JointDeletions].
+    VANISHED
   }
 
   /// @param position how many keys with a lease come before it in the point, in the order of keys
@@ -52,6 +55,10 @@ public record StaleLocks(List<Lock> locks, Optional<String> failure) {
     return new StaleLocks(
         locks.stream().filter(lock -> lock.fate() == Fate.MOVED && !dropped.has(lock)).toList(),
         failure);
+  }
+
+  public boolean hasVanished() {
+    return locks.stream().anyMatch(lock -> lock.fate() == Fate.VANISHED);
   }
 
   /// {@return the rows of the bucket `key` that a restore leaves out under a policy}
@@ -104,7 +111,7 @@ public record StaleLocks(List<Lock> locks, Optional<String> failure) {
             locks.stream()
                 .sorted(Comparator.comparing(Lock::fate))
                 .limit(MAX_NAMED_KEYS)
-                .map(lock -> lock.key() + (lock.fate() == Fate.MOVED ? " (moved)" : " (deleted)"))
+                .map(lock -> lock.key() + " (" + lock.fate().name().toLowerCase(Locale.ROOT) + ")")
                 .collect(Collectors.joining(", ")),
             locks.size() > MAX_NAMED_KEYS
                 ? " and " + (locks.size() - MAX_NAMED_KEYS) + " more"

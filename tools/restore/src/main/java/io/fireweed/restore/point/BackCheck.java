@@ -1,5 +1,6 @@
 package io.fireweed.restore.point;
 
+import io.fireweed.archive.catalog.ClusterGenerations;
 import io.fireweed.format.schema.AuthRows;
 import io.fireweed.format.schema.Revision;
 import java.util.Set;
@@ -75,7 +76,13 @@ public final class BackCheck {
   /// @param earlier a restore that this call repeats, whose locks it takes over
   BackDecisions of(RepositoryPoint point, Moment asked, Optional<EarlierRestore> earlier)
       throws IOException {
-    return asked instanceof Moment.Latest
+    // The newest point of a cluster that was replaced is an earlier point too.
+    boolean isNewest =
+        asked instanceof Moment.Latest
+            && new ClusterGenerations(point.catalog())
+                .findSuccessor(point.built().generation())
+                .isEmpty();
+    return isNewest
         ? BackDecisions.NONE
         : told(decide(point.catalog(), point.built(), point.scratch(), earlier));
   }
@@ -144,6 +151,9 @@ public final class BackCheck {
     try {
       difference = UsersDifference.find(later);
       unread = later.takeShortfall();
+      if (unread.isEmpty() && later.lackNewestUsers()) {
+        unread = Optional.of("users or roles have changed since the newest full snapshot");
+      }
     } catch (Fault | IOException failure) {
       unread = Optional.of(LaterBackups.whyUnread(failure));
     }
@@ -177,6 +187,11 @@ public final class BackCheck {
       return new StaleLocks(stale.locks(), unread);
     }
     unread.ifPresent(why -> miss("old locks may return to their former holders", why));
+    if (options.locks() == LockPolicy.DROP && stale.hasVanished()) {
+      miss(
+          "the keys that are left out as vanished may be data, which --drop-stale-locks=false keeps",
+          "the backups have a gap, in which those keys were deleted");
+    }
     return stale;
   }
 

@@ -52,16 +52,18 @@ public final class PointRestore implements AutoCloseable {
   private final RestorePlan plan;
   private final Optional<RepositoryPoint> saved;
   private final BackDecisions decisions;
+  private final boolean isBehindEvidence;
 
   private PointRestore(
       PointOpener opener,
       RestorePlan plan,
       Optional<RepositoryPoint> saved,
-      BackDecisions decisions) {
+      BackDecisions decisions, boolean isBehindEvidence) {
     this.opener = opener;
     this.plan = plan;
     this.saved = saved;
     this.decisions = decisions;
+    this.isBehindEvidence = isBehindEvidence;
   }
 
   /// {@return the restore of a file or a data directory}
@@ -70,12 +72,23 @@ public final class PointRestore implements AutoCloseable {
   public static PointRestore of(
       PointOpener opener, RestoreSource source, RestorePlan members, Optional<Bump> given)
       throws IOException {
-    Bump bump = given.isPresent() ? given.get() : beyondEvidence(source, opener.listener());
+    Bump bump;
+    Optional<Path> later = Optional.empty();
+    if (given.isPresent()) {
+      bump = given.get();
+    } else {
+      RevisionCeiling ceiling = ceilingOf(source);
+      opener.listener().hear(new PointRemark.BumpBeyondEvidence(ceiling));
+      bump = new Bump.To(ceiling.target());
+      later = ceiling.later().filter(_ -> source.hasEvidence());
+      later.ifPresent(path -> opener.listener().hear(new PointRemark.LaterEvidence(path)));
+    }
     return new PointRestore(
         opener,
         members.withSource(source.file()).withBump(bump),
         Optional.empty(),
-        BackDecisions.NONE);
+        BackDecisions.NONE,
+        later.isPresent());
   }
 
   /// {@return the restore of a moment of a repository, which is built by then}
@@ -157,7 +170,7 @@ public final class PointRestore implements AutoCloseable {
                   .lacking(keyless)
                   .lacking(later)
                   .lacking(twin.stream().map(Advice::of).toList())),
-          decisions);
+          decisions, false);
     } catch (IOException | RuntimeException failure) {
       point.close();
       throw failure;
@@ -208,7 +221,7 @@ public final class PointRestore implements AutoCloseable {
   public PointRestore comparedWith(Settings.Member member, LaterWrites.Search search) {
     List<Advice> later = findLater(member, search);
     later.forEach(text -> opener.listener().hear(new PointRemark.Missing(text)));
-    return new PointRestore(opener, plan, saved.map(point -> point.lacking(later)), decisions);
+    return new PointRestore(opener, plan, saved.map(point -> point.lacking(later)), decisions, false);
   }
 
   private List<Advice> findLater(Settings.Member member, LaterWrites.Search search) {
@@ -265,6 +278,11 @@ public final class PointRestore implements AutoCloseable {
                               .formatted(place.dataDir(), revision, restored))
                       .runAnywhere("fireweed node recover")));
     }
+  }
+
+  /// {@return whether it is of a file, and the evidence has later writes}
+  public boolean isBehindEvidence() {
+    return isBehindEvidence;
   }
 
   public RestorePlan plan() {
@@ -365,7 +383,7 @@ public final class PointRestore implements AutoCloseable {
     return new RepositoryRestore(point.catalog(), point.built());
   }
 
-  private static Bump beyondEvidence(RestoreSource source, PointListener listener)
+  private static RevisionCeiling ceilingOf(RestoreSource source)
       throws IOException {
     if (!source.hasEvidence() && !source.isDirectory()) {
       throw new RefusedException(
@@ -374,12 +392,7 @@ public final class PointRestore implements AutoCloseable {
               + " --bump "
               + RevisionCeiling.MARGIN);
     }
-    RevisionCeiling ceiling = source.ceiling();
-    listener.hear(new PointRemark.BumpBeyondEvidence(ceiling));
-    if (source.hasEvidence()) {
-      ceiling.later().ifPresent(later -> listener.hear(new PointRemark.LaterEvidence(later)));
-    }
-    return new Bump.To(ceiling.target());
+        return source.ceiling();
   }
 
   private static Bump beyondBackups(AutoBump bump, RestorePlan members, PointListener listener) {

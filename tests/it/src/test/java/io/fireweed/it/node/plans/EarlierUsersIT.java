@@ -226,11 +226,32 @@ class EarlierUsersIT extends Scenarios {
     m1.fireweed(restore(two, "b") + " --bump 9").ends(4, "user bob was deleted");
   }
 
+  /// The status file knows of the change, and the snapshot that it caused is not there.
+  @Test
+  void aChangeAfterThePlanCountsWithoutItsSnapshot() throws IOException {
+    beginWithUsers(Kind.GO_3_5, 1);
+    pin();
+    m1.fireweed("recover --at pin:good").ends(0);
+    m1.deleteUser("bob");
+    site.backup();
+    m1.kill();
+    Files.delete(newestBase());
+
+    m1.node("recover").ends(4, "[users-differ]", "after it was written");
+    m1.fireweed("recover cancel").ends(0);
+    m1.fireweed("recover --at pin:good").ends(3, "old passwords may work again");
+    m1.node("recover").ends(3, "old passwords may work again");
+  }
+
+  private Path newestBase() throws IOException {
+    Folder folder = site.catalog().folders().getFirst();
+    return site.store().resolve(folder.path() + folder.all(ObjectKind.BASE).getLast());
+  }
+
   @Test
   void aDamagedNewestBackupStopsNothingAndIsALoss() throws IOException {
     pinAndChangeUsers(Kind.GO_3_5, 1);
-    Folder folder = site.catalog().folders().getFirst();
-    Path newest = site.store().resolve(folder.path() + folder.all(ObjectKind.BASE).getLast());
+    Path newest = newestBase();
     byte[] bytes = Files.readAllBytes(newest);
     bytes[bytes.length - 20] ^= 1;
     Files.delete(newest);
@@ -238,6 +259,9 @@ class EarlierUsersIT extends Scenarios {
 
     String loss = "old passwords may work again";
     m1.fireweed(restore(site.initialCluster(m1), "a")).ends(3, loss);
+    for (String repeated : List.of("b", "c")) {
+      m1.fireweed(restore("a=http://127.0.0.1:1,b=http://127.0.0.1:2", repeated)).ends(3, loss);
+    }
     m1.fireweed(extract("a.db")).ends(3, loss);
     assertThat(site.folder.resolve("a/m1")).exists();
     assertThat(site.folder.resolve("a.db")).exists();

@@ -483,6 +483,38 @@ class StaleLocksIT extends Scenarios {
     site.requireRecovered();
   }
 
+  @Test
+  void keysThatVanishedInAGapMayBeDataAndAreALoss() {
+    site.size = 1;
+    site.begin();
+    put("/app/web-1", grant());
+    m1.put("/app/plain");
+    site.backup();
+    m1.fireweed("pin " + site.repository + "@latest --name good").ends(0);
+    m1.etcdctl("del --prefix /app/").requireSuccess();
+    m1.put("after", "also-after");
+    m1.compact();
+    site.backup();
+
+    String pin = site.repository + "@pin:good";
+    m1.fireweed(extract(pin, "a.db")).ends(3, "/app/web-1 (vanished)", KEEP);
+    m1.fireweed(extract(pin, "b.db") + KEEP).ends(0);
+  }
+
+  @Test
+  void theEndOfAReplacedClusterIsAnEarlierPoint() throws IOException {
+    site.size = 1;
+    pinAndPassLocksOn();
+    String history = site.catalog().folders().getFirst().id();
+    m1.kill();
+    site.recover();
+    put("/held", grant());
+    site.backup();
+
+    m1.fireweed(restore("latest", "a") + " --dry-run --history " + history)
+        .ends(3, "leaving out 1 key", "/held (moved)");
+  }
+
   /// Members with other keys must never get one cluster id.
   @Test
   void aRestoreWithoutThemMakesAnotherCluster() {
