@@ -99,7 +99,8 @@ class OtherLifeTest {
         cluster.resolve("old/member/snap/db"),
         cluster.resolve("young/member/snap/db"),
         StandardCopyOption.REPLACE_EXISTING);
-    assertThat(restore("s1.db --evidence young")).contains(" 1000000000000 are added");
+
+    assertThat(restore("s1.db --evidence young", 3)).contains(" 1000000000000 are added");
   }
 
   @Test

@@ -323,8 +323,8 @@ public final class RecoverVerb {
                         .err()
                         .println(Advice.of("warning: ").and(Code.WRITES_MISSING.tag(text))));
       }
-      draft
-          .losses()
+      draft.losses().stream()
+          .filter(options.excused(moment).negate())
           .forEach(
               text ->
                   call.terminal()

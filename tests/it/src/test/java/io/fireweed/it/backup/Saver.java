@@ -189,6 +189,8 @@ final class Saver {
         moment,
         "--bump",
         "none",
+        "--users",
+        "then",
         "--members",
         "m=http://127.0.0.1:1",
         "--output-dir",

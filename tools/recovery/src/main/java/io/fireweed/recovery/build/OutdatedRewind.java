@@ -8,7 +8,6 @@ import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.Finding;
 import io.fireweed.format.schema.AuthRows;
-import io.fireweed.format.schema.EtcdBucket;
 import io.fireweed.recovery.context.CommandContext;
 import io.fireweed.recovery.saved.Backups;
 import io.fireweed.restore.later.LaterBackups;
@@ -72,7 +71,8 @@ record OutdatedRewind(CommandContext context, Backups backups, Plan plan, Rewind
           .waiter()
           .warn(
               Code.CHECK_SKIPPED,
-              "users may have changed since the plan was written: " + LaterBackups.whyUnread(failure));
+              "users may have changed since the plan was written: "
+                  + LaterBackups.whyUnread(failure));
       return;
     }
     if (haveChanged) {

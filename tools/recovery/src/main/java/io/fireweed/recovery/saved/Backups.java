@@ -36,6 +36,7 @@ import io.fireweed.restore.plan.Candidate;
 import io.fireweed.restore.plan.Plan;
 import io.fireweed.restore.plan.PlanDefinition;
 import io.fireweed.restore.plan.Rewind;
+import io.fireweed.restore.plan.StoredSentences;
 import io.fireweed.restore.point.BackCheck;
 import io.fireweed.restore.point.BackDecisions;
 import java.io.IOException;
@@ -249,10 +250,13 @@ public final class Backups implements BackupView {
                             .collect(Collectors.toSet())
                             .equals(generation.data().collect(Collectors.toSet())));
     BuiltPoint point = kept.isPresent() ? kept.get() : build(catalog, moment, history, pin);
-    return point.lacking(
-        definition.rewind().map(Rewind::losses).orElse(List.of()).stream()
-            .map(StoredAdvice::read)
-            .toList());
+    boolean hasNewestUsers = definition.rewind().filter(Rewind::hasNewestUsers).isPresent();
+    return point
+        .lacking(
+            definition.rewind().map(Rewind::losses).orElse(List.of()).stream()
+                .map(StoredAdvice::read)
+                .toList())
+        .excusing(loss -> hasNewestUsers && StoredSentences.isAboutUsers(loss));
   }
 
   /// Compares the point of a plan that goes back with the later backups.

@@ -28,7 +28,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.Stream;
 
 /// A revision that no client of a lost cluster can have seen exceeded, or may reasonably have.
 ///

@@ -32,10 +32,10 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SequencedSet;
-import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.ObjLongConsumer;
 import java.util.function.Predicate;
@@ -274,9 +274,9 @@ public final class History implements AutoCloseable {
     }
   }
 
-  /// {@return the ids of its leases}
-  public Set<Long> leaseIds() {
-    return ClusterMetadata.of(tx).leases().keySet();
+  /// {@return the time to live of each lease, in seconds}
+  public Map<Long, Long> leases() {
+    return ClusterMetadata.of(tx).leases();
   }
 
   /// {@return the first so many keys that pass a test, of those with an event up to a revision}

@@ -15,7 +15,6 @@ import io.fireweed.archive.timeline.Period;
 import io.fireweed.archive.timeline.Timeline;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.fault.Advice;
-import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.FailureText;
 import io.fireweed.host.Progress;
 import java.io.IOException;

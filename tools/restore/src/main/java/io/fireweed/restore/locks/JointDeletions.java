@@ -9,22 +9,24 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Collectors;
 
 /// Finds the leased keys that one revision has deleted together with other keys, as
 /// `etcdctl del --prefix` does. They are data that an accident has hit, and no locks.
 ///
-/// The end of a lease deletes all its keys in one revision too. So other keys of the same lease
-/// count only if that lease is known to have lived on. A key that has had another lease at any time
-/// has had another holder, and stays a lock however it was deleted.
+/// The end of a client's session deletes all keys of its lease in one revision too. So other keys
+/// of the same lease count only if that lease has lived on, or is too long for a session. A key
+/// stays a lock, however it was deleted, if another client has since held it or queued for it.
 final class JointDeletions implements LaterRows.Reader {
-  /// Says whether a lease still existed after a revision.
+  /// Says whether the deletion of all keys of a lease was something else than the end of a session.
   interface Leases {
-    boolean hasOutlived(long lease, long revision);
+    boolean wasNoSession(long lease, long revision);
   }
 
-  /// The keys that are not known to be locks, with their leases in the point.
-  private final Map<Bytes, Long> candidates = new HashMap<>();
+  /// The keys that are not known to be locks.
+  private final Map<Bytes, LeasedKey> candidates = new HashMap<>();
+
+  /// The candidates that are queued for a lock or an election, by its name.
+  private final Map<Bytes, List<Bytes>> queues = new HashMap<>();
 
   /// All keys that hang on the lease of a candidate by now.
   private final Map<Bytes, Long> attached = new HashMap<>();
@@ -43,8 +45,12 @@ final class JointDeletions implements LaterRows.Reader {
   /// @param all every key of the point that has a lease
   JointDeletions(List<LeasedKey> gone, List<LeasedKey> all, Leases leases) {
     this.leases = leases;
-    gone.forEach(one -> candidates.put(one.key(), one.lease()));
-    followed.addAll(candidates.values());
+    for (LeasedKey one : gone) {
+      candidates.put(one.key(), one);
+      followed.add(one.lease());
+      LeasedKey.findQueue(one.key(), one.lease())
+          .ifPresent(name -> queues.computeIfAbsent(name, _ -> new ArrayList<>()).add(one.key()));
+    }
     all.stream()
         .filter(one -> followed.contains(one.lease()))
         .forEach(one -> attached.put(one.key(), one.lease()));
@@ -68,9 +74,13 @@ final class JointDeletions implements LaterRows.Reader {
     if (followed.contains(row.lease())) {
       attached.put(key, row.lease());
     }
-    Long own = candidates.get(key);
-    if (own != null && own != row.lease()) {
+    LeasedKey own = candidates.get(key);
+    if (own != null && own.isTakenBy(row.lease(), row.value())) {
       candidates.remove(key);
+    } else if (own == null && !queues.isEmpty()) {
+      LeasedKey.findQueue(key, row.lease())
+          .map(queues::remove)
+          .ifPresent(rivals -> rivals.forEach(candidates::remove));
     }
   }
 
@@ -78,7 +88,7 @@ final class JointDeletions implements LaterRows.Reader {
     deleted.forEach(
         (lease, keys) -> {
           if (deletedCount > keys.size()
-              || (keys.size() > 1 && leases.hasOutlived(lease, revision))) {
+              || (keys.size() > 1 && leases.wasNoSession(lease, revision))) {
             found.addAll(keys);
           } else {
             keys.forEach(candidates::remove);

@@ -1,9 +1,10 @@
 package io.fireweed.restore.locks;
 
-import java.util.Comparator;
 import io.fireweed.archive.catalog.Catalog;
+import io.fireweed.archive.object.EndedLeases;
 import io.fireweed.archive.point.replay.Scratch;
 import io.fireweed.archive.point.write.BuiltPoint;
+import io.fireweed.format.checksum.Crc32c;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.FailureText;
 import io.fireweed.format.fault.Fault;
@@ -22,7 +23,9 @@ import io.fireweed.storage.mvcc.KeyRange;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -43,7 +46,11 @@ public record LockSearch(Predicate<Bytes> selection) {
   /// Compares an earlier revision of a db with its newest.
   public StaleLocks inFile(History db, long revision) throws IOException {
     return revision < db.revision()
-        ? compare(leased(db, revision), db, db.revision(), LaterRows.inFile(db, revision))
+        ? compare(
+            leased(db, revision),
+            db,
+            leases(db.leases(), db, db.revision()),
+            LaterRows.inFile(db, revision))
         : StaleLocks.NONE;
   }
 
@@ -61,7 +68,11 @@ public record LockSearch(Predicate<Bytes> selection) {
                 "no backup after revision %d can be read".formatted(later.point().revision()));
           }
           try (History db = History.open(later.disk(), state.examination(), History.Trust.PROVEN)) {
-            return compare(leased, db, state.chain().revision(), later.rowsUpTo(end));
+            return compare(
+                leased,
+                db,
+                leases(later.point().metadata().leases(), db, state.chain().revision()),
+                later.rowsUpTo(end));
           }
         });
   }
@@ -130,7 +141,13 @@ public record LockSearch(Predicate<Bytes> selection) {
         if (keys.lease() != 0) {
           boolean mayBeLock = selection.test(keys.key()) && !isOfKubernetes(keys);
           leased.add(
-              new LeasedKey(keys.key(), keys.lease(), leased.size(), keys.lastPut(), mayBeLock));
+              new LeasedKey(
+                  keys.key(),
+                  keys.lease(),
+                  leased.size(),
+                  keys.lastPut(),
+                  Crc32c.of(keys.value()),
+                  mayBeLock));
         }
       }
     }
@@ -143,9 +160,18 @@ public record LockSearch(Predicate<Bytes> selection) {
         .isPresent();
   }
 
-  /// @param leasesRevision the later state has the leases that existed at this revision
+  /// @param then the times to live of the point's leases, in seconds
+  /// @param knownRevision the later state has the leases that existed at this revision
+  private static JointDeletions.Leases leases(
+      Map<Long, Long> then, History later, long knownRevision) {
+    Set<Long> living = later.leases().keySet();
+    return (lease, revision) ->
+        EndedLeases.isLong(then.getOrDefault(lease, 0L))
+            || (revision <= knownRevision && living.contains(lease));
+  }
+
   private static StaleLocks compare(
-      List<LeasedKey> leased, History later, long leasesRevision, LaterRows between)
+      List<LeasedKey> leased, History later, JointDeletions.Leases leases, LaterRows between)
       throws IOException {
     List<StaleLocks.Lock> stale = new ArrayList<>();
     List<LeasedKey> gone = new ArrayList<>();
@@ -154,18 +180,13 @@ public record LockSearch(Predicate<Bytes> selection) {
         MomentCursor found = now.cursorFrom(old.key());
         if (!found.next() || !found.key().equals(old.key())) {
           gone.add(old);
-        } else if (found.lease() != old.lease()) {
+        } else if (old.isTakenBy(found.lease(), found.value())) {
           stale.add(old.stale(StaleLocks.Fate.MOVED));
         }
       }
     }
     if (!gone.isEmpty()) {
-      Set<Long> living = later.leaseIds();
-      JointDeletions joint =
-          new JointDeletions(
-              gone,
-              leased,
-              (lease, revision) -> revision <= leasesRevision && living.contains(lease));
+      JointDeletions joint = new JointDeletions(gone, leased, leases);
       boolean hasGap = between.read(joint).isPresent();
       joint.finish();
       for (LeasedKey old : gone) {

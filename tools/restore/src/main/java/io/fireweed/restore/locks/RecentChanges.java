@@ -65,7 +65,7 @@ final class RecentChanges implements LaterRows.Reader {
     }
     if (view.version() == 0) {
       staleByPosition.put(old.position(), old.stale(StaleLocks.Fate.DELETED));
-    } else if (view.lease() != old.lease()) {
+    } else if (old.isTakenBy(view.lease(), view.value())) {
       staleByPosition.put(old.position(), old.stale(StaleLocks.Fate.MOVED));
     } else {
       staleByPosition.remove(old.position());

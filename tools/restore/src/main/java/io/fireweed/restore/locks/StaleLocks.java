@@ -1,6 +1,5 @@
 package io.fireweed.restore.locks;
 
-import java.util.Locale;
 import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Finding;
@@ -9,6 +8,7 @@ import io.fireweed.format.text.Humanize;
 import io.fireweed.format.wire.Bytes;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -25,7 +25,7 @@ public record StaleLocks(List<Lock> locks, Optional<String> failure) {
 
   /// The more dangerous comes first.
   public enum Fate {
-    /// The key has another lease now, or none.
+    /// The key has another lease now, or another value and no lease.
     MOVED,
     DELETED,
     /// The key was deleted in a gap of the backups, so it may be one of the [JointDeletions].
@@ -100,6 +100,8 @@ public record StaleLocks(List<Lock> locks, Optional<String> failure) {
     return Optional.of(
         "leaving out "
             + described()
+            + "; --drop-stale-locks=false keeps "
+            + (locks.size() == 1 ? "it" : "them")
             + failure.map(why -> "; other old locks may come back, because " + why).orElse(""));
   }
 

@@ -1,6 +1,7 @@
 package io.fireweed.restore.plan;
 
 import io.fireweed.archive.health.LatestPointLosses;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.wire.Bytes;
 import java.nio.file.Path;
 import java.util.List;
@@ -49,6 +50,11 @@ public final class StoredSentences {
                 !loss.startsWith(LatestPointLosses.ACCOUNTS)
                     && !loss.equals(LatestPointLosses.LOCKED_OUT)
                     && !loss.equals(LatestPointLosses.UNKNOWN_DATA));
+  }
+
+  /// {@return whether a loss only says that the users of a point may be of another time}
+  public static boolean isAboutUsers(Advice loss) {
+    return loss.text().startsWith("users or roles changed");
   }
 
   /// {@return a loss from a member's disk, in the form in which a recovery point lists it}

@@ -1,10 +1,7 @@
 package io.fireweed.restore.point;
 
-import io.fireweed.archive.catalog.ClusterGenerations;
-import io.fireweed.format.schema.AuthRows;
-import io.fireweed.format.schema.Revision;
-import java.util.Set;
 import io.fireweed.archive.catalog.Catalog;
+import io.fireweed.archive.catalog.ClusterGenerations;
 import io.fireweed.archive.catalog.Moment;
 import io.fireweed.archive.point.replay.Scratch;
 import io.fireweed.archive.point.write.BuiltPoint;
@@ -13,6 +10,8 @@ import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.Finding;
 import io.fireweed.format.schema.Amendment;
+import io.fireweed.format.schema.AuthRows;
+import io.fireweed.format.schema.Revision;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.restore.history.History;
 import io.fireweed.restore.later.JobSearch;
@@ -30,6 +29,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;

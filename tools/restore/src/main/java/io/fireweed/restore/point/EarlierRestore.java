@@ -1,22 +1,18 @@
 package io.fireweed.restore.point;
 
-import io.fireweed.format.schema.AuthRows;
 import io.fireweed.archive.object.RestoreRecord;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.RefusedException;
-import io.fireweed.format.schema.Amendment;
+import io.fireweed.format.schema.AuthRows;
 import io.fireweed.format.text.Humanize;
 import io.fireweed.restore.cluster.Bump;
 import io.fireweed.restore.cluster.RestorePlan;
 import io.fireweed.restore.compare.RestoreGraph;
-import io.fireweed.restore.later.UsersChoice;
 import io.fireweed.restore.later.UsersDecision;
 import io.fireweed.restore.locks.DroppedLocks;
 import io.fireweed.restore.locks.LockPolicy;
 import java.io.IOException;
 import java.time.temporal.ChronoUnit;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 
 /// A recorded restore that this call repeats, as it does when each machine builds its own member.
@@ -82,7 +78,8 @@ record EarlierRestore(RestoreRecord record, BackDecisions decisions) {
 
   private boolean had(BackOptions options) {
     return decisions.locks().isPresent() == (options.locks() == LockPolicy.DROP)
-        && decisions.users().stream().allMatch(one -> options.users().equals(Optional.of(one.choice())));
+        && decisions.users().stream()
+            .allMatch(one -> options.users().equals(Optional.of(one.choice())));
   }
 
   boolean hasUsersLike(AuthRows others) {
@@ -116,7 +113,8 @@ record EarlierRestore(RestoreRecord record, BackDecisions decisions) {
           hasOtherKeys ? Code.STALE_LOCKS : Code.USERS_DIFFER,
           "cannot restore: the members of %s have the same cluster id and other %s; nothing was written"
               .formatted(named(), hasOtherKeys ? "keys" : "users"),
-          flag.map(one -> "to join those members, run the command again with " + one + "; ").orElse("")
+          flag.map(one -> "to join those members, run the command again with " + one + "; ")
+                  .orElse("")
               + "to replace those members, restore every member with another --token");
     }
     return Optional.of(

@@ -48,19 +48,32 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.BinaryOperator;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /// Turns the name of a point into a db that has been examined.
 ///
 /// @param disk an [UnpackingDisk], if snapshots may be packed
 /// @param history the id of one, where those of a repository contradict each other
+/// @param isExcused the losses of a repository's point that are neither told nor counted
 public record PointOpener(
     Disk disk,
     Repositories repositories,
     Optional<String> history,
     ScratchFolders folders,
     PointListener listener,
-    InstantSource clock) {
+    InstantSource clock,
+    Predicate<Advice> isExcused) {
+  public PointOpener(
+      Disk disk,
+      Repositories repositories,
+      Optional<String> history,
+      ScratchFolders folders,
+      PointListener listener,
+      InstantSource clock) {
+    this(disk, repositories, history, folders, listener, clock, _ -> false);
+  }
+
   /// Knows the credentials, keys and cluster that go with a location.
   @FunctionalInterface
   public interface Repositories {
@@ -70,7 +83,16 @@ public record PointOpener(
 
   /// {@return an opener that builds its points on the disk of new members}
   PointOpener buildingAt(Scratch.Destination destination) {
-    return new PointOpener(disk, repositories, history, folders.with(destination), listener, clock);
+    return new PointOpener(
+        disk, repositories, history, folders.with(destination), listener, clock, isExcused);
+  }
+
+  /// {@return an opener for a point that is restored with these options}
+  public PointOpener goingBack(PointName name, BackOptions options) {
+    return name instanceof PointName.InRepository saved
+        ? new PointOpener(
+            disk, repositories, history, folders, listener, clock, options.excused(saved.moment()))
+        : this;
   }
 
   /// Opens a point with all the history that it has.
@@ -306,8 +328,9 @@ public record PointOpener(
           listener.hear(new PointRemark.NoLinkKey());
         }
         doubts.forEach(text -> listener.hear(new PointRemark.BackupInDoubt(text)));
-        built.losses().forEach(text -> listener.hear(new PointRemark.Missing(text)));
-        return new RepositoryPoint(repository, catalog, scratch, built);
+        BuiltPoint counted = built.excusing(isExcused);
+        counted.losses().forEach(text -> listener.hear(new PointRemark.Missing(text)));
+        return new RepositoryPoint(repository, catalog, scratch, counted);
       } catch (IOException | RuntimeException failure) {
         scratch.close();
         throw failure;

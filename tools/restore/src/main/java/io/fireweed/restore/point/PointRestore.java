@@ -58,7 +58,8 @@ public final class PointRestore implements AutoCloseable {
       PointOpener opener,
       RestorePlan plan,
       Optional<RepositoryPoint> saved,
-      BackDecisions decisions, boolean isBehindEvidence) {
+      BackDecisions decisions,
+      boolean isBehindEvidence) {
     this.opener = opener;
     this.plan = plan;
     this.saved = saved;
@@ -113,14 +114,16 @@ public final class PointRestore implements AutoCloseable {
     new Restore(opener.disk(), Progress.NONE).requireFree(wanted);
     boolean isBumped = !given.equals(Optional.of(new Bump.None()));
     RepositoryPoint point =
-        opener.build(
-            name,
-            isBumped ? PointRequest.Shape.COMPACTED : PointRequest.Shape.AS_IT_WAS,
-            wanted.proof() == Proof.PAGES
-                ? PointRequest.Dissent.ACCEPTED
-                : PointRequest.Dissent.REFUSED,
-            standby,
-            search);
+        opener
+            .goingBack(name, options)
+            .build(
+                name,
+                isBumped ? PointRequest.Shape.COMPACTED : PointRequest.Shape.AS_IT_WAS,
+                wanted.proof() == Proof.PAGES
+                    ? PointRequest.Dissent.ACCEPTED
+                    : PointRequest.Dissent.REFUSED,
+                standby,
+                search);
     try {
       RestoreSource source =
           new RestoreSource(opener.disk(), point.built().file(), evidence, opener.listener());
@@ -142,8 +145,7 @@ public final class PointRestore implements AutoCloseable {
                       ? given.get()
                       : new Bump.To(restore.bump(same, surviving, now).revision()));
       BackCheck check = new BackCheck(options, Optional.empty(), opener.listener(), now);
-      BackDecisions decisions =
-          check.of(point, name.moment(), earlier);
+      BackDecisions decisions = check.of(point, name.moment(), earlier);
       RestorePlan members = wanted.amended(decisions.amendment());
       Bump bump =
           given.isPresent()
@@ -170,7 +172,8 @@ public final class PointRestore implements AutoCloseable {
                   .lacking(keyless)
                   .lacking(later)
                   .lacking(twin.stream().map(Advice::of).toList())),
-          decisions, false);
+          decisions,
+          false);
     } catch (IOException | RuntimeException failure) {
       point.close();
       throw failure;
@@ -221,7 +224,8 @@ public final class PointRestore implements AutoCloseable {
   public PointRestore comparedWith(Settings.Member member, LaterWrites.Search search) {
     List<Advice> later = findLater(member, search);
     later.forEach(text -> opener.listener().hear(new PointRemark.Missing(text)));
-    return new PointRestore(opener, plan, saved.map(point -> point.lacking(later)), decisions, false);
+    return new PointRestore(
+        opener, plan, saved.map(point -> point.lacking(later)), decisions, false);
   }
 
   private List<Advice> findLater(Settings.Member member, LaterWrites.Search search) {
@@ -383,8 +387,7 @@ public final class PointRestore implements AutoCloseable {
     return new RepositoryRestore(point.catalog(), point.built());
   }
 
-  private static RevisionCeiling ceilingOf(RestoreSource source)
-      throws IOException {
+  private static RevisionCeiling ceilingOf(RestoreSource source) throws IOException {
     if (!source.hasEvidence() && !source.isDirectory()) {
       throw new RefusedException(
           "--bump auto requires evidence of the lost cluster other than the snapshot itself",
@@ -392,7 +395,7 @@ public final class PointRestore implements AutoCloseable {
               + " --bump "
               + RevisionCeiling.MARGIN);
     }
-        return source.ceiling();
+    return source.ceiling();
   }
 
   private static Bump beyondBackups(AutoBump bump, RestorePlan members, PointListener listener) {

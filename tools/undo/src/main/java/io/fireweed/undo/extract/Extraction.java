@@ -53,7 +53,7 @@ public record Extraction(
     try (Scratch beside = new Scratch(output.toAbsolutePath().resolveSibling(""));
         PointFile source =
             PointFile.open(
-                opener,
+                opener.goingBack(point, options),
                 point,
                 isAsItWas ? PointRequest.Shape.AS_IT_WAS : PointRequest.Shape.COMPACTED,
                 search)) {

@@ -178,6 +178,29 @@ class EarlierUsersIT extends Scenarios {
     assertThat(m1.etcdctl("get base").exitCode()).isNotZero();
   }
 
+  /// No backup shows whether the user was added before or after the revision.
+  @Test
+  void theNewestUsersLeaveNoDoubtAboutThoseOfThePoint() {
+    beginWithUsers(Kind.GO_3_5, 1);
+    site.backup();
+    m1.put("/kept");
+    String point = "rev:" + m1.header().getRevision();
+    m1.put("/undone");
+    m1.addUser("late");
+    site.backup();
+    site.expectLost("/undone");
+
+    String restore =
+        restore(site.initialCluster(m1), "a").replace("pin:good", point) + " --dry-run";
+    m1.fireweed(restore + " --users then").ends(3, "users or roles changed");
+    String said = m1.fireweed(restore + " --users newest").ends(0).text();
+    said +=
+        m1.fireweed(extract("a.db").replace("pin:good", point) + " --users newest").ends(0).text();
+    said += m1.fireweed("recover --users newest --at " + point).ends(0).text();
+    m1.kill();
+    assertThat(said + site.recover()).doesNotContain("users or roles changed");
+  }
+
   @Test
   void aChangeThatWasTakenBackRaisesNoQuestion() {
     beginWithUsers(Kind.GO_3_5, 1);

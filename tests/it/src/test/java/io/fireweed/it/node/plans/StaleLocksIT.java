@@ -39,7 +39,15 @@ class StaleLocksIT extends Scenarios {
   private final Map<String, String> pinned = new HashMap<>();
 
   private String grant() {
-    return m1.etcdctl("lease grant 3600").requireSuccess().out().split(" ", -1)[1];
+    return grant(3600);
+  }
+
+  private String grant(int seconds) {
+    return m1.etcdctl("lease grant " + seconds)
+        .requireSuccess()
+        .out()
+        .split(" ", -1)[1]
+        .replaceFirst("^0+", "");
   }
 
   private void put(String key, String lease) {
@@ -449,10 +457,16 @@ class StaleLocksIT extends Scenarios {
   void keysThatWereDeletedTogetherWithOthersComeBack() {
     site.size = 1;
     site.begin();
-    List<String> data = List.of("/app/session", "/app/web-1", "/own/a", "/own/b");
-    List<String> locks = List.of("/app/leader", "/ended/leader", "/ended/member", "/released");
-    String living = grant();
-    String ended = grant();
+    List<String> data =
+        List.of("/app/session", "/app/web-1", "/own/a", "/own/b", "/long/a", "/long/b", "/kept");
+    String living = grant(599);
+    String ended = grant(599);
+    String revoked = grant();
+    String mutex = "/app/mutex/" + living;
+    List<String> locks =
+        List.of("/app/leader", "/ended/leader", "/ended/member", "/released", mutex);
+    List.of("/long/a", "/long/b").forEach(key -> put(key, revoked));
+    List.of(mutex, "/kept").forEach(key -> put(key, living));
     put("/app/session", grant());
     List.of("/app/web-1", "/app/leader", "/own/a", "/own/b", "/released")
         .forEach(key -> put(key, living));
@@ -464,18 +478,26 @@ class StaleLocksIT extends Scenarios {
 
     put("/app/leader", grant());
     m1.delete("/released");
-    List.of("lease revoke " + ended, "del --prefix /own/", "del --prefix /app/")
+    put("/kept", "0");
+    List.of(
+            "lease revoke " + ended,
+            "lease revoke " + revoked,
+            "del --prefix /own/",
+            "del --prefix /app/")
         .forEach(words -> m1.etcdctl(words).requireSuccess());
+    String rival = grant();
+    put("/app/mutex/" + rival, rival);
     site.backup();
     Path saved = site.folder.resolve("now.db");
     m1.etcdctl("snapshot save " + saved).requireSuccess();
 
-    for (String words :
-        List.of(extract(saved + "@rev:" + revision, "a.db"), "recover --at rev:" + revision)) {
-      assertThat(m1.fireweed(words).ends(0, "leaving out 4 keys").text())
-          .contains(locks)
-          .doesNotContain(data);
-    }
+    // The file no longer knows how long the revoked lease was.
+    assertThat(m1.fireweed(extract(saved + "@rev:" + revision, "a.db")).ends(0, "7 keys").text())
+        .contains(locks)
+        .doesNotContain(data.stream().filter(key -> !key.startsWith("/long/")).toList());
+    assertThat(m1.fireweed("recover --at rev:" + revision).ends(0, "leaving out 5 keys").text())
+        .contains(locks)
+        .doesNotContain(data);
     m1.kill();
     site.recover();
     locks.forEach(pinned::remove);
@@ -492,6 +514,7 @@ class StaleLocksIT extends Scenarios {
     site.backup();
     m1.fireweed("pin " + site.repository + "@latest --name good").ends(0);
     m1.etcdctl("del --prefix /app/").requireSuccess();
+    site.expectLost("/app/plain");
     m1.put("after", "also-after");
     m1.compact();
     site.backup();

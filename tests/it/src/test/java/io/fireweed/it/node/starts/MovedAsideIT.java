@@ -73,7 +73,7 @@ class MovedAsideIT extends Scenarios {
     site.begin();
     m1.addUser("alice");
     site.backup();
-    moveAsideFor(m1, source.equals("copy") ? copyOf(m1) : restored(source));
+    moveAsideFor(m1, source.equals("copy") ? copyOf(m1) : restored(source + " --users then"));
     if (source.equals("@rev:5")) {
       site.expectLost("segment");
     }

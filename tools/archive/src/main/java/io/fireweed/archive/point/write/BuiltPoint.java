@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /// A point as a db file without a SHA-256, with how far it is verified and what it lacks.
@@ -56,6 +57,15 @@ public record BuiltPoint(
 
   /// {@return this point with further losses}
   public BuiltPoint lacking(List<Advice> more) {
+    return withLosses(Stream.concat(losses.stream(), more.stream()).distinct().toList());
+  }
+
+  /// {@return this point without the losses that do not matter for its use}
+  public BuiltPoint excusing(Predicate<Advice> isExcused) {
+    return withLosses(losses.stream().filter(isExcused.negate()).toList());
+  }
+
+  private BuiltPoint withLosses(List<Advice> all) {
     return new BuiltPoint(
         file,
         generation,
@@ -67,7 +77,7 @@ public record BuiltPoint(
         provenRevision,
         agreedRevision,
         splits,
-        Stream.concat(losses.stream(), more.stream()).distinct().toList(),
+        all,
         hasMetDamage,
         warnings,
         checkpoint,
