@@ -2,6 +2,7 @@ package io.fireweed.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fireweed.store.HookedStore;
 import io.fireweed.backup.fetch.watch.SharedWatch;
 import io.fireweed.backup.job.BackupJob;
 import io.fireweed.backup.state.agent.SnapshotSlots;

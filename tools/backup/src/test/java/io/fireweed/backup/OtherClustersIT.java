@@ -2,6 +2,7 @@ package io.fireweed.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fireweed.store.HookedStore;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.Keys;
 import io.fireweed.backup.job.RecoveryRecords;

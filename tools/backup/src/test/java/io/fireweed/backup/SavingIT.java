@@ -3,6 +3,7 @@ package io.fireweed.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.fireweed.store.HookedStore;
 import io.fireweed.api.rpc.AlarmRequest;
 import io.fireweed.api.rpc.AlarmType;
 import io.fireweed.archive.object.Keys;

@@ -3,6 +3,7 @@ package io.fireweed.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.fireweed.store.HookedStore;
 import io.fireweed.archive.object.ObjectKind;
 import io.fireweed.archive.object.Witness;
 import io.fireweed.backup.job.BackupReport;

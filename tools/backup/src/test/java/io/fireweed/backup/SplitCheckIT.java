@@ -3,6 +3,7 @@ package io.fireweed.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.fireweed.store.HookedStore;
 import io.fireweed.archive.object.Alarm;
 import io.fireweed.client.EtcdClient;
 import io.fireweed.client.UserLogin;

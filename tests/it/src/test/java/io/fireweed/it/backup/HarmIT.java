@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.fireweed.store.HookedStore;
 import io.fireweed.api.rpc.TxnRequest;
 import io.fireweed.archive.object.Alarm;
 import io.fireweed.archive.object.ObjectKind;

@@ -3,6 +3,7 @@ package io.fireweed.it.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.fireweed.store.HookedStore;
 import com.google.protobuf.ByteString;
 import io.fireweed.backup.job.BackupReport;
 import io.fireweed.fixtures.GateCases;

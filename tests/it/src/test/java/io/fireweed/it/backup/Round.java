@@ -2,6 +2,7 @@ package io.fireweed.it.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fireweed.store.HookedStore;
 import io.fireweed.archive.catalog.Span;
 import io.fireweed.backup.job.BackupReport;
 import io.fireweed.cli.fireweed.Fireweed;

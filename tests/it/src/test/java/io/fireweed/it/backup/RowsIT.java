@@ -2,6 +2,7 @@ package io.fireweed.it.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fireweed.store.HookedStore;
 import com.google.protobuf.ByteString;
 import io.fireweed.api.rpc.TxnRequest;
 import io.fireweed.api.rpc.WatchResponse;

@@ -3,6 +3,7 @@ package io.fireweed.it.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.fireweed.store.HookedStore;
 import io.fireweed.api.rpc.AuthGrpc;
 import io.fireweed.api.rpc.AuthUserChangePasswordRequest;
 import io.fireweed.archive.catalog.Catalog;

@@ -2,6 +2,7 @@ package io.fireweed.it.node.plans;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fireweed.store.HookedStore;
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.object.Repository;
@@ -14,7 +15,6 @@ import io.fireweed.format.disk.LayeredDisk;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.fault.Code;
 import io.fireweed.host.Progress;
-import io.fireweed.it.backup.HookedStore;
 import io.fireweed.it.node.site.Box;
 import io.fireweed.it.node.site.Call;
 import io.fireweed.it.node.site.Scenarios;

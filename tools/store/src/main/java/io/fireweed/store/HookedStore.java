@@ -1,8 +1,6 @@
-package io.fireweed.backup;
+package io.fireweed.store;
 
 import io.fireweed.format.wire.Bytes;
-import io.fireweed.store.ObjectStore;
-import io.fireweed.store.ObjectStore.Entry;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
@@ -10,14 +8,17 @@ import java.util.List;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
-/// A store that tells a test before and after each change, and may list less than it has.
-record HookedStore(ObjectStore real, Hook hook, Predicate<String> isListed) implements ObjectStore {
+/// A store that calls a hook before each change and after each `put`, and may list less than it
+/// has. Only tests use it. It is here because the tests of `backup` cannot use `testkit`, which is
+/// built on top of `backup`.
+public record HookedStore(ObjectStore real, Hook hook, Predicate<String> isListed)
+    implements ObjectStore {
   @FunctionalInterface
-  interface Hook {
+  public interface Hook {
     void at(String name) throws IOException;
   }
 
-  static UnaryOperator<ObjectStore> calling(Hook hook) {
+  public static UnaryOperator<ObjectStore> calling(Hook hook) {
     return real -> new HookedStore(real, hook, _ -> true);
   }
 
