@@ -35,6 +35,7 @@ import io.fireweed.store.Persistence;
 import io.fireweed.undo.putback.Liberty;
 import io.fireweed.undo.putback.Pace;
 import io.fireweed.undo.putback.PutBack;
+import io.fireweed.undo.putback.Refusals;
 import io.fireweed.undo.putback.Selection;
 import io.fireweed.undo.putback.Tally;
 import io.fireweed.undo.putback.Verdict;
@@ -182,17 +183,14 @@ public final class PutBackVerb implements Action {
         requireNotReplaced(call, preview, point.built());
         if (!point.isComplete() && !call.isOn(FORCE)) {
           printer.preview(preview);
-          throw new CorruptException(
-              point.hasMetDamage() ? Code.BACKUP_DAMAGED : Code.POINT_INCOMPLETE,
-              "the point is incomplete, so its keys may be out of date; nothing was written",
-              "to use it anyway, add --force");
+          throw Refusals.incomplete(point);
         }
       }
       return finish(call, putBack, preview, printer);
     }
   }
 
-  /// A cluster that a plan has replaced still has the point's ids and keys.
+  /// Reads the recovery plans in every repository that the call names or has configured.
   private static void requireNotReplaced(
       Invocation call, PutBack.Preview preview, Optional<BuiltPoint> point) throws IOException {
     if (liberties(call).contains(Liberty.OTHER_CLUSTER)) {
@@ -237,7 +235,7 @@ public final class PutBackVerb implements Action {
                                     "cannot check whether a recovery has replaced this cluster: the plans in "
                                         + place
                                         + " cannot be read")))) {
-          PutBack.requireNotReplaced(preview, repository.plans());
+          new Refusals(preview).requireNotReplaced(repository.plans());
         }
       }
     }
@@ -247,7 +245,11 @@ public final class PutBackVerb implements Action {
       Invocation call, PutBack putBack, PutBack.Preview preview, PutBackPrinter printer)
       throws IOException {
     printer.preview(preview);
-    requireNoObstacle(call, preview.hazards());
+    Refusals refusals = new Refusals(preview);
+    refusals.requireNoObstacle();
+    if (call.isOn(CONFIRM) && !call.isOn(FORCE)) {
+      refusals.requireNoHarm();
+    }
     if (call.isGiven(OUTPUT)) {
       putBack.savePlan(preview, call.pathFlag(OUTPUT));
     }
@@ -255,14 +257,11 @@ public final class PutBackVerb implements Action {
       printer.advise(
           "keys that have changed since are left alone; to replace those values from an undo file, add --overwrite");
     }
-    boolean isShort =
-        preview.tally().misses() > 0
-            || preview.hazards().stream()
-                .anyMatch(hazard -> hazard.weight() == Hazard.Weight.UNMET);
+    ExitCode done = refusals.leavesSomethingUndone() ? ExitCode.REFUSED : ExitCode.DONE;
     if (preview.tally().writes() == 0) {
-      requireNotAllLeftOut(call, preview.tally());
+      refusals.requireNotAllLeftOut(preview.tally());
       printer.advise("nothing to write");
-      return isShort ? ExitCode.REFUSED : ExitCode.DONE;
+      return done;
     }
     if (!call.isOn(CONFIRM)) {
       printer.advise(
@@ -278,53 +277,13 @@ public final class PutBackVerb implements Action {
     Tally result = putBack.run(preview, new Pace(call.number("rate"), call.duration("settle")));
     printer.result(result);
     if (result.misses() == 0) {
-      requireNotAllLeftOut(call, result);
-      return isShort ? ExitCode.REFUSED : ExitCode.DONE;
+      refusals.requireNotAllLeftOut(result);
+      return done;
     }
     printer.advise(
         Code.PUT_BACK_INCOMPLETE.tag(
             "some keys are not back; run put-back with the point again to write what is missing"));
     return result.count(Verdict.GONE_AGAIN) > 0 ? ExitCode.DAMAGED : ExitCode.REFUSED;
-  }
-
-  private static void requireNotAllLeftOut(Invocation call, Tally tally) {
-    if (!tally.leavesOutAll()) {
-      return;
-    }
-    String leases =
-        "to write the keys of an ended lease, which then never expire, "
-            + (call.isGiven(PLAN) ? "run put-back with a POINT, and " : "")
-            + "add --without-lease with the id that the preview shows";
-    throw new RefusedException(
-        Code.CANNOT_PUT_BACK,
-        "nothing was written, because all missing keys were left out",
-        tally.count(Verdict.LEASE_ENDED) > 0 ? leases : "the preview has the reason for each key");
-  }
-
-  private static void requireNoObstacle(Invocation call, List<Hazard> hazards) {
-    Optional<Hazard> obstacle = findFirst(hazards, Hazard.Weight.OBSTACLE);
-    if (obstacle.isPresent()) {
-      throw new RefusedException(
-          Code.CANNOT_PUT_BACK, "nothing was written, because " + told(obstacle.get()), "");
-    }
-    Optional<Hazard> harm = findFirst(hazards, Hazard.Weight.GRAVE);
-    if (harm.isPresent() && call.isOn(CONFIRM) && !call.isOn(FORCE)) {
-      throw new RefusedException(
-          Code.PUT_BACK_WOULD_HARM,
-          "nothing was written, because " + told(harm.get()),
-          harm.get()
-              .remedy()
-              .orElse(Advice.of("remove the cause of that risk"))
-              .and("; or accept every risk that the preview marks as grave with --force"));
-    }
-  }
-
-  private static Optional<Hazard> findFirst(List<Hazard> hazards, Hazard.Weight weight) {
-    return hazards.stream().filter(hazard -> hazard.weight() == weight).findFirst();
-  }
-
-  private static String told(Hazard hazard) {
-    return Printable.text(Bytes.ofUtf8(hazard.text()));
   }
 
   /// In the working directory if that can be written to.

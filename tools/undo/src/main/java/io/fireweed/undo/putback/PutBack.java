@@ -44,9 +44,11 @@ public final class PutBack {
     private final ResponseHeader cluster;
     private final Tally tally;
     private final List<Hazard> hazards;
+    private final boolean isOfFile;
 
     private Preview(
-        Path plan, Path undo, ResponseHeader cluster, Tally tally, List<Hazard> hazards) {
+        Path plan, Path undo, ResponseHeader cluster, Tally tally, List<Hazard> hazards, boolean isOfFile) {
+      this.isOfFile = isOfFile;
       this.plan = plan;
       this.undo = undo;
       this.cluster = cluster;
@@ -69,6 +71,11 @@ public final class PutBack {
 
     public List<Hazard> hazards() {
       return hazards;
+    }
+
+    /// {@return whether the keys come from a plan or undo file, and not from a point}
+    boolean isOfFile() {
+      return isOfFile;
     }
   }
 
@@ -104,6 +111,7 @@ public final class PutBack {
       Wishes wishes = new Wishes(moment, living, selection, liberties, isDispensable);
       return survey(
           cluster,
+          /* isOfFile= */ false,
           Stream.concat(Stream.of(Bytes.EMPTY), selection.ranges().stream()).toList(),
           (sink, tally) ->
               Stream.concat(doubt.stream(), wishes.into(sink, tally).stream()).toList());
@@ -136,6 +144,7 @@ public final class PutBack {
       }
       return survey(
           cluster,
+          /* isOfFile= */ true,
           head.landmarks().map(Landmarks::prefix).stream().toList(),
           (sink, _) -> {
             for (Wish wish : plan.wishes(head.order())) {
@@ -153,6 +162,7 @@ public final class PutBack {
   /// @param prefixes where to look for landmarks
   private Preview survey(
       ResponseHeader cluster,
+      boolean isOfFile,
       List<Bytes> prefixes,
       BiFunction<Consumer<Wish>, Tally, List<Hazard>> wishes)
       throws IOException {
@@ -169,20 +179,7 @@ public final class PutBack {
       List<Hazard> hazards = new ArrayList<>(wishes.apply(batches::add, tally));
       batches.flush();
       hazards.addAll(survey.hazards());
-      return new Preview(plan.finish(), undo.finish(), cluster, tally, hazards);
-    }
-  }
-
-  /// Refuses the cluster of a preview if a recovery has made another in its place.
-  public static void requireNotReplaced(Preview preview, List<Plan> plans) throws IOException {
-    for (Plan plan : plans) {
-      if (plan.definition().oldClusters().contains(preview.clusterId()) && plan.hasReplaced()) {
-        throw new RefusedException(
-            Code.OTHER_CLUSTER,
-            "cluster %x was replaced by recovery plan %s; nothing was written"
-                .formatted(preview.clusterId(), plan.id()),
-            "check --endpoints; if you mean this cluster, add --other-cluster");
-      }
+      return new Preview(plan.finish(), undo.finish(), cluster, tally, hazards, isOfFile);
     }
   }
 
