@@ -2,7 +2,6 @@ package io.fireweed.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fireweed.store.HookedStore;
 import io.fireweed.backup.fetch.watch.SharedWatch;
 import io.fireweed.backup.job.BackupJob;
 import io.fireweed.backup.state.agent.SnapshotSlots;
@@ -10,6 +9,7 @@ import io.fireweed.fixtures.Slow;
 import io.fireweed.format.fault.Advice;
 import io.fireweed.host.Progress;
 import io.fireweed.settings.AgentSettings;
+import io.fireweed.store.HookedStore;
 import io.fireweed.store.ObjectStore;
 import io.fireweed.store.open.Stores;
 import java.io.IOException;

@@ -2,7 +2,6 @@ package io.fireweed.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fireweed.store.HookedStore;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.Keys;
 import io.fireweed.backup.job.RecoveryRecords;
@@ -12,6 +11,7 @@ import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.UnavailableException;
+import io.fireweed.store.HookedStore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,7 +3,6 @@ package io.fireweed.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.fireweed.store.HookedStore;
 import io.fireweed.api.rpc.AlarmRequest;
 import io.fireweed.api.rpc.AlarmType;
 import io.fireweed.archive.object.Keys;
@@ -22,6 +21,7 @@ import io.fireweed.format.fault.UnavailableException;
 import io.fireweed.format.schema.AlarmRow;
 import io.fireweed.format.schema.MemberId;
 import io.fireweed.format.schema.MemberRow;
+import io.fireweed.store.HookedStore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,7 +3,6 @@ package io.fireweed.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.fireweed.store.HookedStore;
 import io.fireweed.archive.object.ObjectKind;
 import io.fireweed.archive.object.Witness;
 import io.fireweed.backup.job.BackupReport;
@@ -11,6 +10,7 @@ import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.Slow;
 import io.fireweed.format.fault.UnavailableException;
 import io.fireweed.settings.Settings;
+import io.fireweed.store.HookedStore;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

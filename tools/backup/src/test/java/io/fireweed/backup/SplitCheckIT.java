@@ -3,7 +3,6 @@ package io.fireweed.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.fireweed.store.HookedStore;
 import io.fireweed.archive.object.Alarm;
 import io.fireweed.client.EtcdClient;
 import io.fireweed.client.UserLogin;
@@ -14,6 +13,7 @@ import io.fireweed.fixtures.Slow;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.fault.UnavailableException;
 import io.fireweed.format.wire.Bytes;
+import io.fireweed.store.HookedStore;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -3,7 +3,6 @@ package io.fireweed.cli.fireweed.backup;
 import io.fireweed.agent.request.AgentCalls;
 import io.fireweed.archive.catalog.Acceptance;
 import io.fireweed.archive.catalog.Acceptances;
-import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.object.Repository;
 import io.fireweed.backup.job.BackupJob;
 import io.fireweed.backup.job.BackupReport;
@@ -25,19 +24,15 @@ import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Finding;
 import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.fault.UnavailableException;
+import io.fireweed.recovery.accept.AcceptSteps;
 import io.fireweed.recovery.accept.Succession;
 import io.fireweed.recovery.backup.MachineBackup;
-import io.fireweed.recovery.fence.SoleCluster;
 import io.fireweed.recovery.kubeadm.KubeadmSettings;
-import io.fireweed.restore.plan.Plans;
 import io.fireweed.restore.repository.OpenRepository;
 import io.fireweed.settings.Settings;
 import io.fireweed.store.Persistence;
 import java.io.IOException;
-import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -69,9 +64,6 @@ public record AcceptVerb(
       is open or forbids this cluster, or another cluster answers or is backed up; 5 nothing to take
       back; 6 the cluster or a repository did not answer.
       """;
-
-  /// One of the configured repositories.
-  private record Place(String location, Repository repository) {}
 
   public static Command command() {
     return new Command(
@@ -110,7 +102,7 @@ public record AcceptVerb(
   private ExitCode inAllRepositories() throws IOException {
     List<OpenRepository> opened = new ArrayList<>();
     try {
-      List<Place> places = new ArrayList<>();
+      List<AcceptSteps.Place> places = new ArrayList<>();
       for (String location : settings.repositories()) {
         try {
           opened.add(
@@ -123,18 +115,18 @@ public record AcceptVerb(
                 "there is no repository at " + repository.store().location(),
                 "mount its disk, or correct the configuration");
           }
-          places.add(new Place(location, repository));
+          places.add(new AcceptSteps.Place(repository, () -> backUp(location)));
         } catch (UnavailableException | NotFoundException | IOException away) {
           if (places.isEmpty()) {
             throw away;
           }
-          warn(
-              "the other repository is left out; run this command again when it is back: "
+          note(
+              "warning: the other repository is left out; run this command again when it is back: "
                   + Failures.message(away));
         }
       }
-      requireNoOpenPlan(places);
-      ExitCode code = call.isOn(UNDO) ? undo(places) : accept(places);
+      AcceptSteps steps = new AcceptSteps(cluster, places, this::note, call.clock());
+      ExitCode code = call.isOn(UNDO) ? undo(steps) : accept(steps);
       return places.size() < settings.repositories().size() ? ExitCode.UNAVAILABLE : code;
     } finally {
       for (OpenRepository one : opened) {
@@ -143,60 +135,20 @@ public record AcceptVerb(
     }
   }
 
-  private void requireNoOpenPlan(List<Place> places) throws IOException {
-    for (Place place : places) {
-      Succession.requireNoOpenPlan(new Plans(place.repository(), cluster.name()), call.now());
-    }
-  }
-
-  private ExitCode accept(List<Place> places) throws IOException {
-    SoleCluster sole = new SoleCluster(cluster, call.terminal().err()::println, call.clock());
-    for (Place place : places) {
-      Catalog catalog = Catalog.read(place.repository(), cluster.name() + "/");
-      long id = sole.requireOnlyQuorum(catalog);
-      Succession.requireNotBanned(new Plans(place.repository(), cluster.name()), catalog, id);
-    }
-    List<Succession> successions = new ArrayList<>();
-    for (Place place : places) {
-      BackupReport saved = backUp(place);
-      // Accepting ends the conflicts between histories. Other problems may be reported only once.
-      saved.problems().stream()
-          .filter(
-              problem ->
-                  problem.code() != Code.CLUSTER_CONTRADICTS_BACKUPS
-                      && problem.code() != Code.SEVERAL_HISTORIES)
-          .forEach(problem -> warn(problem.code().tag(problem.message())));
-      successions.add(
-          Succession.of(
-              sole.awaitEndOfOthers(place.repository(), saved.history()),
-              saved.history(),
-              PointFlags.folders(call),
-              this::warn,
-              call.now()));
-    }
+  private ExitCode accept(AcceptSteps steps) throws IOException {
+    List<Succession> successions = steps.preview(PointFlags.folders(call));
     if (!call.isOn(CONFIRM)) {
       printer.accepted(successions);
       return ExitCode.DONE;
     }
-    requireNoOpenPlan(places);
-    Instant now = call.now();
-    for (Succession succession : successions) {
-      succession.record(now);
-    }
+    steps.record(successions);
     printer.accepted(successions);
-    // The head in one repository repeats the alarm of the other, until that has had a run.
-    if (places.size() > 1) {
-      BackupReport _ = backUp(places.getLast());
-    }
-    List<Finding> problems = new ArrayList<>();
-    for (Place place : places) {
-      problems.addAll(backUp(place).problems());
-    }
-    BackupVerb.tell(problems.stream().distinct().toList(), call.terminal().err());
+    List<Finding> problems = steps.backUpAgain();
+    BackupVerb.tell(problems, call.terminal().err());
     return BackupVerb.exitCode(problems);
   }
 
-  private BackupReport backUp(Place place) throws IOException {
+  private BackupReport backUp(String location) throws IOException {
     MachineBackup backup =
         new MachineBackup(
             KubeadmSettings.requireManifest(settings),
@@ -205,37 +157,21 @@ public record AcceptVerb(
             call.terminal().environment(),
             _ -> {});
     try (ProgressLine progress = new ProgressLine(call.terminal(), System::nanoTime)) {
-      return new AgentCalls(backup, place.location())
+      return new AgentCalls(backup, location)
           .backUp(BackupJob.Scope.WHAT_IS_DUE, progress, _ -> {}, call.clock());
     }
   }
 
-  private ExitCode undo(List<Place> places) throws IOException {
-    Map<Acceptances, Acceptance> last = new LinkedHashMap<>();
-    for (Place place : places) {
-      Acceptances stored = new Acceptances(place.repository(), cluster.name());
-      stored.all().forEach(acceptance -> last.put(stored, acceptance));
-    }
-    Acceptance newest =
-        last.values().stream()
-            .max(Comparator.comparing(Acceptance::time))
-            .orElseThrow(
-                () ->
-                    new NotFoundException(
-                        "there is no acceptance to take back for " + cluster.name(),
-                        Advice.of("see the histories with: ").run("fireweed points REPO")));
-    // A repository that was away has accepted the same cluster at another time.
-    last.values().removeIf(acceptance -> acceptance.clusterId() != newest.clusterId());
+  private ExitCode undo(AcceptSteps steps) throws IOException {
+    Map<Acceptances, Acceptance> last = steps.requireLast();
     if (call.isOn(CONFIRM)) {
-      for (Map.Entry<Acceptances, Acceptance> one : last.entrySet()) {
-        Succession.takeBack(one.getKey(), one.getValue());
-      }
+      steps.takeBack(last);
     }
     printer.takenBack(last);
     return ExitCode.DONE;
   }
 
-  private void warn(String text) {
-    call.terminal().err().println(Advice.of("warning: " + text));
+  private void note(String text) {
+    call.terminal().err().println(Advice.of(text));
   }
 }

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.fireweed.store.HookedStore;
 import io.fireweed.api.rpc.TxnRequest;
 import io.fireweed.archive.object.Alarm;
 import io.fireweed.archive.object.ObjectKind;
@@ -21,6 +20,7 @@ import io.fireweed.it.cluster.Kind;
 import io.fireweed.it.cluster.Member;
 import io.fireweed.it.fault.SmallDisk;
 import io.fireweed.it.served.Ask;
+import io.fireweed.store.HookedStore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

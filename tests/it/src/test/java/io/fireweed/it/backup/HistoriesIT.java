@@ -3,7 +3,6 @@ package io.fireweed.it.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.fireweed.store.HookedStore;
 import com.google.protobuf.ByteString;
 import io.fireweed.backup.job.BackupReport;
 import io.fireweed.fixtures.GateCases;
@@ -17,6 +16,7 @@ import io.fireweed.it.cluster.Kind;
 import io.fireweed.it.cluster.Member;
 import io.fireweed.it.served.Ask;
 import io.fireweed.it.served.WatchStream;
+import io.fireweed.store.HookedStore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

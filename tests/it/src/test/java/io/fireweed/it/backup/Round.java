@@ -2,7 +2,6 @@ package io.fireweed.it.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fireweed.store.HookedStore;
 import io.fireweed.archive.catalog.Span;
 import io.fireweed.backup.job.BackupReport;
 import io.fireweed.cli.fireweed.Fireweed;
@@ -15,6 +14,7 @@ import io.fireweed.fixtures.StoreServer;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.it.cluster.Member;
 import io.fireweed.it.fault.SmallDisk;
+import io.fireweed.store.HookedStore;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;

@@ -2,7 +2,6 @@ package io.fireweed.it.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fireweed.store.HookedStore;
 import com.google.protobuf.ByteString;
 import io.fireweed.api.rpc.TxnRequest;
 import io.fireweed.api.rpc.WatchResponse;
@@ -19,6 +18,7 @@ import io.fireweed.format.wire.Bytes;
 import io.fireweed.it.cluster.Kind;
 import io.fireweed.it.served.Ask;
 import io.fireweed.it.served.Client;
+import io.fireweed.store.HookedStore;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -3,7 +3,6 @@ package io.fireweed.it.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.fireweed.store.HookedStore;
 import io.fireweed.api.rpc.AuthGrpc;
 import io.fireweed.api.rpc.AuthUserChangePasswordRequest;
 import io.fireweed.archive.catalog.Catalog;
@@ -26,6 +25,7 @@ import io.fireweed.it.cluster.Kind;
 import io.fireweed.it.fault.SmallDisk;
 import io.fireweed.it.served.Ask;
 import io.fireweed.it.served.Client;
+import io.fireweed.store.HookedStore;
 import io.fireweed.store.ObjectStore;
 import io.fireweed.store.open.Stores;
 import java.io.IOException;

@@ -14,16 +14,11 @@ import io.fireweed.archive.point.PointBuilder;
 import io.fireweed.archive.point.choose.PointRequest;
 import io.fireweed.archive.point.replay.Scratch;
 import io.fireweed.archive.point.write.BuiltPoint;
-import io.fireweed.backup.job.BackupHints;
 import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.fault.RefusedException;
-import io.fireweed.format.schema.ClusterId;
 import io.fireweed.host.Progress;
-import io.fireweed.restore.plan.BannedExtract;
-import io.fireweed.restore.plan.Plan;
-import io.fireweed.restore.plan.Plans;
 import io.fireweed.restore.point.Pinning;
 import io.fireweed.restore.point.ScratchFolders;
 import java.io.IOException;
@@ -52,46 +47,10 @@ public record Succession(
     losses = List.copyOf(losses);
   }
 
-  /// Refuses while a recovery plan is open, because that plan is about to replace the cluster.
-  public static void requireNoOpenPlan(Plans plans, Instant now) {
-    Optional<Plan> open = plans.findOpen(now);
-    if (open.isPresent()) {
-      throw new RefusedException(
-          "recovery plan %s is open in %s"
-              .formatted(open.get().id(), plans.repository().store().location()),
-          Advice.of("finish that recovery, or cancel it: ")
-              .run("fireweed recover cancel REPO --id " + open.get().id()));
-    }
-  }
-
-  /// Refuses a cluster whose members the guard would not allow to start.
-  public static void requireNotBanned(Plans plans, Catalog catalog, long clusterId)
-      throws IOException {
-    Plan replacing = plans.replaced().get(clusterId);
-    if (replacing != null) {
-      throw new RefusedException(
-          "the running cluster has the id %s, which plan %s has replaced, so the guard refuses its members"
-              .formatted(new ClusterId(clusterId), replacing.id()),
-          BannedExtract.explainsBackups(catalog, replacing, clusterId)
-              ? Advice.of(BackupHints.NEW_TOKEN)
-              : Advice.of(
-                      "if you have just made it, make it again with a new --initial-cluster-token. Or, ")
-                  .and(replacing.howToAbandon()));
-    }
-    Optional<Plan> abandoned = plans.findAbandoned(Optional.of(clusterId));
-    if (abandoned.isPresent()) {
-      throw new RefusedException(
-          "the running cluster was given up with plan %s, so the guard refuses its members"
-              .formatted(abandoned.get().id()),
-          Advice.of("stop it, and recover from the history that you want; see them with: ")
-              .run("fireweed points REPO"));
-    }
-  }
-
   /// {@return what accepting a history would give up} This changes nothing in the repository.
   ///
   /// @param warnings receives a warning for each history that could not be read
-  public static Succession of(
+  static Succession of(
       Catalog catalog,
       String history,
       ScratchFolders folders,
@@ -173,7 +132,7 @@ public record Succession(
   }
 
   /// Stores the pins, and then the acceptance.
-  public void record(Instant time) throws IOException {
+  void record(Instant time) throws IOException {
     if (losses.isEmpty()) {
       return;
     }
@@ -224,13 +183,5 @@ public record Succession(
     return new RefusedException(
         "another call has accepted a cluster meanwhile",
         Advice.of("see what is left to do: ").run("fireweed accept -c FILE"));
-  }
-
-  /// Removes an acceptance, and then its pins.
-  public static void takeBack(Acceptances acceptances, Acceptance acceptance) throws IOException {
-    acceptances.remove(acceptance);
-    for (String pin : acceptance.pins()) {
-      boolean _ = new Pins(acceptances.repository()).remove(acceptances.cluster(), pin);
-    }
   }
 }

@@ -1,8 +1,8 @@
 /// Accepts a running cluster that contradicts its backups as their successor.
 ///
-/// [Succession] works out which backups in one repository are given up, records the acceptance, and
-/// can take it back. [LostWrites] lists the writes that those backups have and the running cluster
-/// lacks.
+/// [AcceptSteps] is the way in: it checks, records and takes back an acceptance in all
+/// repositories. [Succession] works out which backups in one repository are given up, and stores
+/// that. [LostWrites] lists the writes that those backups have and the running cluster lacks.
 @NullMarked
 package io.fireweed.recovery.accept;
 

@@ -11,7 +11,6 @@ import io.fireweed.format.wire.Bytes;
 import io.fireweed.kubernetes.revival.Hazard;
 import io.fireweed.kubernetes.revival.PresentKeys;
 import io.fireweed.restore.history.Moment;
-import io.fireweed.restore.plan.Plan;
 import io.fireweed.restore.point.OpenPoint;
 import io.fireweed.storage.mvcc.KeyRange;
 import java.io.IOException;
@@ -47,7 +46,12 @@ public final class PutBack {
     private final boolean isOfFile;
 
     private Preview(
-        Path plan, Path undo, ResponseHeader cluster, Tally tally, List<Hazard> hazards, boolean isOfFile) {
+        Path plan,
+        Path undo,
+        ResponseHeader cluster,
+        Tally tally,
+        List<Hazard> hazards,
+        boolean isOfFile) {
       this.isOfFile = isOfFile;
       this.plan = plan;
       this.undo = undo;

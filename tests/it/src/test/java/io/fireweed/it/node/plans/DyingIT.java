@@ -2,7 +2,6 @@ package io.fireweed.it.node.plans;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fireweed.store.HookedStore;
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.object.Repository;
@@ -27,6 +26,7 @@ import io.fireweed.recovery.node.NodeRecovery;
 import io.fireweed.recovery.saved.Backups;
 import io.fireweed.restore.salvage.UncommittedTail;
 import io.fireweed.settings.Settings;
+import io.fireweed.store.HookedStore;
 import io.fireweed.store.ObjectStore;
 import io.fireweed.store.open.Stores;
 import java.io.IOException;
