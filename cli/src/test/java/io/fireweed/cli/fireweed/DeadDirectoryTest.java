@@ -61,7 +61,7 @@ class DeadDirectoryTest {
     for (FireweedRun run :
         new FireweedRun[] {
           restore(member),
-          restore(member, "--plan"),
+          restore(member, "--dry-run"),
           restore(snapshot(), "--evidence", member),
           FireweedRun.of("drill", member, "--etcd", "none")
         }) {

@@ -41,7 +41,7 @@ class OtherLifeTest {
   }
 
   private String restore(String words, int exitCode) {
-    return run("restore --plan --members=a=http://h:1 " + words, "--output-dir")
+    return run("restore --dry-run --members=a=http://h:1 " + words, "--output-dir")
         .requireExit(exitCode)
         .err();
   }
@@ -84,7 +84,7 @@ class OtherLifeTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"", " --plan", " --dry-run"})
+  @ValueSource(strings = {"", " --dry-run"})
   void aStaleLogIsNotProvenBesideADbOfAHigherRevision(String more) throws IOException {
     unpack("bumped-second-life");
     new LocalDisk().deleteTree(cluster.resolve("young/member/wal"));

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 /// The newest point of a name is not the newest of its cluster, if that goes on under another.
 class RenamedClusterIT extends BackupScene {
   private FireweedRun restore(String point, String cluster) {
-    return repo.restore(point, plan, folder.resolve("unused"), "--plan", "--cluster=" + cluster);
+    return repo.restore(point, plan, folder.resolve("unused"), "--dry-run", "--cluster=" + cluster);
   }
 
   private void save(String cluster, RecordedCluster etcd, String machine) throws IOException {
@@ -116,7 +116,7 @@ class RenamedClusterIT extends BackupScene {
             .run(
                 repo.root + "@latest",
                 "--members=" + plan.initialCluster(),
-                "--plan",
+                "--dry-run",
                 "--output-dir=" + folder.resolve("unused"));
     assertThat(exitCode).as("%s", said).isZero();
     return said.toString(StandardCharsets.UTF_8);

@@ -348,7 +348,7 @@ class RepositoryPointsIT extends BackupScene {
     assertThat(repo.run("drill", "latest", "--etcd=none", "--work-dir", work).requireExit(0).out())
         .contains(repo.root + "@latest")
         .doesNotContain(".fireweed-point");
-    repo.restore("latest", plan, work, "--plan").requireExit(0);
+    repo.restore("latest", plan, work, "--dry-run").requireExit(0);
     repo.restore("rev:10", plan, work).requireExit(5);
     assertThat(repo.restore("proven", plan, work).requireExit(3).err())
         .contains(repo.root + "@latest");

@@ -120,7 +120,7 @@ class RevisionsTest {
   void aRestoreWithoutABumpWarns() {
     assertThat(restore(snapshot, "--bump=none").err())
         .contains("warning: revisions start again", "--bump ");
-    assertThat(restore(snapshot, "--bump=none", "--plan").err())
+    assertThat(restore(snapshot, "--bump=none", "--dry-run").err())
         .contains("warning: revisions start again");
     assertThat(restore(snapshot).err()).isEmpty();
   }

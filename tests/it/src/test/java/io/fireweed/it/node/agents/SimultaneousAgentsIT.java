@@ -88,7 +88,7 @@ class SimultaneousAgentsIT extends Scenarios {
       spare.await(AgentsIT.keeps(kept -> kept.revision() == ticked));
     }
 
-    m2.fireweed("restore @latest --plan --members m1=" + m1.peerUrl).ends(0, "" + ticked);
+    m2.fireweed("restore @latest --dry-run --members m1=" + m1.peerUrl).ends(0, "" + ticked);
     m1.fireweed("drill @latest").ends(0, "revision " + ticked);
     String ticking = site.catalog().folders().getFirst().id();
     m1.fireweed("changes --history %s --since rev:%d".formatted(ticking, ticked - 4))

@@ -80,7 +80,7 @@ class BumpedDisksIT extends Scenarios {
     assertThat(m1.header().getRevision()).isGreaterThan(by + BILLION);
     site.requireBackupsGoOn();
     m1.fireweed(
-            "restore @latest --plan --members m1=%s --output-dir %s"
+            "restore @latest --dry-run --members m1=%s --output-dir %s"
                 .formatted(m1.peerUrl, site.folder.resolve("out")))
         .ends(0);
   }

@@ -62,7 +62,7 @@ class TwoRepositoriesIT extends Scenarios {
     m1.node("recover").ends(4, Code.NEWER_WRITES_ELSEWHERE, "up to 13", "with --second-repository");
 
     m1.fireweed(
-            "restore @latest --plan --members m1="
+            "restore @latest --dry-run --members m1="
                 + m1.peerUrl
                 + " --output-dir "
                 + m1.home.resolve("out"))
@@ -381,7 +381,7 @@ class TwoRepositoriesIT extends Scenarios {
         .doesNotContain("recover cancel");
     m1.fireweed("recover cancel --second-repository --lost m1").ends(0);
     m1.fireweed(
-            "restore @latest --plan --members m1=%s --output-dir %s".formatted(m1.peerUrl, m2.data))
+            "restore @latest --dry-run --members m1=%s --output-dir %s".formatted(m1.peerUrl, m2.data))
         .ends(3, "given up");
     m1.node("recover").ends(4, "given up", "--history");
   }

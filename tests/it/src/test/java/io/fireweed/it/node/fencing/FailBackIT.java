@@ -140,7 +140,7 @@ class FailBackIT extends Scenarios {
     String plan = "recover --peer-urls ";
     site.finish(List.of(m1.node(plan + m1.peerUrl), m2.node(plan + m2.peerUrl)), 0);
 
-    m1.fireweed("recover --plan").ends(0, m2.peerUrl);
+    m1.fireweed("recover --dry-run").ends(0, m2.peerUrl);
     m1.node("recover").ends(4, Code.OLD_CLUSTER_MAY_BE_RUNNING, "accepts connections");
   }
 }

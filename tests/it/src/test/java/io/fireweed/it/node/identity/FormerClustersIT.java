@@ -81,7 +81,7 @@ class FormerClustersIT extends Scenarios {
     m1.wipe();
     site.awaitStaleBackup();
     m1.fireweed(
-            "restore @latest --plan --members m1=%s --output-dir %s".formatted(m1.peerUrl, m2.data))
+            "restore @latest --dry-run --members m1=%s --output-dir %s".formatted(m1.peerUrl, m2.data))
         .ends(3, "given up", "--history " + history);
     m1.node("recover").ends(4, "given up", "--history " + history);
     m1.node("recover --history " + history).ends(0);
@@ -300,7 +300,7 @@ class FormerClustersIT extends Scenarios {
     site.begin();
     site.write("wanted");
     site.awaitStaleBackup();
-    String at = "recover --plan --at " + site.now();
+    String at = "recover --dry-run --at " + site.now();
     site.write("bad");
 
     m1.fireweed(at).ends(4, Code.POINT_UNAVAILABLE, "--at rev:9");
@@ -367,7 +367,7 @@ class FormerClustersIT extends Scenarios {
     String history = "--history " + site.plan().definition().history();
     assertThat(
             m1.fireweed(
-                    "restore @latest --plan %s --members m1=%s --output-dir %s"
+                    "restore @latest --dry-run %s --members m1=%s --output-dir %s"
                         .formatted(history, m1.peerUrl, m2.data))
                 .ends(0)
                 .text())
@@ -417,7 +417,7 @@ class FormerClustersIT extends Scenarios {
     m1.fireweed("recover --at rev:5").ends(0);
     m1.node("recover").ends(0);
 
-    m1.fireweed("recover --plan --at " + site.now())
+    m1.fireweed("recover --dry-run --at " + site.now())
         .ends(4, "went back to revision 5", "--at rev:5");
   }
 

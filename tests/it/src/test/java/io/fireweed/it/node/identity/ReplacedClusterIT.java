@@ -49,7 +49,7 @@ class ReplacedClusterIT extends Scenarios {
     m2.fireweed("ls @" + site.now()).ends(3, "has no backup yet");
     m2.fireweed("ls @latest").ends(0);
     String restore =
-        "restore @latest --plan --members m2=" + m2.peerUrl + " --output-dir " + m2.data;
+        "restore @latest --dry-run --members m2=" + m2.peerUrl + " --output-dir " + m2.data;
     m2.fireweed(restore).ends(3, "has no backup yet");
 
     site.backup();

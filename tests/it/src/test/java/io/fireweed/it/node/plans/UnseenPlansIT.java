@@ -154,7 +154,7 @@ class UnseenPlansIT extends Scenarios {
       box.node("join").ends(4, "cluster.name", "live");
     }
     m2.fireweed(
-            "restore @latest --plan --members m2=%s --output-dir %s".formatted(m2.peerUrl, m3.data))
+            "restore @latest --dry-run --members m2=%s --output-dir %s".formatted(m2.peerUrl, m3.data))
         .ends(3, "--cluster live");
     List.of(m1, m2).forEach(Box::start);
     m2.header();
@@ -209,7 +209,7 @@ class UnseenPlansIT extends Scenarios {
     m1.wipe();
 
     m1.fireweed(
-            "restore %s@latest --plan --members m1=%s --output-dir %s"
+            "restore %s@latest --dry-run --members m1=%s --output-dir %s"
                 .formatted(site.second.orElseThrow(), m1.peerUrl, m2.data))
         .ends(3, "has reported revision 13");
     m2.node("recover --second-repository")

@@ -102,7 +102,7 @@ class NewerFilesTest {
     requireUpgrade("salvage", member.dataDir(), "-o", at("salvaged.db"));
     assertThat(at("salvaged.db")).doesNotExist();
     requireUpgrade("inspect", member.walDir());
-    requireUpgrade("salvage", member.dataDir(), "--plan", "-o", at("salvaged.db"));
+    requireUpgrade("salvage", member.dataDir(), "--dry-run", "-o", at("salvaged.db"));
     requireUpgrade("doctor", member.dataDir());
     run("restore", member.dataDir(), MEMBERS, "--output-dir", at("new"))
         .ends(4, "fireweed salvage");

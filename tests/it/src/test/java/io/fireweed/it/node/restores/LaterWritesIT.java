@@ -65,7 +65,7 @@ class LaterWritesIT extends Scenarios {
     site.write("paid");
     site.backup();
     m1.wipe();
-    restore(m1, "@latest --plan").ends(0);
+    restore(m1, "@latest --dry-run").ends(0);
     rollBack();
 
     restore(m1, "@latest")
@@ -78,25 +78,25 @@ class LaterWritesIT extends Scenarios {
   @Test
   void laterWritesOfThisMachinesMemberAreMissingOnceItIsStopped() throws IOException {
     begin();
-    assertThat(restore(m1, "@latest --plan").ends(0).text()).doesNotContain(m1.data.toString());
+    assertThat(restore(m1, "@latest --dry-run").ends(0).text()).doesNotContain(m1.data.toString());
     site.write("paid");
     Eventually.within(
         Site.PATIENCE,
         () -> "a warning of the running member",
-        () -> restore(m1, "@latest --plan").ends(0).text().contains("runs at revision 13"));
+        () -> restore(m1, "@latest --dry-run").ends(0).text().contains("runs at revision 13"));
     m1.kill();
 
-    for (String point : List.of("@latest --plan", "@latest", "@now")) {
+    for (String point : List.of("@latest --dry-run", "@latest", "@now")) {
       restore(m1, point).ends(3, "missing: " + m1.data + " has revision 13", "salvage");
     }
-    assertThat(restore(m1, "@rev:9 --plan").ends(0).text()).doesNotContain(m1.data.toString());
+    assertThat(restore(m1, "@rev:9 --dry-run").ends(0).text()).doesNotContain(m1.data.toString());
   }
 
   @Test
   void evidenceCountsOnlyIfItHasLaterWrites() throws IOException {
     begin();
     m1.kill();
-    restore(m2, "@latest --plan --evidence " + m1.data).ends(0);
+    restore(m2, "@latest --dry-run --evidence " + m1.data).ends(0);
     m1.start();
     site.write("paid");
     m1.kill();
@@ -112,7 +112,7 @@ class LaterWritesIT extends Scenarios {
     m1.ask(client -> client.put(Bytes.ofUtf8("saved"), Bytes.EMPTY));
     site.backup();
     m1.kill();
-    restore(m2, "@latest --plan --evidence " + m1.data).ends(0);
+    restore(m2, "@latest --dry-run --evidence " + m1.data).ends(0);
     m1.start();
     m1.ask(client -> client.put(Bytes.ofUtf8("paid"), Bytes.EMPTY));
     m1.kill();
@@ -128,11 +128,11 @@ class LaterWritesIT extends Scenarios {
     site.write("paid");
     site.backup();
     m1.wipe();
-    restore(m1, site.second.orElseThrow() + "@latest --plan").ends(0);
+    restore(m1, site.second.orElseThrow() + "@latest --dry-run").ends(0);
     Site.run("rm", "-r", far);
     Site.run("mv", site.folder.resolve("far-copy"), far);
 
-    restore(m2, site.second.orElseThrow() + "@latest --plan")
+    restore(m2, site.second.orElseThrow() + "@latest --dry-run")
         .ends(3, "the other repository has revisions up to 13", site.repository + "@latest");
     m2.fireweed("recover " + site.second.orElseThrow())
         .ends(0, Code.NEWER_WRITES_ELSEWHERE, "up to 13", "as REPO");
@@ -146,7 +146,7 @@ class LaterWritesIT extends Scenarios {
     m1.wipe();
     rollBack();
 
-    restore(m2, "@latest --plan").ends(3, "the other repository has later changes of users");
+    restore(m2, "@latest --dry-run").ends(3, "the other repository has later changes of users");
     restore(m2, "@latest --second-repository").ends(0);
   }
 
@@ -156,15 +156,15 @@ class LaterWritesIT extends Scenarios {
     m1.wipe();
     site.awaitStaleBackup();
     restore(m2, "@latest --second-repository").ends(0);
-    restore(m2, "@latest --plan").ends(3, "was restored from the other repository");
+    restore(m2, "@latest --dry-run").ends(3, "was restored from the other repository");
     m1.node("recover --second-repository").ends(4, "was restored at");
     m1.fireweed("recover --second-repository").ends(0);
     m1.node("recover --second-repository").ends(0);
 
-    restore(m2, "@latest --plan").ends(3, "of the other repository has replaced this cluster");
+    restore(m2, "@latest --dry-run").ends(3, "of the other repository has replaced this cluster");
     site.backup();
-    restore(m1, "@latest --plan").ends(0);
-    restore(m1, "@latest --plan --second-repository").ends(0);
+    restore(m1, "@latest --dry-run").ends(0);
+    restore(m1, "@latest --dry-run --second-repository").ends(0);
   }
 
   @Test
@@ -201,7 +201,7 @@ class LaterWritesIT extends Scenarios {
       long paid = site.write("paid");
       site.backup();
       spare.await(coverage -> coverage.standby().filter(at -> at.revision() == paid).isPresent());
-      restore(m2, "@latest --plan").ends(0);
+      restore(m2, "@latest --dry-run").ends(0);
     }
     m1.wipe();
     rollBack();
@@ -343,12 +343,12 @@ class LaterWritesIT extends Scenarios {
     site.backup();
     m1.wipe();
     Instant after = site.now();
-    restore(m2, "@" + after + " --plan").ends(0);
+    restore(m2, "@" + after + " --dry-run").ends(0);
     rollBack();
 
-    restore(m2, "@" + before + " --plan").ends(0);
-    restore(m2, "@" + after + " --plan").ends(3, "the other repository has revisions up to 13");
-    restore(m2, site.store() + "/.@latest --plan")
+    restore(m2, "@" + before + " --dry-run").ends(0);
+    restore(m2, "@" + after + " --dry-run").ends(3, "the other repository has revisions up to 13");
+    restore(m2, site.store() + "/.@latest --dry-run")
         .ends(3, "the other repository has revisions up to 13");
   }
 
@@ -359,8 +359,8 @@ class LaterWritesIT extends Scenarios {
     Instant after = site.now();
     restore(m2, "@latest --second-repository").ends(0);
 
-    restore(m2, "@" + after + " --plan").ends(0);
-    restore(m2, "@" + site.now() + " --plan").ends(3, "was restored from the other");
+    restore(m2, "@" + after + " --dry-run").ends(0);
+    restore(m2, "@" + site.now() + " --dry-run").ends(3, "was restored from the other");
   }
 
   @Test
@@ -374,7 +374,7 @@ class LaterWritesIT extends Scenarios {
     site.write("three");
     m1.fireweed("backup").ends(3);
 
-    restore(m2, "@latest --plan").ends(3, "the other repository has 2 histories");
+    restore(m2, "@latest --dry-run").ends(3, "the other repository has 2 histories");
   }
 
   @Test
@@ -388,9 +388,9 @@ class LaterWritesIT extends Scenarios {
     m1.kill();
 
     removeWiped(site.repository);
-    restore(m1, "@latest --plan").ends(3, "the other repository has 2 histories");
+    restore(m1, "@latest --dry-run").ends(3, "the other repository has 2 histories");
     removeWiped(site.second.orElseThrow());
-    restore(m1, "@latest --plan").ends(0);
+    restore(m1, "@latest --dry-run").ends(0);
   }
 
   private void removeWiped(String location) throws IOException {
@@ -411,7 +411,7 @@ class LaterWritesIT extends Scenarios {
     m1.addUser("saved");
     site.backup();
     m1.kill();
-    restore(m2, "@latest --plan --evidence " + m1.data).ends(0);
+    restore(m2, "@latest --dry-run --evidence " + m1.data).ends(0);
     m1.start();
     m1.addUser("hired");
     m1.kill();
@@ -512,7 +512,7 @@ class LaterWritesIT extends Scenarios {
     m1.fireweed("recover --second-repository").ends(0);
     Site.run("sh", "-c", "for f in " + site.folder + "/far/plans/*-open.txt; do echo x >$f; done");
 
-    restore(m2, "@latest --plan").ends(3, "the other repository has revisions up to 13");
+    restore(m2, "@latest --dry-run").ends(3, "the other repository has revisions up to 13");
   }
 
   @Test
@@ -523,9 +523,9 @@ class LaterWritesIT extends Scenarios {
     site.backup(m2);
     String own = site.repository + "/prod/" + m1.id + "@latest";
 
-    restore(m3, own + " --plan").ends(3, "up to 13", site.repository + "@latest");
-    restore(m3, site.repository + "/prod/" + m2.id + "@latest --plan").ends(0);
-    String copied = "file:" + site.folder.resolve("copy/prod/" + m1.id) + "@latest --plan";
+    restore(m3, own + " --dry-run").ends(3, "up to 13", site.repository + "@latest");
+    restore(m3, site.repository + "/prod/" + m2.id + "@latest --dry-run").ends(0);
+    String copied = "file:" + site.folder.resolve("copy/prod/" + m1.id) + "@latest --dry-run";
     restore(m3, copied).ends(3, "up to 13");
     Site.run("rm", "-r", site.store());
     restore(m3, copied).ends(0, "warning", "other machines");
@@ -550,9 +550,9 @@ class LaterWritesIT extends Scenarios {
     m2.listed = Optional.of(List.of(m1));
     site.backup(m2);
 
-    restore(m1, "@latest --plan").ends(3, "this machine has saved other writes up to revision 13");
+    restore(m1, "@latest --dry-run").ends(3, "this machine has saved other writes up to revision 13");
     site.second = second;
-    restore(m3, "@latest --plan").ends(3, "the other repository has other writes");
+    restore(m3, "@latest --dry-run").ends(3, "the other repository has other writes");
   }
 
   @Test
@@ -579,13 +579,13 @@ class LaterWritesIT extends Scenarios {
     site.settings = Site.run("sed", "-n", "s/^#> //p", kit);
     site.backup();
 
-    restore(m1, "@latest --plan --identity " + kit).ends(0);
+    restore(m1, "@latest --dry-run --identity " + kit).ends(0);
   }
 
   @Test
   void aCopyIsHeldAgainstTheConfiguredRepository() {
     begin();
-    String copy = "file:" + site.folder.resolve("copy") + "@latest --plan";
+    String copy = "file:" + site.folder.resolve("copy") + "@latest --dry-run";
     restore(m2, copy).ends(0);
     site.write("paid");
     site.backup();
@@ -600,6 +600,6 @@ class LaterWritesIT extends Scenarios {
     site.backup();
     rollBack();
 
-    restore(m2, site.repository + "/prod@latest --plan").ends(3, "has revisions up to 13");
+    restore(m2, site.repository + "/prod@latest --dry-run").ends(3, "has revisions up to 13");
   }
 }
