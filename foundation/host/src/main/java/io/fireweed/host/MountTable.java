@@ -1,5 +1,6 @@
 package io.fireweed.host;
 
+import io.fireweed.format.disk.MountInfo;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -18,7 +19,6 @@ import java.util.stream.Stream;
 /// The mounts that a process sees. Unlike device numbers, this table also shows bind mounts.
 public final class MountTable {
   private static final Path ROOT = Path.of("/");
-  private static final Pattern ESCAPE = Pattern.compile("\\\\([0-7]{3})");
 
   private static final Pattern SHARE =
       Pattern.compile(
@@ -27,9 +27,7 @@ public final class MountTable {
   /// By mount point, the folder of the mounted file system that appears there.
   private final Map<String, String> sources = new HashMap<>();
 
-  private final List<Mount> mounts = new ArrayList<>();
-
-  private record Mount(String id, String parent, String point, Optional<Device> device) {}
+  private final MountInfo info;
 
   /// What a file system of this machine is stored on.
   ///
@@ -45,26 +43,8 @@ public final class MountTable {
 
   /// @param mountInfo in the form of `/proc/self/mountinfo`
   public MountTable(String mountInfo) {
-    for (String line : mountInfo.lines().toList()) {
-      List<String> fields = List.of(line.split(" "));
-      if (fields.size() > 4) {
-        String point = unescaped(fields.get(4));
-        sources.put(point, fields.get(3));
-        mounts.add(new Mount(fields.get(0), fields.get(1), point, deviceIn(fields)));
-      }
-    }
-  }
-
-  /// The type and the source follow a dash.
-  private static Optional<Device> deviceIn(List<String> fields) {
-    int dash = fields.indexOf("-");
-    if (dash < 0 || dash + 2 >= fields.size() || isShare(fields.get(dash + 1))) {
-      return Optional.empty();
-    }
-    String source = unescaped(fields.get(dash + 2));
-    return fields.get(dash + 1).equals("zfs")
-        ? Optional.of(new Device(source.replaceFirst("/.*", ""), fields.get(2)))
-        : Optional.of(new Device(source, fields.get(2))).filter(_ -> source.startsWith("/dev/"));
+    info = MountInfo.parse(mountInfo);
+    info.mounts().forEach(mount -> sources.put(mount.point(), mount.root()));
   }
 
   /// {@return whether other machines may have mounted a file system of that type too}
@@ -98,32 +78,15 @@ public final class MountTable {
   }
 
   /// {@return the device that holds a path; nothing for an overlay, a share or memory}
-  ///
-  /// The table also lists mounts that a later one hides, in any order. So the path is followed as
-  /// the kernel does, from each mount to the first one within it.
   public Optional<Device> findDevice(Path real) {
-    String path = real + "/";
-    List<Mount> above =
-        mounts.stream()
-            .filter(one -> one.point().equals("/") || path.startsWith(one.point() + "/"))
-            .sorted(Comparator.comparingInt(one -> one.point().length()))
-            .toList();
-    Optional<Mount> first =
-        above.stream()
-            .filter(one -> above.stream().noneMatch(other -> isWithin(one, other)))
-            .findFirst();
-    return Stream.iterate(
-            first,
-            Optional::isPresent,
-            at -> above.stream().filter(one -> isWithin(one, at.orElseThrow())).findFirst())
-        .limit(above.size())
-        .flatMap(Optional::stream)
-        .reduce((_, inner) -> inner)
-        .flatMap(Mount::device);
+    return info.findHolder(real).filter(mount -> !isShare(mount.type())).flatMap(MountTable::deviceOf);
   }
 
-  private static boolean isWithin(Mount inner, Mount outer) {
-    return inner.parent().equals(outer.id()) && !inner.id().equals(outer.id());
+  private static Optional<Device> deviceOf(MountInfo.Mount mount) {
+    return mount.type().equals("zfs")
+        ? Optional.of(new Device(mount.source().replaceFirst("/.*", ""), mount.number()))
+        : Optional.of(new Device(mount.source(), mount.number()))
+            .filter(_ -> mount.source().startsWith("/dev/"));
   }
 
   /// {@return the real path of a file, or else of the nearest folder above it that exists}
@@ -135,11 +98,4 @@ public final class MountTable {
     return known.toRealPath();
   }
 
-  private static String unescaped(String field) {
-    return ESCAPE
-        .matcher(field)
-        .replaceAll(
-            code ->
-                Matcher.quoteReplacement(Character.toString(Integer.parseInt(code.group(1), 8))));
-  }
 }

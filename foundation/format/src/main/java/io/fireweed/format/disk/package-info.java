@@ -10,6 +10,7 @@
 /// system can; [Draft] holds changes back until several copies of a file can take them.
 ///
 /// [FileOwner] gives a file the owner of another, without being misled by links.
+/// [MountInfo] finds the mount that holds a path.
 ///
 /// Durability: after [DiskFile#forceData()] the content up to then survives a power cut, after
 /// [Disk#forceDirectory] the names in that directory do. Nothing else promises anything.

@@ -1,5 +1,6 @@
 package io.fireweed.kubernetes.kubeadm;
 
+import io.fireweed.format.disk.MountInfo;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
@@ -8,29 +9,17 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// The mounts that a process sees. Every user may read them, unlike the files of that process.
-///
-/// Source: proc_pid_mountinfo(5).
+/// Translates paths between the mounts of two processes. Every user may read a process's mounts,
+/// unlike its files.
 final class Mounts {
-  private static final Path ROOT = Path.of("/");
-  private static final Pattern ESCAPE = Pattern.compile("\\\\([0-7]{3})");
-
   /// A path within the file system of a device.
   private record Place(String device, Path path) {}
 
-  private record Mount(Place source, Path point) {}
-
-  private final List<Mount> mounts;
+  private final MountInfo info;
 
   /// @param table the text of `/proc/PID/mountinfo`
   Mounts(String table) {
-    this.mounts =
-        table
-            .lines()
-            .map(line -> line.split(" "))
-            .filter(fields -> fields.length > 4)
-            .map(fields -> new Mount(new Place(fields[2], path(fields[3])), path(fields[4])))
-            .toList();
+    this.info = MountInfo.parse(table);
   }
 
   /// {@return the path at which the other mounts show what these show at a path} A file of a
@@ -40,8 +29,8 @@ final class Mounts {
     if (place.equals(others.findPlace(path))) {
       return Optional.of(path);
     }
-    return findMount(path)
-        .filter(mount -> !mount.point().equals(ROOT))
+    return info.findHolder(path)
+        .filter(mount -> !mount.point().equals("/"))
         .flatMap(_ -> place)
         .flatMap(wanted -> others.pathsOf(wanted).findFirst());
   }
@@ -49,38 +38,20 @@ final class Mounts {
   /// A folder that is mounted again has its usual name there, as `/var` has on an immutable system.
   /// But the mounts that the kubelet makes for a pod are gone with that pod.
   private Stream<Path> pathsOf(Place place) {
-    return mounts.stream()
-        .filter(mount -> place.path().startsWith(mount.source().path()))
-        .filter(mount -> !mount.point().toString().contains("/volume-subpaths/"))
-        .sorted(Comparator.comparingInt(mount -> -mount.source().path().getNameCount()))
-        .map(mount -> mount.point().resolve(mount.source().path().relativize(place.path())))
+    return info.mounts().stream()
+        .filter(mount -> place.path().startsWith(mount.root()))
+        .filter(mount -> !mount.point().contains("/volume-subpaths/"))
+        .sorted(Comparator.comparingInt(mount -> -Path.of(mount.root()).getNameCount()))
+        .map(mount -> moved(place.path(), mount.root(), mount.point()))
         .filter(path -> findPlace(path).equals(Optional.of(place)));
   }
 
   private Optional<Place> findPlace(Path path) {
-    return findMount(path)
-        .map(
-            mount ->
-                new Place(
-                    mount.source().device(),
-                    mount.source().path().resolve(mount.point().relativize(path))));
+    return info.findHolder(path)
+        .map(mount -> new Place(mount.number(), moved(path, mount.point(), mount.root())));
   }
 
-  /// Of two mounts at one point, the later one is on top.
-  private Optional<Mount> findMount(Path path) {
-    return mounts.reversed().stream()
-        .filter(mount -> path.startsWith(mount.point()))
-        .max(Comparator.comparingInt(mount -> mount.point().getNameCount()));
-  }
-
-  /// The kernel marks a mounted file that has been replaced since.
-  private static Path path(String field) {
-    return Path.of(
-        ESCAPE
-            .matcher(field.replaceFirst("//deleted$", ""))
-            .replaceAll(
-                code ->
-                    Matcher.quoteReplacement(
-                        Character.toString(Integer.parseInt(code.group(1), 8)))));
+  private static Path moved(Path path, String from, String to) {
+    return Path.of(to).resolve(Path.of(from).relativize(path));
   }
 }
