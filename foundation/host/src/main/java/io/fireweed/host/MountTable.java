@@ -5,14 +5,10 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -79,7 +75,9 @@ public final class MountTable {
 
   /// {@return the device that holds a path; nothing for an overlay, a share or memory}
   public Optional<Device> findDevice(Path real) {
-    return info.findHolder(real).filter(mount -> !isShare(mount.type())).flatMap(MountTable::deviceOf);
+    return info.findHolder(real)
+        .filter(mount -> !isShare(mount.type()))
+        .flatMap(MountTable::deviceOf);
   }
 
   private static Optional<Device> deviceOf(MountInfo.Mount mount) {
@@ -97,5 +95,4 @@ public final class MountTable {
     }
     return known.toRealPath();
   }
-
 }

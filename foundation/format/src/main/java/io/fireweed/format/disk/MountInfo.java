@@ -21,7 +21,13 @@ public record MountInfo(List<Mount> mounts) {
   /// @param root the folder of the file system that appears at `point`
   /// @param type of the file system; empty if the line lacks it, like `source`
   public record Mount(
-      String id, String parent, String number, String root, String point, String type, String source) {
+      String id,
+      String parent,
+      String number,
+      String root,
+      String point,
+      String type,
+      String source) {
     private boolean isWithin(Mount outer) {
       return parent.equals(outer.id) && !id.equals(outer.id);
     }

@@ -3,10 +3,7 @@ package io.fireweed.kubernetes.kubeadm;
 import io.fireweed.format.disk.MountInfo;
 import java.nio.file.Path;
 import java.util.Comparator;
-import java.util.List;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /// Translates paths between the mounts of two processes. Every user may read a process's mounts,

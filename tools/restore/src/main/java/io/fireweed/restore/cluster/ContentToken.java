@@ -30,8 +30,8 @@ import java.util.Set;
 ///
 /// All of it is the same on every machine that restores the same state for the same members, from
 /// whichever member's snapshot. Members with different bumps would diverge, so they get different
-/// tokens. The round is 0, and counts on while the members in the snapshot have an id that would
-/// come out: then it was saved from a cluster restored from the same state.
+/// tokens. The round starts at 0. It is raised as long as a resulting member id occurs in the
+/// snapshot, which happens if the snapshot's cluster was itself restored from the same state.
 final class ContentToken {
   private static final String PREFIX = "fireweed-";
   private static final int DIGITS = 16;

@@ -16,8 +16,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Rows that a snapshot carries over and the new cluster may stumble over: reported, and changed
-/// where the plan asks for it. [SchemaFit] knows them.
+/// The rows of a snapshot that may trouble the new cluster, as [SchemaFit] finds them. They are
+/// reported, and changed if the plan asks for it.
 record Fitting(List<Misfit> changed, List<Misfit> left) {
   Fitting {
     changed = List.copyOf(changed);

@@ -137,7 +137,8 @@ final class MemberDbs {
         throw changed(db, "the pages with its members read back differently");
       }
     }
-    // The edit has changed the small buckets and the last leaf of the keys, which this reads.
+    // The edit has changed only the small buckets and the last leaf of the keys. Both are read
+    // here.
     try (DbFile file = DbFile.open(disk, db);
         ReadTx tx = file.read()) {
       int _ = RowChecksum.ofOtherBuckets(tx);

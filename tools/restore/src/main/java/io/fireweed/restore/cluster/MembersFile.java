@@ -96,8 +96,8 @@ public record MembersFile(Optional<String> token, List<Member> members) {
     return new MembersFile(Optional.of(other), members);
   }
 
-  /// Etcd takes a blank after a comma for the beginning of a name; here that would be the name of a
-  /// directory.
+  /// etcd treats a blank after a comma as part of the next name. Here that name would become the
+  /// name of a directory.
   private static List<String> checkedPairs(String pairs, String where) {
     List<String> checked = new ArrayList<>();
     for (String pair : pairs.split(",", -1)) {

@@ -8,13 +8,13 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The members of one restore on their way into place: all of them, or none.
+/// Moves the members of one restore into place, either all of them or none.
 ///
-/// They are built hidden, and moved one after the other, each with a mark; the `member` directory
-/// of the first one goes last, and with it all marks are void ([UnfinishedMark]). What fails before
-/// the end is undone. A restore that was killed leaves hidden directories and marked places: the
-/// next restore into the same places takes both for free, unless an etcd has used them. One that is
-/// still alive holds a lock, so another one does not touch its work.
+/// They are built in hidden directories, and moved one after the other, each with an
+/// [UnfinishedMark]. The directory `member` of the first member is moved last, and that rename
+/// invalidates all marks. A failure before it undoes all moves. A killed restore leaves hidden and
+/// marked directories behind. The next restore treats those as free, unless an etcd has used them.
+/// A running restore holds a lock, so that no other restore touches its work.
 final class Publication implements AutoCloseable {
   private final List<Staging> stagings;
   private boolean published;
@@ -66,8 +66,8 @@ final class Publication implements AutoCloseable {
     published = true;
   }
 
-  /// Undoes what was not finished. The member that went last comes back first: with it every mark
-  /// is true again.
+  /// Undoes an unfinished publication. The member that was moved last is moved back first, which
+  /// makes every mark valid again.
   @Override
   public void close() throws IOException {
     if (published) {

@@ -14,9 +14,9 @@ import java.util.List;
 public record Remark(Kind kind, String text) {
   /// What became of it.
   public enum Kind {
-    /// It is as it was.
+    /// The row was left unchanged.
     LEFT,
-    /// It is as it was, and etcd would not have written it; the operator has waived the proof.
+    /// The row is damaged, and was left unchanged because the operator has waived the check.
     DAMAGED,
     /// It was changed to fit.
     CHANGED,

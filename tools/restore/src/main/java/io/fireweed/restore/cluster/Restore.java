@@ -37,8 +37,8 @@ import java.util.concurrent.Future;
 /// at last    move all members into place
 /// ```
 ///
-/// Nothing stands in its place before the snapshot is proven; whatever fails before that is removed
-/// again. The snapshot is only read.
+/// No member is moved into place before the snapshot has passed its checks, and a failure removes
+/// what was built. The snapshot is only read.
 ///
 /// A db that this process has built from backups has no digest. [MemberDbs] places and checks it.
 public final class Restore {
@@ -61,7 +61,8 @@ public final class Restore {
     return execute(plan, Optional.empty());
   }
 
-  /// The same, without walking a file again that was examined when its digest was made.
+  /// Does what the plan says, but does not walk a file again that was examined when its digest was
+  /// computed.
   public RestoreOutcome execute(RestorePlan plan, Optional<Examination> examined)
       throws IOException {
     requireFree(plan);
@@ -125,7 +126,7 @@ public final class Restore {
     }
   }
 
-  /// Refuses a plan of which a place is taken.
+  /// Refuses a plan if one of its directories already holds something.
   public void requireFree(RestorePlan plan) throws IOException {
     for (Placement placement : plan.placements()) {
       Target.requireFree(disk, placement.places());
@@ -148,7 +149,8 @@ public final class Restore {
     }
   }
 
-  /// An earlier examination holds only if the digest is checked: that says the bytes are the same.
+  /// An earlier examination is reused only if the digest is checked, because only the digest shows
+  /// that the bytes are unchanged.
   private static Examination examine(
       RestorePlan plan, SnapshotImage image, Optional<Examination> earlier) throws IOException {
     Optional<Examination> known =

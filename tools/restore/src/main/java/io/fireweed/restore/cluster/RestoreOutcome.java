@@ -17,7 +17,7 @@ public sealed interface RestoreOutcome {
     };
   }
 
-  /// All members stand in their places.
+  /// All members are in their directories.
   record Restored(RestoreReport report) implements RestoreOutcome {}
 
   /// The snapshot has no digest, but the plan asks for one. Nothing is left behind.

@@ -29,7 +29,7 @@ final class Staging {
     this.owner = owner;
   }
 
-  /// Hides again what an unfinished restore has moved into these places.
+  /// Moves back into the hidden directories what an unfinished restore has put into these places.
   ///
   /// @throws RefusedException if the places hold something else, or that restore is still alive
   static void hideUnfinished(Disk disk, MemberDir wanted) throws IOException {
@@ -55,7 +55,7 @@ final class Staging {
     }
   }
 
-  /// Makes empty directories to build in, in place of what a killed restore left hidden there.
+  /// Creates empty directories to build in. They replace those that a killed restore has left.
   static Staging begin(Disk disk, MemberDir wanted) throws IOException {
     Target target = Target.of(disk, wanted);
     removeHidden(disk, target);
@@ -82,7 +82,7 @@ final class Staging {
     return target.build();
   }
 
-  /// Makes durable what was built, and the marks that it carries until all is in place.
+  /// Syncs what was built, together with the marks that stay until all members are in place.
   ///
   /// @param last the hidden directory whose `member` will be moved last
   void seal(Path last) throws IOException {
@@ -99,7 +99,8 @@ final class Staging {
     }
   }
 
-  /// Moves what was built into place; `member` goes last: without it there is no member.
+  /// Moves what was built into place. The directory `member` goes last, because etcd sees no member
+  /// without it.
   void move() throws IOException {
     Path dataDir = target.places().dataDir();
     if (!target.walIsInside()) {
@@ -139,7 +140,7 @@ final class Staging {
   /// Hides again what was moved.
   void takeBack() throws IOException {
     if (!moves.isEmpty()) {
-      // The hidden directory of an existing place may be gone with its marks.
+      // If the data directory existed, its hidden directory may have been deleted with the marks.
       disk.createDirectories(parent(moves.peek().from()));
     }
     while (!moves.isEmpty()) {

@@ -57,7 +57,8 @@ record Target(MemberDir places, boolean inPlace) {
         : hiddenBeside(places.walDir());
   }
 
-  /// {@return the file by which a restore holds the hidden directory, and later marks the place}
+  /// {@return the file that a restore locks while it builds, and that becomes the mark after the
+  /// move}
   Path owner() {
     return hidden().resolve(OWNER);
   }
@@ -72,7 +73,7 @@ record Target(MemberDir places, boolean inPlace) {
     return places.walDir().resolve(ENDING);
   }
 
-  /// Refuses places that hold something, but for what an unfinished restore moved there.
+  /// Refuses directories that hold anything else than what an unfinished restore has moved there.
   ///
   /// @throws RefusedException in the words of etcd's tools
   static void requireFree(Disk disk, MemberDir wanted) throws IOException {
@@ -121,8 +122,8 @@ record Target(MemberDir places, boolean inPlace) {
     return ours;
   }
 
-  /// Whether a restore that is not finished put the content here, and nobody has used it since: an
-  /// etcd that starts on a db commits to it.
+  /// Whether an unfinished restore put the content here, and no etcd has used it since. A start
+  /// would show, because etcd then commits a transaction to the db.
   private boolean isUnfinished(Disk disk) throws IOException {
     Optional<Path> last = UnfinishedMark.find(disk, movedOwner());
     if (last.isEmpty()) {

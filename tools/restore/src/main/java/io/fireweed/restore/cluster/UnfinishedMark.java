@@ -10,11 +10,11 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/// A file that says of the directory it stands in: put here by a restore that is not finished.
+/// A file that marks its directory as the work of an unfinished restore.
 ///
-/// It holds the path of the hidden directory whose `member` the restore moves into place
-/// last. While `member` is still there, the mark is true; afterwards the restore is finished, and
-/// the mark says nothing. So one rename finishes any number of members.
+/// It holds the path of the hidden directory whose `member` the restore moves into place last. The
+/// mark is valid as long as `member` is still in that hidden directory. So one rename finishes any
+/// number of members.
 final class UnfinishedMark {
   private static final int MAX_BYTES = 16 << 10;
 
@@ -25,7 +25,7 @@ final class UnfinishedMark {
     mark.force();
   }
 
-  /// {@return the hidden directory of the member that goes last, if the mark exists and is true}
+  /// {@return the hidden directory of the member that goes last, if the mark exists and is valid}
   static Optional<Path> find(Disk disk, Path mark) throws IOException {
     if (disk.kind(mark) != FileKind.REGULAR) {
       return Optional.empty();

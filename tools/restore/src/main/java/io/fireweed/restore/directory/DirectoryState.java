@@ -261,7 +261,7 @@ public record DirectoryState(MemberDir place, Path db, Beyond beyond) {
     }
   }
 
-  /// Segments are longer than their content: one that ends with it was cut.
+  /// etcd preallocates its segments, so a segment that ends with its last record was truncated.
   static Optional<String> damage(WalSurvey survey) {
     for (WalFinding finding : survey.worstFirst()) {
       if (!finding.isHarmless()) {
@@ -283,8 +283,8 @@ public record DirectoryState(MemberDir place, Path db, Beyond beyond) {
     return file.toAbsolutePath().normalize().equals(other.toAbsolutePath().normalize());
   }
 
-  /// {@return the last raft entry in a db; 0 if it cannot be read, which whoever reads it will
-  /// tell}
+  /// {@return the last raft entry in a db; 0 if it cannot be read} The code that opens the db
+  /// reports the damage.
   private static long index(Disk disk, Path db) throws IOException {
     try (DbFile file = DbFile.open(disk, db);
         ReadTx tx = file.read()) {

@@ -27,13 +27,12 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 
-/// The entries of a log behind the last one in its db: do they change anything that a restore
-/// keeps?
+/// Finds out whether the log entries that a db lacks change anything that a restore keeps.
 ///
-/// Etcd 3.4 notes in the db how far it is only when keys or users change. So the log of a member
-/// that was killed is often ahead by leases and compactions, by transactions that found nothing to
-/// do, and by what concerns the old cluster only. Where the kind of an entry does not tell, it is
-/// applied.
+/// etcd 3.4 stores its consistent index only when keys or users change. So the log of a member that
+/// was killed is often ahead by leases and compactions, by transactions that found nothing to do,
+/// and by what concerns the old cluster only. If the kind of an entry does not decide the question,
+/// the entry is applied to a draft.
 record LogTail(Disk disk, DbFile db, LogPiece log, long dbIndex) {
   private static final int NEWEST_PATCH = 99;
 
@@ -93,8 +92,8 @@ record LogTail(Disk disk, DbFile db, LogPiece log, long dbIndex) {
     }
   }
 
-  /// A db names the minor release alone, and patches of one differ in what they refuse: the first
-  /// entry counts that any of them would apply.
+  /// A db names only its minor release, whose patches differ in what they refuse. So this returns
+  /// the first entry that the oldest or the newest patch would apply.
   private OptionalLong firstApplied() throws IOException {
     EtcdVersion oldest;
     try (ReadTx tx = db.read()) {
@@ -128,7 +127,8 @@ record LogTail(Disk disk, DbFile db, LogPiece log, long dbIndex) {
     return log.read(disk, dbIndex + 1, log.lastIndex());
   }
 
-  /// It takes away what is old only, and may be a lot.
+  /// A compaction removes only old rows, and may change many pages. So it is replaced by an empty
+  /// entry.
   private static Entry withoutCompaction(Entry entry) {
     return EntryWords.of(entry).kind().equals("compaction")
         ? new Entry(entry.term(), entry.index(), EntryType.NORMAL, Bytes.EMPTY)

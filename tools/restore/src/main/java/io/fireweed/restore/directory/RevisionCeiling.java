@@ -29,16 +29,17 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// A revision that no client of a lost cluster can have seen exceeded, or may reasonably have.
+/// A revision that is at least as high as any that a client of the lost cluster has seen, or is
+/// likely to have seen.
 ///
 /// A log entry moves the main revision up by one at most. So a db at revision `r` and index `i`,
 /// with entries up to `n` in any log, proves revisions up to `r + max(0, n - i)`; a log that is
-/// whole from its first entry proves `1 + n`. Each holds by itself if the files are of one history;
-/// the largest is taken in case they are not.
+/// whole from its first entry proves `1 + n`. If the files are of one history, any one of these
+/// bounds is enough. The largest is used in case they are not.
 ///
-/// Only the logs of all voters together, each whole to its end, leave no room for writes that
-/// nobody here knows of. Without them [#MARGIN] is added, as etcd's guide to disaster recovery has
-/// it: a revision costs nothing, and one that clients see twice costs their caches.
+/// Only the logs of all voters together, each whole to its end, rule out further writes. Without
+/// them [#MARGIN] is added, as etcd's guide to disaster recovery has it: skipped revisions cost
+/// nothing, while a reused revision corrupts the caches of clients.
 ///
 /// @param proven the highest revision that the files prove
 /// @param reason which of them do
@@ -47,14 +48,14 @@ import java.util.TreeSet;
 /// @param later a file or log that goes further than the snapshot, if any does
 public record RevisionCeiling(
     long proven, String reason, Optional<String> missing, long margin, Optional<Path> later) {
-  /// Added for what nobody here knows of.
+  /// Added for writes that the given files may lack.
   public static final long MARGIN = 1_000_000_000;
 
   /// Added where an earlier restore may have added [#MARGIN] already, or several times that.
   private static final long MARGIN_OVER_A_BUMP = 1_000 * MARGIN;
 
-  /// A client that has seen revision N asks to be told of N + 1. So that it learns instead that its
-  /// past is gone, N + 1 must be below the compaction.
+  /// A client that has seen revision N watches from N + 1. That revision must count as compacted,
+  /// so that the client gets an error and lists its keys again.
   private static final long LEAST = 2;
 
   /// {@return where the restored store must stand}
@@ -119,7 +120,7 @@ public record RevisionCeiling(
         try {
           dbs.add(read(disk, db));
         } catch (Fault damaged) {
-          // Its log says as much, and the other members do.
+          // The member's log and the other members give a bound without this db.
         }
       }
     }
@@ -161,7 +162,7 @@ public record RevisionCeiling(
     return Optional.empty();
   }
 
-  /// Elections and leases make entries too, which a restore does not miss.
+  /// Entries beyond the db are not enough, because elections and leases make entries too.
   private static boolean mayHaveMoreThanItsDb(Disk disk, MemberDir place) throws IOException {
     try {
       return !(DirectoryState.look(disk, place).beyond() instanceof Beyond.Nothing);

@@ -87,7 +87,8 @@ final class DbExam {
     }
   }
 
-  /// The trailer of a snapshot means that nobody restored it: its members are the old ones.
+  /// A db that still has the digest of a snapshot was copied here without a restore, so it lists
+  /// the old members.
   private void form(DbFile file) {
     if (file.digest().isPresent()) {
       chart.damage(
@@ -181,12 +182,12 @@ final class DbExam {
     }
   }
 
-  /// Members are compared with the log, which says who they are.
+  /// This finding is ignored here, because [LogExam] compares the members with the log.
   private static boolean isLeftByARestore(SchemaFinding finding) {
     return finding instanceof SchemaFinding.OutdatedConfState;
   }
 
-  /// Alarms and members are told with what to do about them.
+  /// Alarms and removed members get their own complaints, which include a remedy.
   private static boolean isToldElsewhere(SchemaFinding finding) {
     return finding instanceof SchemaFinding.ActiveAlarm
         || finding instanceof SchemaFinding.RemovedMemberPresent;

@@ -25,7 +25,7 @@ public record Diagnosis(
     IN_USE
   }
 
-  /// What is damage even where a note is enough.
+  /// The causes that make a directory `IMPAIRED` even if their complaint is only a note.
   private static final Set<Cause> IMPAIRING =
       EnumSet.of(
           Cause.DB_OLDER_META,
@@ -41,7 +41,7 @@ public record Diagnosis(
     complaints = List.copyOf(complaints);
   }
 
-  /// Of a directory that names no version.
+  /// Creates the diagnosis of a directory whose db names no version.
   public Diagnosis(MemberDir place, List<Complaint> complaints) {
     this(place, complaints, Optional.empty());
   }

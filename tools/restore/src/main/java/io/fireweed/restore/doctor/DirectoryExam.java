@@ -49,11 +49,11 @@ final class DirectoryExam {
     try {
       owners(inside);
     } catch (UnsupportedOperationException notPosix) {
-      // No owners, and no modes, on this file system.
+      // This file system has no owners and no modes.
     }
   }
 
-  /// Who repairs or defragments as root leaves files that the user of etcd cannot open.
+  /// A repair or defragmentation that runs as root leaves files that etcd's user cannot open.
   private void owners(List<Path> inside) throws IOException {
     Path member = chart.place().memberDir();
     if (disk.kind(member) != FileKind.DIRECTORY) {

@@ -120,7 +120,8 @@ final class LogExam {
     }
   }
 
-  /// A segment is cut to its records only when the next one is made.
+  /// etcd trims a segment to its records only when it creates the next one. So the last segment
+  /// must have free room at its end.
   private void room(WalSurvey survey) {
     if (!survey.hasRoomAtItsEnd()) {
       chart.warn(
@@ -186,7 +187,8 @@ final class LogExam {
             .isEmpty();
   }
 
-  /// etcd opens the log at the last segment whose name does not begin behind its snapshot.
+  /// etcd opens the log at the last segment whose name has an index at or below that of the
+  /// snapshot.
   private void names(WalSurvey survey, long snapshot) {
     if (!survey.segments().isEmpty() && survey.segments().getFirst().name().index() > snapshot) {
       chart.damage(
@@ -311,7 +313,7 @@ final class LogExam {
     }
   }
 
-  /// What the changes of members in the log tell.
+  /// Reports what the membership changes in the log show.
   private void history(Survivor survivor, DbExam.Facts facts, long owner) {
     SalvagePlan.Evidence evidence;
     try {

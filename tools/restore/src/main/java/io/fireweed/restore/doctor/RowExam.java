@@ -50,7 +50,7 @@ final class RowExam {
     }
   }
 
-  /// One of a type that etcd does not know stops nothing.
+  /// An alarm of a type that etcd does not know blocks no writes.
   private void alarm(AlarmRow alarm) {
     if (alarm.type().isEmpty()) {
       return;
@@ -98,7 +98,7 @@ final class RowExam {
     }
   }
 
-  /// What the releases other than the one that wrote it would say.
+  /// Reports which other releases of etcd could not open the db.
   private void versions() {
     tx.findBucket(EtcdBucket.CLUSTER.bytes())
         .flatMap(bucket -> bucket.find(ClusterKey.CLUSTER_VERSION.bytes()))

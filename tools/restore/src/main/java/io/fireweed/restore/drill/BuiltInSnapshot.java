@@ -59,7 +59,7 @@ record BuiltInSnapshot(
     Files.write(target, bytes, java.nio.file.StandardOpenOption.CREATE_NEW);
   }
 
-  /// Adds what is not as the etcd of old said.
+  /// Adds the differences from what the recorded etcd reported.
   void compare(SourceFacts facts, Differences differences) {
     differences.compare("revision told by etcd " + etcd, revision, facts.revision());
     differences.compare("hashkv told by etcd " + etcd, hashKv, facts.hashKv().unsignedHash());

@@ -41,7 +41,8 @@ public final class Drill {
     return report;
   }
 
-  /// Lets the end of the program come, instead of telling a failure that is none.
+  /// Waits for the JVM to exit, because the failure that an interruption causes must not be
+  /// reported.
   private static void awaitEnd() {
     while (true) {
       try {

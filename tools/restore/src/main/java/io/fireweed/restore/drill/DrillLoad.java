@@ -19,7 +19,7 @@ import java.util.concurrent.atomic.AtomicLong;
 /// Each writer has keys of its own, so every acknowledged call changes the store and makes exactly
 /// one revision.
 final class DrillLoad {
-  /// That of the first change in a new store.
+  /// The revision of the first change in a new store.
   static final long FIRST_REVISION = 2;
 
   private static final int WRITERS = 48;
@@ -107,7 +107,7 @@ final class DrillLoad {
       String key = "/registry/pods/space-" + writer + "/pod-" + call % KEYS_OF_WRITER;
       try {
         if (call % CALLS_BETWEEN_DELETES == CALLS_BETWEEN_DELETES - 1) {
-          // Of a key that was put a moment ago.
+          // Delete the key that the previous call has put.
           String last = "/registry/pods/space-" + writer + "/pod-" + (call - 1) % KEYS_OF_WRITER;
           acknowledged.addAndGet(client.delete(Bytes.ofUtf8(last)));
         } else {

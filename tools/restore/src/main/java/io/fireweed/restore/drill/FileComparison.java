@@ -34,7 +34,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// Holds the db of a restored member against the source: structure, hashes, every row.
+/// Compares the db of a restored member with the source: its structure, its hashes and every row.
 ///
 /// | rows | expected |
 /// |---|---|

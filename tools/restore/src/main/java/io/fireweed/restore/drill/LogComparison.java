@@ -29,7 +29,7 @@ import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.util.List;
 
-/// Reads the log of a restored member as etcd does at its start, and holds every record against
+/// Reads the log of a restored member as etcd does at its start, and compares every record with
 /// what a new cluster must begin with.
 ///
 /// Expected, with N members in ascending order of their ids: the member's own id and the cluster's;

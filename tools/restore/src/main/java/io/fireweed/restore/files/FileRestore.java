@@ -208,7 +208,7 @@ public final class FileRestore {
       Files.setAttribute(path, "unix:mode", file.mode());
     } catch (FileSystemException notRoot) {
       foreignOwners.add(file.user().name() + ":" + file.group().name());
-      // With another owner, a program must not get that one's rights.
+      // Drop the setuid and setgid bits, which would give the rights of the wrong owner.
       Files.setAttribute(path, "unix:mode", file.mode() & 0777);
     }
   }

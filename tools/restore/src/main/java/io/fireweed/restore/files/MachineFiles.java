@@ -135,10 +135,10 @@ public record MachineFiles(
         .filter(next -> !next.isLike(set) && next.name().from() < revision);
   }
 
-  /// {@return the files of a set} One that is damaged is read from another with the same files.
+  /// {@return the files of a set} A damaged set is read from another set that has the same files.
   ///
-  /// What it has lacked from the first is taken from the same machine or member before a restore or
-  /// a move.
+  /// Files that the set has always lacked are added from the last set that the same machine or
+  /// member saved before a restore or a move.
   public FileSet read(StoredSet set) throws IOException {
     FileSet own = readOwn(set);
     for (MachineFiles other : earlier) {
@@ -153,7 +153,7 @@ public record MachineFiles(
           own = own.over(older);
         }
       } catch (CorruptException | RefusedException unread) {
-        // It is still told as lacking.
+        // The files stay listed as missing.
       }
     }
     return own;

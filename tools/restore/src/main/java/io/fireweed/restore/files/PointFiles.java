@@ -55,8 +55,9 @@ public record PointFiles(String machine, StoredSet stored, FileSet set, List<Str
     return wanted.isEmpty() ? all : List.of(choose(all, wanted.get()));
   }
 
-  /// The newest files must be at hand however the data is damaged. So must a set that is named by
-  /// its history and its own revision or time, since it may outlast the data of that moment.
+  /// The newest files must be available even if the data is damaged. The same is true of a set that
+  /// is named by its history and its own revision or time, because it may outlast the data of that
+  /// moment.
   private static ResolvedPoint resolve(
       Catalog catalog, ClusterGenerations generations, Moment moment, Optional<String> history)
       throws IOException {
@@ -107,7 +108,7 @@ public record PointFiles(String machine, StoredSet stored, FileSet set, List<Str
     return new PointFiles(machine.machine(), stored, set, remarks);
   }
 
-  /// Of several machines that had one member, the last counts.
+  /// If several machines have had the same member, the last of them is chosen.
   private static PointFiles choose(List<PointFiles> all, String wanted) {
     List<PointFiles> byId =
         all.stream()

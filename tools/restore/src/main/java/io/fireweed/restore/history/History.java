@@ -49,7 +49,7 @@ public final class History implements AutoCloseable {
   public enum Trust {
     /// The digest, if there is one, and every page and row.
     PROVEN,
-    /// Nothing: look inside all the same, and say what it is worth.
+    /// Nothing must be right. Damage is reported among the caveats.
     NONE
   }
 
@@ -279,7 +279,7 @@ public final class History implements AutoCloseable {
     return ClusterMetadata.of(tx).leases();
   }
 
-  /// {@return the first so many keys that pass a test, of those with an event up to a revision}
+  /// {@return up to `maxCount` keys that pass a test, among those with an event up to a revision}
   public List<Bytes> keys(Predicate<Bytes> test, long upTo, int maxCount) {
     SequencedSet<Bytes> keys = new LinkedHashSet<>();
     Optional<Bucket> bucket = tx.findBucket(EtcdBucket.KEY.bytes());

@@ -43,7 +43,7 @@ public final class Moment implements AutoCloseable {
     return cursorFrom(range.first());
   }
 
-  /// {@return a cursor before the first key that is not below one}
+  /// {@return a cursor before the first key that is at or above `first`}
   public MomentCursor cursorFrom(Bytes first) {
     Optional<Bucket> rows = tx.findBucket(EtcdBucket.KEY.bytes());
     return new MomentCursor(tx.file(), index, first, rows.map(Bucket::cursor));

@@ -66,7 +66,8 @@ public record PointImport(PointName point, Repository repository, String cluster
     }
   }
 
-  /// A cluster gets only one import, so an older snapshot must not take it unasked.
+  /// A cluster gets only one import, so an older snapshot must not be imported in place of the one
+  /// that was meant.
   private static void requireMeant(TakenFile taken) {
     if (!taken.isComplete()) {
       throw new CorruptException(

@@ -93,7 +93,7 @@ public record EntryWords(String kind, String text) {
     return new EntryWords(field(request), "");
   }
 
-  /// The name of the field that is set; its content may hold a password.
+  /// Returns only the name of the field that is set, because its content may hold a password.
   private static String field(InternalRaftRequest request) {
     return request.getAllFields().keySet().stream()
         .map(FieldDescriptor::getName)

@@ -99,7 +99,7 @@ public final class LaterBackups implements AutoCloseable {
     return PointBuilder.locate(catalog, request(newest())).chain();
   }
 
-  /// Reads only labels. Each change of users causes a base, so the bases decide.
+  /// Reads only labels. Each change of users causes a base, so it is enough to compare the bases.
   ///
   /// @param authRevision of the point
   boolean mayHaveOtherUsers(long authRevision) throws IOException {
@@ -143,7 +143,8 @@ public final class LaterBackups implements AutoCloseable {
     return state;
   }
 
-  /// {@return why the newest state falls short of its end, if it was used since the last call}
+  /// {@return why the newest state ends before the last backup, if that state was used since the
+  /// last call}
   public Optional<String> takeShortfall() {
     Optional<String> taken = shortfall;
     shortfall = Optional.empty();

@@ -28,7 +28,7 @@ final class JointDeletions implements LaterRows.Reader {
   /// The candidates that are queued for a lock or an election, by its name.
   private final Map<Bytes, List<Bytes>> queues = new HashMap<>();
 
-  /// All keys that hang on the lease of a candidate by now.
+  /// All keys that are attached to the lease of a candidate at the current revision.
   private final Map<Bytes, Long> attached = new HashMap<>();
 
   private final Set<Long> followed = new HashSet<>();

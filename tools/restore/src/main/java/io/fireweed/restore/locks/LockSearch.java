@@ -120,7 +120,7 @@ public record LockSearch(Predicate<Bytes> selection) {
     return stale;
   }
 
-  /// A replaced history expires in the end, so its lack is no damage.
+  /// A replaced history expires at some time, so its absence is no damage.
   private static StaleLocks inDeadEnd(
       Comparison comparison, List<LeasedKey> leased, LaterBackups.End end) throws IOException {
     try {

@@ -48,14 +48,14 @@ public final class StorageMigration {
   public record Migrated(
       Optional<EtcdVersion> before, EtcdVersion after, Optional<String> remark) {}
 
-  /// Changes the db unless something speaks against it.
+  /// Changes the db, unless a check objects.
   ///
   /// @throws RefusedException if the schema is not known or the log needs a newer release
   public Migrated migrate(MemberDir member, EtcdRelease target) throws IOException {
     return change(member, target, false);
   }
 
-  /// Changes the db whatever speaks against it, unless the target would panic.
+  /// Changes the db despite objections, unless the target release would panic.
   ///
   /// @throws RefusedException if it would
   public Migrated force(MemberDir member, EtcdRelease target) throws IOException {
@@ -90,7 +90,8 @@ public final class StorageMigration {
     }
   }
 
-  /// The storage version is what is being changed; whatever else blocks a start stays.
+  /// The storage version is no obstacle, because it is about to change. Anything else that blocks a
+  /// start is one.
   private static Optional<Misfit> findObstacle(ReadTx tx, EtcdRelease target) {
     return SchemaFit.find(tx, target, List.of()).stream()
         .filter(misfit -> misfit.weight() == Weight.BLOCKS_START)

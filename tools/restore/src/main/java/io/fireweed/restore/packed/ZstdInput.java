@@ -102,7 +102,8 @@ final class ZstdInput extends InputStream {
     long length = segment || flags >> 6 != 0 ? number(head, 1 << (flags >> 6)) : -1;
     long window = segment ? length : (1L << (10 + (windowByte >> 3))) / 8 * (8 + (windowByte & 7));
     if (window > 1L << MAX_WINDOW_LOG && length >= 0 && length <= 1L << MAX_WINDOW_LOG) {
-      // So little content cannot use the window that it claims, and the library would refuse it.
+      // The frame's content is too small to need the window that it declares, which the library
+      // would refuse.
       head.put(WINDOW_OFFSET, (byte) ((MAX_WINDOW_LOG - 10) << 3));
     } else if (window > 1L << MAX_WINDOW_LOG) {
       throw new UnsupportedException(

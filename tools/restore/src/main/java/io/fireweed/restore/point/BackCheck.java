@@ -87,7 +87,7 @@ public final class BackCheck {
         : told(decide(point.catalog(), point.built(), point.scratch(), earlier));
   }
 
-  /// A plan prints its Jobs and losses itself.
+  /// Only a restore reports its Jobs and losses here. A plan prints them itself.
   private BackDecisions told(BackDecisions decisions) {
     if (!decisions.jobs().isEmpty()) {
       listener.hear(new PointRemark.JobsRunAgain(decisions.jobs()));

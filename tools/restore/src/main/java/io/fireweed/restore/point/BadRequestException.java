@@ -1,6 +1,6 @@
 package io.fireweed.restore.point;
 
-/// What was asked for makes no sense, whatever files and repositories hold: wrong usage.
+/// Wrong usage: the request makes no sense, whatever the files and repositories hold.
 public final class BadRequestException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

@@ -25,7 +25,8 @@ record EarlierRestore(RestoreRecord record, BackDecisions decisions) {
     Bump of(RestorePlan members) throws IOException;
   }
 
-  /// {@return the newest that had this call's options, else the newest with others}
+  /// {@return the newest matching restore with this call's options, or else the newest with other
+  /// options}
   static Optional<EarlierRestore> find(
       RepositoryPoint point, RestorePlan members, BackOptions options, Bumps bumps)
       throws IOException {
@@ -123,7 +124,8 @@ record EarlierRestore(RestoreRecord record, BackDecisions decisions) {
             + flag.map(one -> "; for that, run the command again with " + one).orElse(""));
   }
 
-  /// {@return the flag that gives a call its users} There is none once the newest have changed.
+  /// {@return the value of `--users` that gives a call the users of this restore} There is none
+  /// once the newest users have changed.
   private Optional<String> findUsersFlag(RestorePlan plan) {
     if (decisions.amendment().users().isEmpty()) {
       return Optional.of("--users then");

@@ -39,7 +39,8 @@ import java.util.SequencedSet;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/// Makes a [Pin] of a point. Names tell what it needs, so that takes no identity.
+/// Makes a [Pin] of a point. The names of the objects show which of them the point needs, so no
+/// identity is required.
 ///
 /// If no agent makes a segment of a point that only ticks hold, the ticks are stored as a segment
 /// here. With encryption, that requires the identity and the recipients. Without an identity
@@ -97,7 +98,7 @@ public record Pinning(
             objects(
                 PointBuilder.locate(catalog, request(wish.also().get(), wish.history())).chain()));
       } catch (Fault unsaved) {
-        // The point itself is what matters.
+        // The pin is stored without the additional revision.
       }
     }
     Pin pin =
@@ -135,7 +136,8 @@ public record Pinning(
         objects(way.chain()).stream().distinct().toList());
   }
 
-  /// A pin names a revision, and nobody would be told later that this is not the moment.
+  /// A pin stores only a revision. Its later reader would not learn that this may not be the moment
+  /// that was meant.
   private static void requireMeant(Catalog catalog, Wish wish, ReplayPlan way) throws IOException {
     List<String> doubts =
         new ArrayList<>(PointBuilder.doubts(catalog, request(wish.moment(), wish.history())));
@@ -162,7 +164,7 @@ public record Pinning(
     }
   }
 
-  /// A pin names its history, so whoever reads it later would not be told.
+  /// A pin names its history, so its later reader would not be warned of a younger history.
   private static void requireNotYounger(ClusterGenerations generations, Moment moment)
       throws IOException {
     Optional<String> younger =
@@ -213,7 +215,8 @@ public record Pinning(
         .toList();
   }
 
-  /// No pin names a tick. An agent that lives makes a segment of it soon; else this does.
+  /// A pin must not name a tick, because ticks are deleted. A running agent soon turns the ticks
+  /// into a segment. Otherwise this method does.
   private BackupChain inSegment(Catalog first, Wish wish, ReplayPlan way) throws IOException {
     String history = way.chain().folder().id();
     // That run may take a base at the same revision, with users from after the time.
@@ -288,7 +291,7 @@ public record Pinning(
                                 .timeOrEpoch()
                                 .plus(REHEARSAL)
                                 .isAfter(folder.reached()));
-    // A segment says that a run has read the users.
+    // A segment would imply that a backup run has read the users.
     Optional<String> unread =
         way.ticks()
             .flatMap(

@@ -2,16 +2,16 @@ package io.fireweed.restore.point;
 
 import io.fireweed.host.Progress;
 
-/// Hears what is found on the way to a point, in that order, and also if the way ends in a failure.
+/// Receives the remarks about a point as they are found, even if opening the point fails later.
 @FunctionalInterface
 public interface PointListener {
   void hear(PointRemark remark);
 
-  /// {@return what hears how far the next long steps have come}
+  /// {@return the receiver of the progress of the next long steps}
   default Progress progress() {
     return Progress.NONE;
   }
 
-  /// Those steps are over, well or badly.
+  /// Called when those steps have ended, with or without success.
   default void stepsEnded() {}
 }

@@ -21,7 +21,7 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/// What a POINT names. A file of exactly that name is taken before anything that an `@` may mean.
+/// What a POINT names. If a file has exactly that name, an `@` in it has no special meaning.
 public sealed interface PointName {
   /// Whether a word may leave its repository out, as `@latest` does.
   enum Default {
@@ -66,7 +66,7 @@ public sealed interface PointName {
           return revision;
         }
       } catch (NumberFormatException notNumber) {
-        // Told below.
+        // The exception below reports it.
       }
       throw new BadRequestException(
           "POINT must be FILE@rev:N with a revision, or 0 for the newest, not @rev:" + text);
@@ -183,7 +183,7 @@ public sealed interface PointName {
         folder.isPresent() ? InFolder.of(folder.get(), name.get().moment()) : name.get());
   }
 
-  /// A directory that is named as a point is otherwise taken for that of a member.
+  /// Without this refusal, the folder would be mistaken for the data directory of a member.
   private static void refuseWholeFolder(String word) throws IOException {
     if (LocationSearch.hasSnapshotsOnTop(word)) {
       throw new NotFoundException(

@@ -129,7 +129,7 @@ public record PointOpener(
         : open(name, trust);
   }
 
-  /// {@return all that the bytes of a point can tell; damage is a result and not an exception}
+  /// {@return the results of all checks of a point} Damage is a result, and not an exception.
   public PointVerification verify(PointName name) throws IOException {
     return switch (name) {
       case PointName.OnDisk onDisk ->
@@ -341,7 +341,8 @@ public record PointOpener(
     }
   }
 
-  /// All that is listed has happened by now: what was waited for, and what a clock dates later.
+  /// Returns a moment that includes every listed backup, also one that was waited for, or was dated
+  /// by a clock that is ahead.
   private Moment present(Catalog catalog) {
     return new Moment.AtTime(
         catalog.folders().stream()
@@ -418,7 +419,7 @@ public record PointOpener(
           case PROVEN -> PointRequest.Dissent.REFUSED;
           case NONE -> PointRequest.Dissent.ACCEPTED;
         };
-    // An open file stays readable without its name, and so cannot be left behind.
+    // The file is deleted once it is open. It stays readable, and cannot be left behind.
     try (RepositoryPoint point =
         build(
             name,

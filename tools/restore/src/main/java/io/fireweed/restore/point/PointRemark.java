@@ -13,9 +13,10 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
-/// Something that an operator should know of a point or its restore, and that stops neither.
+/// Something that an operator should know about a point or its restore, and that stops neither of
+/// them.
 public sealed interface PointRemark {
-  /// A packed snapshot is being unpacked into a folder, where it takes so much.
+  /// A packed snapshot is being unpacked into a folder, where it needs that much room.
   record Unpacking(Path file, Packing packing, Path folder, long sizeBytes)
       implements PointRemark {}
 
@@ -105,7 +106,7 @@ public sealed interface PointRemark {
   /// Whether some of Kubernetes' values can be decrypted is not known.
   record SecretsUnchecked(String text) implements PointRemark {}
 
-  /// The members stand, but the repository does not know of them: their backups will count as
-  /// another history.
+  /// The members are built, but the restore is not recorded in the repository. Their backups will
+  /// count as another history.
   record NotRecorded(Exception cause) implements PointRemark {}
 }

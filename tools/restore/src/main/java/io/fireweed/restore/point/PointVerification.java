@@ -5,7 +5,7 @@ import io.fireweed.host.verify.VerifyReport;
 import io.fireweed.restore.folder.TakenFile;
 import java.util.Optional;
 
-/// What a point is worth.
+/// The result of verifying a point.
 ///
 /// @param report of its db, with the HashKV of the revision that was named
 /// @param built how far it is proven and what it lacks, if it is of a repository

@@ -83,7 +83,8 @@ public record RepositoryRestore(Catalog catalog, BuiltPoint point) {
         .orElseGet(() -> AutoBump.of(catalog, surviving, now));
   }
 
-  /// {@return what tells that a recent call for the newest point has given other data the same id}
+  /// {@return a message if a recent restore of the newest point has given the same cluster id to
+  /// other data}
   ///
   /// Members of both would form one cluster, and never find out that they differ.
   Optional<String> findTwin(RestorePlan plan, Instant now) throws IOException {
@@ -111,8 +112,8 @@ public record RepositoryRestore(Catalog catalog, BuiltPoint point) {
         .findFirst();
   }
 
-  /// {@return the plan that restores the point with a bump} A token that was not given is one that
-  /// no other bump has, and no restore with other keys or users.
+  /// {@return the plan that restores the point with a bump} Unless a token was given, the plan gets
+  /// one that differs for each bump, and for other keys or users.
   RestorePlan plan(RestorePlan members, Bump bump) {
     RestorePlan plan = members.withSource(point.file()).withBump(bump).withoutNoSpaceAlarms();
     long by = bump.above(point.revision());

@@ -53,7 +53,7 @@ public final class RestoreSource {
   private final Evidence evidence;
   private final Deque<String> logs;
 
-  /// Whether every directory is given a log, as `salvage` has it.
+  /// Whether `--wal-dir` was given once for every directory, as `salvage` expects it.
   private final boolean hasLogForEach;
 
   private final List<MemberDir> members = new ArrayList<>();
@@ -147,7 +147,7 @@ public final class RestoreSource {
     /// The evidence goes further.
     record Later(String text) implements Lack {}
 
-    /// It has gone another way, so neither has all writes.
+    /// The evidence has diverged from the point, so neither has all writes.
     record Other(String text) implements Lack {}
   }
 
@@ -202,9 +202,9 @@ public final class RestoreSource {
         }
       }
     } catch (Fault unread) {
-      // Its log may lead somewhere without that db.
+      // A replay of the log may still work without that db.
     }
-    // No password is kept.
+    // The result is thrown away, so passwords need no real hash.
     Salvage salvage =
         new Salvage(
             disk,
@@ -214,7 +214,7 @@ public final class RestoreSource {
     Inquest inquest = salvage.inquest(List.of(place), Optional.empty());
     try (Salvage.Trial trial =
         salvage.trial(inquest, others.saved().scratch().fresh("evidence.db"))) {
-      // Other writes that were not committed are those of a leader that was replaced.
+      // Drop the uncommitted entries, which may be those of a leader that was replaced.
       List<Loss> _ = trial.replay(SalvagePlan.decide(inquest.evidence(), UncommittedTail.DROP));
       Optional<Lack> committed;
       try (ReadTx tx = trial.read()) {

@@ -48,7 +48,8 @@ public final class UnpackingDisk extends LayeredDisk implements AutoCloseable {
   private final Map<Path, Unpacking> packed = new HashMap<>();
   private final Map<Path, Scratch> members = new HashMap<>();
 
-  /// An archive that a caller merely meets in one of these is not searched for a member.
+  /// The directories that were listed. An archive that a caller only meets in such a listing is not
+  /// searched for a member.
   private final Set<Path> listed = new HashSet<>();
 
   public UnpackingDisk(Disk below, ScratchFolders folders, PointListener listener) {
@@ -246,8 +247,8 @@ public final class UnpackingDisk extends LayeredDisk implements AutoCloseable {
     }
   }
 
-  /// The content under the name of the packed file. Nobody else can see it, so nobody is locked
-  /// out, and the disk closes it.
+  /// The unpacked content under the name of the packed file. It needs no lock, because no other
+  /// process can see it. The disk closes it.
   private static final class Unpacked extends Renamed {
     Unpacked(Path path, DiskFile content) {
       super(path, content);

@@ -123,7 +123,7 @@ public record MonthlyUse(
     return estimate(schedule, agent, machines, listing(0, machines), 0, 0);
   }
 
-  /// Both have the same settings.
+  /// Adds the use of another cluster that has the same settings.
   private MonthlyUse plus(MonthlyUse other) {
     return new MonthlyUse(
         clusterCount + other.clusterCount,

@@ -27,7 +27,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/// What a whole repository is worth.
+/// The result of checking a whole repository.
 ///
 /// @param results one for each folder that was read
 /// @param damage the files that are damaged or missing
@@ -63,7 +63,7 @@ public record RepositoryAudit(
     Audit audit = new Audit(catalog, scratch, progress);
     List<Audit.Result> results = new ArrayList<>();
     SequencedSet<String> findings = new LinkedHashSet<>(audit.findings());
-    // Before the reading, during which agents delete the ticks that were listed.
+    // This comes first, because agents delete the listed ticks while the objects are read.
     List<String> faults = history.isEmpty() ? faults(catalog, now) : List.of();
     for (Folder folder : catalog.folders()) {
       if (folder.id().startsWith(history)) {
@@ -92,7 +92,7 @@ public record RepositoryAudit(
     return faults;
   }
 
-  /// They are small, so a sample reads them all.
+  /// The sets of saved files are small, so even a sample reads them all.
   private static List<String> damagedFiles(Repository repository, Folder folder)
       throws IOException {
     List<String> damage = new ArrayList<>();
@@ -102,7 +102,7 @@ public record RepositoryAudit(
       } catch (CorruptException damaged) {
         damage.add(String.valueOf(damaged.getMessage()));
       } catch (NotFoundException expired) {
-        // Since the list was read.
+        // The set has expired since it was listed.
       }
     }
     return damage;

@@ -24,7 +24,8 @@ public record RetentionNotes(Settings settings, MonthlyUse use) {
     return Stream.concat(findSize().stream(), findShortReach().stream()).toList();
   }
 
-  /// {@return the room that `keep.within` takes} Before the first backup it is told in snapshots.
+  /// {@return the room that `keep.within` takes} Before the first backup, the room is given as a
+  /// number of snapshots.
   public Optional<String> findSize() {
     if (within().isZero()) {
       return Optional.empty();

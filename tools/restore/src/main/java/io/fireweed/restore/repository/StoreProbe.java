@@ -22,7 +22,7 @@ import java.util.List;
 import java.util.UUID;
 import java.util.function.BiConsumer;
 
-/// Tries on a small object all that backups and restores will ask of a store.
+/// Tries, on a small object, each operation that backups and restores need of a store.
 public final class StoreProbe {
   /// Some stores keep two uploads of one name in order only if they are so far apart.
   private static final Duration REORDERING = Duration.ofSeconds(1);
@@ -43,8 +43,8 @@ public final class StoreProbe {
     this.store = store;
   }
 
-  /// @param undeleted hears of the object if it stays, and why. That is no failure: to forbid
-  ///     deleting may be the store's purpose
+  /// @param undeleted receives the object's name and the cause if it cannot be deleted. That is no
+  ///     failure, because the store may forbid deleting on purpose
   /// @throws Fault if the store is unfit for backups
   public static Report run(ObjectStore store, BiConsumer<String, Exception> undeleted)
       throws IOException {
@@ -85,7 +85,7 @@ public final class StoreProbe {
     }
   }
 
-  /// Flags are empty, and plans are written on condition that their name is free.
+  /// Tries an empty object, as flags are, and a conditional write, as plans use.
   private List<Finding> create() throws IOException {
     try {
       boolean _ = store.putIfAbsent(name, Bytes.EMPTY);

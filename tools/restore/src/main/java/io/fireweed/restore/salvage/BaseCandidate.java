@@ -19,11 +19,11 @@ public record BaseCandidate(Source source, long index, OptionalLong term, long s
   public enum Lineage {
     /// Its newest rows are what the logs wrote.
     SHOWN,
-    /// No write that both hold tells.
+    /// The snapshot and the logs share no write that could show their relation.
     NOT_SHOWN,
-    /// The logs begin with a restore, and it is not from after that: it is taken for what was
-    /// restored. Its own raft index is one of the life before; it stands right behind the entries
-    /// that the restore wrote.
+    /// The logs begin with a restore, and the snapshot is not from after it. So it is assumed to be
+    /// the snapshot that was restored. Its own raft index belongs to the old cluster, and is
+    /// replaced by the index of the last entry that the restore wrote.
     RESTORED
   }
 

@@ -10,10 +10,10 @@ import java.util.function.Consumer;
 
 /// Notes the membership changes of a log while it is read, and from when on each was in force.
 ///
-/// A change counts once it is applied, soon after it was committed. Entries that were on their way
-/// then were committed by the voters before it. Those are over when an entry has been written, and
-/// committed, after the log knew of the change's commit: whatever it got later was committed by the
-/// new voters.
+/// A change takes effect when it is applied, soon after its commit. Entries that were in flight
+/// then may still be committed by the old voters. So this waits for the first entry that is written
+/// after the log has recorded the change's commit, and for the commit of that entry. Every later
+/// entry was committed by the new voters.
 final class ChangeWatch implements Consumer<WalRecord> {
   /// More membership changes than this in one log are taken for damage.
   static final int MAX_CHANGES = 100_000;

@@ -8,12 +8,12 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 
-/// Lets the members' dbs speak for each other where the log beside one does not show that it led
-/// there: a db that differs from one which its log does show is left aside, one that agrees with it
-/// is as good as shown. The logs of the others are asked too.
+/// Compares the members' dbs with each other, for those dbs that their own logs do not confirm.
+/// Such a db is left aside if it differs from a confirmed db, and counts as confirmed if it agrees
+/// with one. It is also compared with the logs of the other members.
 ///
-/// Dbs that their logs show are compared by [ValueComparison], up to where two of one history may
-/// have gone different ways: see [io.fireweed.storage.apply.ApplyRules.FailingReads].
+/// Confirmed dbs are compared by [ValueComparison], up to where two of one history may have gone
+/// different ways: see [io.fireweed.storage.apply.ApplyRules.FailingReads].
 ///
 /// @param survivors with what was found about their dbs
 record DbComparison(List<Survivor> survivors) {

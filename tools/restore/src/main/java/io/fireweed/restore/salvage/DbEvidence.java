@@ -10,7 +10,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// What a db file is worth as a state to start from. [DbTriage] decides it.
+/// Whether a db file can serve as a state to start from. [DbTriage] decides it.
 public sealed interface DbEvidence {
   Path path();
 
@@ -43,8 +43,8 @@ public sealed interface DbEvidence {
   /// the log of a restored member begins at entry 1 too, on top of what was restored.
   record Blank(Path path) implements DbEvidence {}
 
-  /// A whole state, but none that the log beside it led to: somebody copied it there, or a value in
-  /// it was damaged.
+  /// A sound state that the log beside it did not produce. Somebody copied the db there, or a value
+  /// in it was damaged.
   ///
   /// @param members ids of the members it names, removed ones included
   /// @param reason what shows it
@@ -55,18 +55,18 @@ public sealed interface DbEvidence {
     }
   }
 
-  /// What the log beside a db says of it, and the dbs of other directories.
+  /// How the log beside a db, and the dbs of other directories, confirm that db.
   enum Kin {
     /// Nothing: there is no log, or they share no write.
     UNKNOWN,
     /// The db's newest rows are what the log wrote.
     SHOWN,
-    /// The log may have written what the db lacks. Another member's db can tell.
+    /// The db lacks writes that the log may have made. Another member's db can decide.
     UNSHOWN,
-    /// Another db holds something else in one place, and nothing proves which of them is right.
+    /// Another db has another row at some revision, and nothing proves which of them is right.
     DISPUTED,
-    /// The dbs of more members hold something else in one place: no state to start from, but as
-    /// good evidence as any of how far the log went.
+    /// The dbs of more members have another row at some revision. This db is no state to start
+    /// from, but still shows how far the log went.
     OUTVOTED
   }
 

@@ -10,10 +10,10 @@ import java.util.Set;
 /// Whether a db and a log are of one history.
 ///
 /// The rows decide, where the two share writes. Where they share none, a db of another cluster is
-/// known by its members, and one of another life by the term of its last entry. No contradiction
-/// are: a db that does not know its term, as those of 3.4; one that is ahead of its log, since the
-/// log lost its end; and one whose entries the log no longer has. The db of a member that 3.4
-/// restored names the old members until the new ones have started.
+/// known by its members, and a db from before or after a restore by the term of its last entry. A
+/// db does not contradict the log by lacking its term, as in 3.4, by being ahead of a log that has
+/// lost its end, or by being older than the log's first entry. The db of a member that 3.4 restored
+/// names the old members until the new ones have started.
 sealed interface DbKinship {
   /// The newest rows are what the log wrote.
   record Shown() implements DbKinship {}
@@ -21,8 +21,8 @@ sealed interface DbKinship {
   /// Nothing speaks against it.
   record Possible() implements DbKinship {}
 
-  /// Nothing speaks against it, but what the log may have written is not there: all conditions of
-  /// its transactions would have to have failed.
+  /// Nothing contradicts, but the db has none of the writes that the log may have made. That fits
+  /// only if the conditions of all those transactions failed.
   record Unshown() implements DbKinship {}
 
   /// The log did not lead to this db.
@@ -30,8 +30,8 @@ sealed interface DbKinship {
   /// @param reason what shows it
   record Excluded(String reason) implements DbKinship {}
 
-  /// Compares a db with the log beside it, whose entries up to the db's index are those that it
-  /// reflects, if any are.
+  /// Compares a db with its own member's log. Up to the db's index, the entries of that log are the
+  /// ones that the member has applied.
   static DbKinship ofOwn(Disk disk, DbEvidence.Whole db, LogEvidence.Present log)
       throws IOException {
     OptionalLong there = log.pieceAt(db.index()).termAt(db.index());
@@ -39,14 +39,14 @@ sealed interface DbKinship {
     return of(disk, db, log, isReflected ? db.index() : log.survey().committedIndex());
   }
 
-  /// Compares a db with the log of another member. That may end with entries which a leader took
-  /// back, of whom it knows nothing; where the terms are equal they were not.
+  /// Compares a db with the log of another member. That log may end with entries that a later
+  /// leader has replaced without its knowledge. Equal terms rule that out.
   static DbKinship of(Disk disk, DbEvidence.Whole db, LogEvidence.Present log) throws IOException {
     return of(disk, db, log, shared(db, log));
   }
 
-  /// The same by rows alone, for a db that has a log of its own: that of a newcomer or of a member
-  /// far behind may know none of its members.
+  /// Compares only the rows, for a db that has a log of its own. The members are no clue here,
+  /// because the log of a new or lagging member may name none of them.
   static RowTrace.Verdict byRows(Disk disk, DbEvidence.Whole db, LogEvidence.Present log)
       throws IOException {
     return RowTrace.of(disk, db, log.pieceAt(db.index()), start(disk, log), shared(db, log));
@@ -84,8 +84,8 @@ sealed interface DbKinship {
     };
   }
 
-  /// A db that holds no key at the end of the restore: hardly anybody restores nothing, and that of
-  /// a newly founded cluster of the same size looks the same.
+  /// Whether the db has no row, although the log goes on after a restore. Hardly anybody restores
+  /// an empty snapshot, and the db of a new cluster of the same size looks the same.
   private static boolean isAsIfFounded(
       DbEvidence.Whole db, LogEvidence.Present log, long restored) {
     return db.revision() == 0 && log.survey().log().lastIndex() > restored;

@@ -38,8 +38,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/// Decides what a db file is worth: the newest state in it of which every page and every row is
-/// sound.
+/// Finds the newest state in a db file of which every page and every row is sound.
 ///
 /// A member's db is judged as strictly as a snapshot: a row that etcd never writes means that the
 /// state was damaged, and nobody knows what else was. Pages and rows are seen in one walk; memory
@@ -75,7 +74,7 @@ final class DbTriage {
           return sound.get();
         }
         if (unknownEncoding.isPresent()) {
-          // The state before would pass for whole, and hide what could not be read.
+          // The previous state would count as sound, and would hide the rows that cannot be read.
           break;
         }
       }
@@ -151,7 +150,8 @@ final class DbTriage {
     }
   }
 
-  /// A put has its revision twice, so that a damaged one is not believed.
+  /// A put has its revision both in the row's key and in its value. The two must agree, so that a
+  /// damaged revision is not believed.
   private static long lastPut(Bucket keys) {
     KeyValueView row = new KeyValueView();
     Cursor rows = keys.cursor();

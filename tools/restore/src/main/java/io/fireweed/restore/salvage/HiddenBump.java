@@ -7,9 +7,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// Whether a cluster's revisions may have been moved up by a restore without any file telling how
-/// far. Logs hold no revisions: only a db of the same life tells, or a log that goes back to the
-/// founding of an empty cluster.
+/// Finds out whether a restore may have raised a cluster's revisions by an amount that no file
+/// shows. Logs hold no revisions. So only a db from after the restore rules that out, or a log that
+/// goes back to the founding of an empty cluster.
 public final class HiddenBump {
   private HiddenBump() {}
 
@@ -38,7 +38,7 @@ public final class HiddenBump {
     return log.pieces().stream().noneMatch(piece -> piece.contains(1));
   }
 
-  /// That nothing contradicts a db counts only where the log has the place that it names.
+  /// A db that nothing contradicts counts as the log's own only if the log reaches the db's index.
   private static boolean hasOwnDb(Survivor survivor, LogEvidence.Present log) {
     return survivor.wholeDbs().stream()
         .filter(db -> db.kin() != DbEvidence.Kin.UNSHOWN)

@@ -16,7 +16,7 @@ import java.util.Optional;
 ///
 /// @param discords pairs that contradict each other
 record Histories(List<Discord> discords) {
-  /// Of one directory, or of several that need not be compared.
+  /// The result for a single directory, or for several that need not be compared.
   static final Histories ONE = new Histories(List.of());
 
   Histories {
@@ -94,7 +94,7 @@ record Histories(List<Discord> discords) {
             mine -> other.soundFragments().stream().anyMatch(theirs -> mine.sharesALead(theirs)));
   }
 
-  /// A db without a log of its own is held against that of another member.
+  /// A db without a log of its own is compared with the log of another member.
   private static Optional<Discord> compare(
       Disk disk, Survivor logged, LogEvidence.Present log, Survivor other) throws IOException {
     for (DbEvidence.Whole db : other.wholeDbs()) {
@@ -111,7 +111,7 @@ record Histories(List<Discord> discords) {
     return compareProgress(logged, other);
   }
 
-  /// For logs that share no entry.
+  /// Compares two directories whose logs share no entry.
   private static Optional<Discord> compareApart(
       Disk disk, Survivor one, LogEvidence.Present mine, Survivor other, LogEvidence.Present theirs)
       throws IOException {
@@ -128,7 +128,8 @@ record Histories(List<Discord> discords) {
     if (found.isPresent() || !hasGap || !one.memberId().equals(other.memberId())) {
       return found;
     }
-    // The shorter log is an old copy, or of a later life that has not come as far yet.
+    // The shorter log is an old copy, or belongs to a restored cluster that has not come as far
+    // yet.
     return Optional.of(
         Discord.between(
             one.number(),
@@ -137,7 +138,8 @@ record Histories(List<Discord> discords) {
             "they are of one member, and nothing leads from one log to the other"));
   }
 
-  /// Only a db that its own log shows speaks for its directory: see [DbComparison] for the others.
+  /// A db counts for its directory only if its own log confirms it. [DbComparison] handles the
+  /// other dbs.
   private static boolean contradicts(Disk disk, LogEvidence.Present log, Survivor other)
       throws IOException {
     for (DbEvidence.Whole db : other.wholeDbs()) {

@@ -46,14 +46,15 @@ public record Inquest(
     survivors.forEach(Inquest::requireOneClusterWithin);
   }
 
-  /// Of directories that are known to be of one history.
+  /// Creates an inquest of directories that are known to be of one history.
   public Inquest(Disk disk, List<Survivor> survivors, Optional<DbEvidence.Whole> snapshot) {
     this(disk, survivors, snapshot, Histories.ONE, List.of());
   }
 
   /// {@return why the logs of these directories may not be all that their members ever wrote}
   ///
-  /// @param snapshot of the same life of the cluster, or else the logs may be of an earlier one
+  /// @param snapshot a snapshot of the present cluster, which shows whether the logs are from
+  ///     before a restore
   public static Optional<String> doubtOfLogs(Disk disk, List<MemberDir> places, Path snapshot)
       throws IOException {
     List<Survivor> survivors = new ArrayList<>();
@@ -84,7 +85,7 @@ public record Inquest(
     return histories.isOne() ? List.of(survivors) : histories.groups(survivors);
   }
 
-  /// {@return the same question about some of the directories, which are of one history}
+  /// {@return an inquest of only some of the directories, which are of one history}
   Inquest only(List<Survivor> group) {
     List<Survivor> renumbered = new ArrayList<>();
     for (Survivor survivor : group) {
@@ -143,7 +144,8 @@ public record Inquest(
         fragments, bases, known.index(), Electorate.of(last, vouching.witnesses()), doubts);
   }
 
-  /// {@return a plan as it can be told without a replay: only its base's revision is known}
+  /// {@return a plan with the losses that show without a replay} Only the revision of its base is
+  /// known then.
   public SalvagePlan foresee(SalvagePlan plan) {
     return reaching(plan, Salvage.baseRevision(plan.base()));
   }
@@ -173,7 +175,8 @@ public record Inquest(
     return judged;
   }
 
-  /// {@return the same for a replay that ended at `revision`, which damaged dbs are held to, too}
+  /// {@return the plan with the losses that a replay up to `revision` shows} Damaged dbs are
+  /// compared with that revision too.
   SalvagePlan replayedTo(SalvagePlan plan, long revision) {
     SalvagePlan judged = reaching(plan, revision);
     if (!judged.losses().isEmpty() || hasSoundMajority(plan.electorate())) {
@@ -247,13 +250,13 @@ public record Inquest(
     return footprint;
   }
 
-  /// {@return those that any entry sets}
+  /// {@return the passwords that the entries of all logs set}
   public LoggedPasswords passwords() throws IOException {
     LoggedPasswords passwords = new LoggedPasswords();
     try {
       forEachAfter(0, passwords::add);
     } catch (Fault damaged) {
-      // The others stay unknown.
+      // The passwords after the damage stay unknown.
     }
     return passwords;
   }

@@ -29,8 +29,8 @@ record KnownCommitted(long index, OptionalLong term) {
     return logged.term().isPresent() ? logged : new KnownCommitted(db.index(), db.term());
   }
 
-  /// {@return the last entry that an older snapshot reflects. Whatever was restored from it counts
-  /// its entries anew}
+  /// {@return the last entry that an older snapshot reflects} A cluster that was restored from the
+  /// snapshot numbers its entries anew.
   static KnownCommitted of(BaseCandidate base) {
     return base.source() instanceof Source.Snapshot(_, Lineage lineage)
             && lineage != Lineage.RESTORED

@@ -23,12 +23,12 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// What a WAL is worth: which entries it proves, and whether it is whole to its end.
+/// Which entries a WAL proves, and whether it is intact to its end.
 public sealed interface LogEvidence {
-  /// There is no WAL, or none that says whose it is.
+  /// There is no WAL, or none that names its member.
   record Absent(Path directory, String reason) implements LogEvidence {}
 
-  /// A WAL that says whose it is.
+  /// A WAL that names its member.
   ///
   /// @param survey findings, snapshot points and the unbroken pieces
   /// @param metadata whose log it is

@@ -12,7 +12,7 @@ import java.util.Set;
 /// @param writes how many of them write keys, or would if their conditions are met
 /// @param lastKeys the keys written last, the very last one first, at most [#SHOWN]
 public record LoggedKeys(long writes, List<String> lastKeys) {
-  /// Keys that are named.
+  /// How many keys are named.
   public static final int SHOWN = 3;
 
   public LoggedKeys {

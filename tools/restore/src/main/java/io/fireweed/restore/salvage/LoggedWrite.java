@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// A log entry as a cause of rows: what it may have written, as far as it says so by itself.
+/// The rows that a log entry may have written, as far as the entry alone shows.
 ///
 /// @param kind whether it must have made a revision
 /// @param puts all puts in it, those of branches that were not taken too
@@ -28,7 +28,8 @@ record LoggedWrite(
     SURE,
     /// A condition decides, or a lease that may be gone.
     POSSIBLE,
-    /// It writes no key, but from here on, or up to here, writes may have been refused.
+    /// It writes no key, but it changes which writes are allowed. So writes before or after it may
+    /// have been refused.
     UNSETTLING
   }
 

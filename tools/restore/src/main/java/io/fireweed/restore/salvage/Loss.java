@@ -8,7 +8,7 @@ import io.fireweed.restore.salvage.BaseCandidate.Lineage;
 import java.nio.file.Path;
 import java.util.List;
 
-/// Something that acknowledged writes may have been lost to.
+/// A reason why acknowledged writes may be missing.
 public sealed interface Loss {
   /// {@return one line for a person}
   String message();
@@ -55,8 +55,8 @@ public sealed interface Loss {
     }
   }
 
-  /// Logs that look whole end before an entry that was committed, and could not have been without
-  /// them.
+  /// Logs that look intact end before a committed entry, although its commit needed one of their
+  /// members.
   ///
   /// @param committed index of that entry
   /// @param logs the directories whose logs end early

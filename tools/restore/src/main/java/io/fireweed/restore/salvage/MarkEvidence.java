@@ -9,8 +9,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/// What `member/durable.mark` says of the log beside it. Members of ours note down in it how far
-/// the log was durable; etcd's have none.
+/// What `member/durable.mark` says about the log beside it. Fireweed's members record in that file
+/// how far the log was synced. Upstream's members have no such file.
 public sealed interface MarkEvidence {
   /// Nothing: there is no mark, the log reaches it, or another program has gone on with the log.
   record NoObjection() implements MarkEvidence {}

@@ -14,8 +14,8 @@ import io.fireweed.format.wire.Origin;
 import java.io.IOException;
 import java.util.List;
 
-/// Does to a snapshot what the restore did with which a log begins: its members give way to those
-/// that the log names, and it counts as the state behind their entries.
+/// Changes a snapshot as the restore did with which a log begins. Its members are replaced by those
+/// that the log names, and its index becomes that of the last entry which the restore wrote.
 ///
 /// Source: etcd 3.5.30, 3.6.14 and 3.7.1, snapshot restore.
 final class RestoredState {

@@ -71,10 +71,11 @@ final class RowTrace {
   private final long compacted;
   private final Map<Long, List<Row>> rows = new HashMap<>();
 
-  /// Revisions at which the store may have stood, and whether a row on the way there was explained.
+  /// The revisions at which the store may have been. Each has whether a log entry explained a row
+  /// on the way there.
   private TreeMap<Long, Boolean> places = new TreeMap<>();
 
-  /// Whether one way leads below the compacted revision, and whether a row was explained on it.
+  /// Whether a trace has gone below the compacted revision, and whether that trace explained a row.
   private boolean isBelow;
 
   private boolean isShownBelow;
@@ -182,7 +183,7 @@ final class RowTrace {
     return hasMissed ? Verdict.UNSHOWN : Verdict.OPEN;
   }
 
-  /// Goes over a write, from every revision at which the store may have stood on this side of it.
+  /// Advances the trace over one write, from every revision at which the store may have been.
   ///
   /// @param by 1 to the state after it, -1 to the state before
   private void step(LoggedWrite write, boolean isSure, int by) {

@@ -118,7 +118,7 @@ public final class Salvage {
     return new Inquest(disk, compared, older, histories, empty);
   }
 
-  /// A db is not left aside for a log from elsewhere while its own lies beside it.
+  /// Refuses a log from elsewhere that contradicts the db, if the db's own log lies beside it.
   private void requireItsLog(Survivor survivor) throws IOException {
     MemberDir usual = MemberDir.of(survivor.place().dataDir());
     if (survivor.dbs().getFirst() instanceof DbEvidence.Foreign
@@ -134,7 +134,7 @@ public final class Salvage {
     }
   }
 
-  /// A new disk has a directory of its own for what a check finds.
+  /// A newly formatted disk has the directory `lost+found`, and still counts as empty.
   private boolean isEmpty(MemberDir place) throws IOException {
     return disk.kind(place.dataDir()) == FileKind.DIRECTORY
         && place.files(disk).stream().allMatch(file -> file.path().endsWith("lost+found"));
@@ -250,7 +250,7 @@ public final class Salvage {
     }
   }
 
-  /// {@return a place to look at what plans lead to, which goes when it is closed}
+  /// {@return a scratch db in which plans can be tried} Closing it deletes the db.
   public Trial trial(Inquest inquest, Path work) {
     return new Trial(inquest, work);
   }
@@ -357,8 +357,7 @@ public final class Salvage {
       }
     }
 
-    /// The entries up to the limit of a plan that drops the uncommitted ones are those of any
-    /// other.
+    /// A plan that drops the uncommitted entries replays a prefix of what any other plan replays.
     boolean leadsTo(SalvagePlan next) throws IOException {
       return next.base().equals(last.base())
           && next.limit() >= last.limit()
@@ -504,7 +503,7 @@ public final class Salvage {
     return base.source().state().map(DbEvidence.Whole::revision).orElse(0L);
   }
 
-  /// Writes what it is given one after the other.
+  /// Writes the pieces of a snapshot to a file, one after the other.
   private final class Appender implements SnapshotSink {
     private final DiskFile file;
     private final long total;

@@ -89,7 +89,7 @@ public record SalvagePlan(
     }
   }
 
-  /// {@return the same with what only the replay showed}
+  /// {@return a copy with a loss that only the replay has shown}
   SalvagePlan with(Loss loss) {
     return new SalvagePlan(
         base,
@@ -100,7 +100,7 @@ public record SalvagePlan(
         Stream.concat(losses.stream(), Stream.of(loss)).toList());
   }
 
-  /// Decides.
+  /// Chooses the base, the entries to replay and their limit.
   ///
   /// @throws CorruptException if no state can be rebuilt at all
   /// @throws RefusedException if entries are in doubt and `uncommitted` is [UncommittedTail#ASK]

@@ -14,16 +14,16 @@ import io.fireweed.format.wire.Origin;
 import java.io.IOException;
 import java.util.Optional;
 
-/// Compares two dbs without any log: of one history, the rows of the older one are in the newer
-/// one, but for those that either has compacted.
+/// Compares two dbs without any log. If they are of one history, the newer db has all rows of the
+/// older, except those that either has compacted.
 sealed interface StateComparison {
   /// More rows than this are not compared, the newest first.
   int MAX_ROWS = 1_000;
 
-  /// Both hold what both must hold.
+  /// The rows that both must have are equal.
   record Same() implements StateComparison {}
 
-  /// Nothing must be in both.
+  /// There is no row that both must have.
   record NothingShared() implements StateComparison {}
 
   /// @param revision the newest one that both must hold, and that is not the same in both

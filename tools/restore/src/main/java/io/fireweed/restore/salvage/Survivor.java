@@ -68,17 +68,17 @@ public record Survivor(
     return new Survivor(number, place, dbs, log, raftSnapshots, mark);
   }
 
-  /// What nobody may read is not damaged, and must not be taken for it.
+  /// A file that this user may not read must not be mistaken for a damaged file.
   private static void requireReadable(Disk disk, MemberDir place) throws IOException {
     for (MemberFile file : place.files(disk)) {
       switch (file.role()) {
         case DB, RECEIVED_DB, WAL_SEGMENT, RAFT_SNAPSHOT, DURABLE_MARK -> {
           try (DiskFile _ = disk.openRead(file.path())) {
-            // That it opens is all that is asked.
+            // It is enough that the file opens.
           } catch (AccessDeniedException denied) {
             throw denied;
           } catch (IOException | Fault told) {
-            // Told with the file's damage.
+            // Other failures are reported as damage when the file is read.
           }
         }
         default -> {}
@@ -114,7 +114,7 @@ public record Survivor(
         : Optional.empty();
   }
 
-  /// {@return what its mark has against its log, if anything}
+  /// {@return why the durable mark shows that the log may be too short}
   public Optional<String> markObjection() {
     return switch (mark) {
       case MarkEvidence.NoObjection() -> Optional.empty();
@@ -166,13 +166,11 @@ public record Survivor(
 
   /// {@return whether its log is whole to its end, so that it lacks nothing it ever acknowledged}
   ///
-  /// A last record with a zeroed sector does not count against it: that is what a power cut leaves
-  /// of a record that was never forced, so never acknowledged. A file that ends inside a record
-  /// does: etcd's segments are longer than their content, so something has cut this one. So does
-  /// one that ends exactly with its last record: it was cut there, or the segment behind it is
-  /// missing. So does a log that ends before an entry which this member's own files call committed:
-  /// it lost its end without a trace, and nobody knows how much of it. A member of ours leaves a
-  /// trace, its mark; if that is damaged, nobody knows either.
+  /// A zeroed sector in the last record is harmless. A power cut leaves that of a record that was
+  /// never synced, and so never acknowledged. The log is not whole if its last file ends inside a
+  /// record or right after one, because etcd preallocates its segments. It is not whole either if
+  /// it ends before an entry that this member's own files call committed, or if the member's
+  /// durable mark is beyond its end or damaged.
   public boolean isWitness() {
     return log instanceof LogEvidence.Present present
         && mark instanceof MarkEvidence.NoObjection

@@ -4,7 +4,7 @@ package io.fireweed.restore.salvage;
 public enum UncommittedTail {
   /// Refuse, and say what the choice is about.
   ASK,
-  /// Take them: never acknowledged is not the same as forbidden.
+  /// Keep them. A write that was never acknowledged may still take effect.
   KEEP,
   /// Leave them out: acknowledged writes may be among them.
   DROP

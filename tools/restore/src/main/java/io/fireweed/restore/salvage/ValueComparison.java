@@ -25,13 +25,13 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /// Finds dbs in which bytes of a row were damaged. Pages have no checksums: where every key and
-/// number is in order, only another db shows that a row is not what was written. The most reaching
-/// db is compared with all others; what most members hold is taken.
+/// number is in order, only another db shows that a row is not what was written. The db that
+/// reaches furthest is compared with all others, and the row that most members have wins.
 ///
 /// That is a choice and no proof, since members are not independent: one that was filled from its
 /// leader's db has the damage of that. So if any two differ, those that are left are in dispute.
 ///
-/// Members that went different ways differ in all rows from there on; of them this says nothing.
+/// Members that have diverged differ in all later rows. This class does not report those.
 final class ValueComparison {
   private final Disk disk;
   private final Map<Path, DbEvidence> found = new HashMap<>();

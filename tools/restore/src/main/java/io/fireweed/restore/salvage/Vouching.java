@@ -26,8 +26,8 @@ record Vouching(Map<Long, Survivor> furthest) {
     return new Vouching(furthest);
   }
 
-  /// Of two that reach equally far the one that is not whole counts: what it lost may have been
-  /// more.
+  /// If two directories reach equally far, the one with the damaged log counts, because it may have
+  /// reached further.
   private static Survivor further(Survivor one, Survivor other) {
     int order = one.end().compareTo(other.end());
     if (order == 0) {
@@ -48,8 +48,8 @@ record Vouching(Map<Long, Survivor> furthest) {
     return ids;
   }
 
-  /// {@return the same, without those whose log has or had another entry in the place of a forced
-  /// one, or would have won an election against the log that was forced}
+  /// {@return the witnesses for a forced entry} That excludes members whose log has or had another
+  /// entry at its index, or would have won an election against the forced log.
   Set<Long> witnessesOf(KnownCommitted entry) {
     Set<Long> ids = witnesses();
     furthest.forEach(
@@ -98,9 +98,9 @@ record Vouching(Map<Long, Survivor> furthest) {
 
   /// Whether whole logs end before an entry that cannot have been committed without one of them.
   ///
-  /// A quorum of voters had every committed entry. Those may be: who has it now, who is not here,
-  /// and who is known to have lost something. If they are fewer, a log that looks whole is not as
-  /// the crash left it: it lost its end, or is a copy made earlier.
+  /// A quorum of voters had every committed entry. That quorum can consist only of voters that have
+  /// the entry now, are absent, or are known to have lost something. If these are too few, a log
+  /// that looks whole has lost its end, or is an earlier copy.
   ///
   /// @param electorates the voters that may have committed it, the newest first
   Optional<Loss> endsEarly(KnownCommitted entry, List<ConfState> electorates) {

@@ -52,7 +52,7 @@ final class KeptRows {
             .contains(new Revision(main(), RevisionKey.subAt(rows.key(), 0)));
   }
 
-  /// The row that an earlier bump left has the empty key, and is none.
+  /// The row of an earlier bump has the empty key, and does not count as a key.
   private boolean isNewestOfItsKey() {
     long ref = view.keyLength() == 0 ? KeyIndex.NONE : living.findLive(view.key());
     return ref != KeyIndex.NONE

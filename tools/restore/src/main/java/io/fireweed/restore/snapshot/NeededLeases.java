@@ -9,14 +9,15 @@ import io.fireweed.format.wire.Origin;
 import java.io.IOException;
 import java.util.Arrays;
 
-/// The leases that the keys of a snapshot hang on, and the `lease` bucket that follows from them.
+/// The leases that the keys of a snapshot are attached to, and the `lease` bucket that holds them.
 ///
-/// A db holds only the leases of its newest revision. One that has ended since the revision of the
-/// snapshot is made anew, with the shortest time of all others: as in a point of a repository.
+/// A db holds only the leases of its newest revision. A lease that has ended since the snapshot's
+/// revision is created again, with the shortest time to live among the others. A point of a
+/// repository follows the same rule.
 final class NeededLeases {
   private static final long FALLBACK_SECONDS = 60;
 
-  /// What becomes of leases that no key hangs on.
+  /// What becomes of leases that no key is attached to.
   enum Others {
     KEPT,
     DROPPED
@@ -35,7 +36,7 @@ final class NeededLeases {
     ids[count++] = id ^ Long.MIN_VALUE;
   }
 
-  /// Leaves each id once.
+  /// Sorts the ids, and removes duplicates.
   private void sort() {
     Arrays.sort(ids, 0, count);
     int distinct = 0;

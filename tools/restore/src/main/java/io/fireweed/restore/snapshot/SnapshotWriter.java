@@ -44,10 +44,11 @@ import java.util.TreeMap;
 /// | `alarm` | empty: they name members, and would stop the writes of the new ones | empty |
 /// | the others | as they are | as they are |
 ///
-/// Where only living keys are kept, `meta` calls the start revision compacted, and a row stands at
-/// it: if none of a key, that of a [BumpRecord]. Etcd's tools take the last row for the revision.
+/// If only living keys are kept, `meta` marks the start revision as compacted. etcd's tools read a
+/// snapshot's revision from its last row. So if no kept key was written at the start revision, a
+/// [BumpRecord] is added there.
 ///
-/// Memory: an index of the keys outside the heap, and on it a number for each lease.
+/// Memory: an index of the keys outside the heap, and one number on the heap for each lease.
 public final class SnapshotWriter {
   private static final String STEP = "writing the snapshot";
   private static final long ROW_OVERHEAD_BYTES = 16;
@@ -90,7 +91,7 @@ public final class SnapshotWriter {
     }
   }
 
-  /// Then every row stays and every lease is there, so nobody needs to know which keys live.
+  /// A copy keeps every row and every lease, so it needs no index of the living keys.
   private static boolean isCopy(ReadTx source, Cut cut) {
     return !cut.isCompacted() && cut.revision() == HashKv.currentRevision(source);
   }
@@ -203,7 +204,7 @@ public final class SnapshotWriter {
     if (cut.isCompacted()) {
       rows.put(MetaKey.SCHEDULED_COMPACT.bytes(), MetaRows.encodeCompact(cut.startRevision()));
       rows.put(MetaKey.FINISHED_COMPACT.bytes(), MetaRows.encodeCompact(cut.startRevision()));
-      // A cluster that was never written to has none yet. A restore sets its own.
+      // The db of a cluster that was never written to lacks this row. A restore overwrites it.
       rows.putIfAbsent(MetaKey.CONSISTENT_INDEX.bytes(), MetaRows.encodeNumber(1));
     }
     add(rows, writer);

@@ -264,7 +264,8 @@ public final class KeyMigration {
     return digest;
   }
 
-  /// Opening proves digest, pages and rows; then every key is held against where it came from.
+  /// Opening the snapshot checks its digest, pages and rows. Then every key is compared with its
+  /// source.
   private void readBack(long expectedKeys) throws IOException {
     try (History history = History.open(disk, work, History.Trust.PROVEN);
         Moment moment = history.at(history.revision(), KeyRange.all());

@@ -132,7 +132,7 @@ public record LegacyBackup(Disk disk, V3State v3) {
               .forEach(finding -> damage.add(finding.message()));
     }
     survivor.markObjection().ifPresent(damage::add);
-    // The end of a log that is being written says nothing.
+    // The log of a running member may have a torn end, which is no damage.
     if (!(from instanceof RunningDisk) && !survivor.isWitness()) {
       damage.add(source.walDir() + ": the log is truncated");
     }

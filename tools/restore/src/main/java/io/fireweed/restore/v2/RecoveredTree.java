@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
-/// A v2 store, and what it is worth.
+/// A recovered v2 store, and what is known of its completeness.
 ///
 /// @param end the last entry that it reflects
 /// @param lastFile the file that was written last

@@ -8,7 +8,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/// Keeps results away from where etcd, or the next reading, would take them for a member's files.
+/// Keeps outputs out of directories in which etcd, or a later command, would mistake them for a
+/// member's files.
 final class SourceFiles {
   private SourceFiles() {}
 

@@ -227,7 +227,8 @@ public final class TreeRecovery {
     }
   }
 
-  /// Up to 3.4 the tool draws two ids in a row; that of 3.5 leaves a placeholder or no member.
+  /// Recognises a directory that `etcdctl backup` wrote. Up to 3.4, that tool gives member and
+  /// cluster consecutive ids. In 3.5 it leaves a placeholder URL, or no member.
   private boolean isOldBackup(List<MemberRow> members) {
     return members.stream().allMatch(row -> row.peerUrls().contains(PLACEHOLDER_URL))
         || inquest.survivors().stream()

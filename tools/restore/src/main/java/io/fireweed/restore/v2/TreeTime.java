@@ -11,7 +11,7 @@ public record TreeTime(Instant at, Witness witness) {
   /// Archives without times give their files 1970 or 1980.
   private static final Instant BEFORE_ETCD = Instant.parse("2013-01-01T00:00:00Z");
 
-  /// Who tells it.
+  /// Where the time comes from.
   public enum Witness {
     /// The leader's clock in the log.
     LOG,
@@ -23,7 +23,8 @@ public record TreeTime(Instant at, Witness witness) {
 
   /// {@return the last known moment of the cluster, if anything is to expire}
   ///
-  /// A file that is younger than an expiry which never happened has the time of a copy.
+  /// If a file is newer than the expiry of a key that still exists, the file was copied, and its
+  /// time is of no use.
   public static Optional<TreeTime> find(RecoveredTree tree) throws IOException {
     Optional<Instant> logged = tree.store().clock();
     if (logged.isPresent()) {

@@ -66,7 +66,7 @@ public enum V3State {
     return losses;
   }
 
-  /// A db of 3.4 has neither term nor voters, and stays one.
+  /// A db of etcd 3.4 stores neither term nor voters, so it gets none here.
   private static void place(WriteBucket meta, RecoveredTree tree, List<MemberRow> members) {
     meta.put(MetaKey.CONSISTENT_INDEX.bytes(), MetaRows.encodeNumber(tree.end().index()));
     if (meta.find(MetaKey.TERM.bytes()).isPresent()) {

@@ -357,7 +357,8 @@ class AgentsIT extends Scenarios {
     m2.id = "reinstalled";
 
     m2.fireweed(
-            "restore @latest --dry-run --members m2=%s --output-dir %s".formatted(m2.peerUrl, m2.data))
+            "restore @latest --dry-run --members m2=%s --output-dir %s"
+                .formatted(m2.peerUrl, m2.data))
         .ends(3, "this machine has saved");
     site.finish(
         List.of(

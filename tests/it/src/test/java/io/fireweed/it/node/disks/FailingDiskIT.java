@@ -163,7 +163,8 @@ class FailingDiskIT extends Scenarios {
     FileTime before = Files.getLastModifiedTime(members);
 
     m1.fireweed(
-            "restore @latest --dry-run --members m1=%s --output-dir %s".formatted(m1.peerUrl, members))
+            "restore @latest --dry-run --members m1=%s --output-dir %s"
+                .formatted(m1.peerUrl, members))
         .ends(0);
 
     assertThat(Files.getLastModifiedTime(members)).isEqualTo(before);

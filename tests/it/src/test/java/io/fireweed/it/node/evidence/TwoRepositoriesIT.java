@@ -381,7 +381,8 @@ class TwoRepositoriesIT extends Scenarios {
         .doesNotContain("recover cancel");
     m1.fireweed("recover cancel --second-repository --lost m1").ends(0);
     m1.fireweed(
-            "restore @latest --dry-run --members m1=%s --output-dir %s".formatted(m1.peerUrl, m2.data))
+            "restore @latest --dry-run --members m1=%s --output-dir %s"
+                .formatted(m1.peerUrl, m2.data))
         .ends(3, "given up");
     m1.node("recover").ends(4, "given up", "--history");
   }

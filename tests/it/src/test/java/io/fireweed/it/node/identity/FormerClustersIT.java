@@ -81,7 +81,8 @@ class FormerClustersIT extends Scenarios {
     m1.wipe();
     site.awaitStaleBackup();
     m1.fireweed(
-            "restore @latest --dry-run --members m1=%s --output-dir %s".formatted(m1.peerUrl, m2.data))
+            "restore @latest --dry-run --members m1=%s --output-dir %s"
+                .formatted(m1.peerUrl, m2.data))
         .ends(3, "given up", "--history " + history);
     m1.node("recover").ends(4, "given up", "--history " + history);
     m1.node("recover --history " + history).ends(0);

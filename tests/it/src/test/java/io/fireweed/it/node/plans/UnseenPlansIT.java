@@ -154,7 +154,8 @@ class UnseenPlansIT extends Scenarios {
       box.node("join").ends(4, "cluster.name", "live");
     }
     m2.fireweed(
-            "restore @latest --dry-run --members m2=%s --output-dir %s".formatted(m2.peerUrl, m3.data))
+            "restore @latest --dry-run --members m2=%s --output-dir %s"
+                .formatted(m2.peerUrl, m3.data))
         .ends(3, "--cluster live");
     List.of(m1, m2).forEach(Box::start);
     m2.header();

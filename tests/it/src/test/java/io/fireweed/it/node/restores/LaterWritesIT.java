@@ -550,7 +550,8 @@ class LaterWritesIT extends Scenarios {
     m2.listed = Optional.of(List.of(m1));
     site.backup(m2);
 
-    restore(m1, "@latest --dry-run").ends(3, "this machine has saved other writes up to revision 13");
+    restore(m1, "@latest --dry-run")
+        .ends(3, "this machine has saved other writes up to revision 13");
     site.second = second;
     restore(m3, "@latest --dry-run").ends(3, "the other repository has other writes");
   }

@@ -108,7 +108,8 @@ class RestoredByHandIT extends Scenarios {
     m1.kill();
     site.awaitStaleBackup();
 
-    m1.fireweed("restore @latest --dry-run --members m1=" + m1.peerUrl + " --output-dir " + out + "2")
+    m1.fireweed(
+            "restore @latest --dry-run --members m1=" + m1.peerUrl + " --output-dir " + out + "2")
         .ends(3, "went on after that restore");
     Call refused = m1.node("recover").ends(4, "went on after that restore");
     if (isOldWanted) {

@@ -495,11 +495,13 @@ class LeftoversIT extends Scenarios {
     site.awaitStaleBackup();
     m1.node("recover --lost m2,m3 --timeout 10s").ends(6, "for the reports of");
     m2.fireweed(
-            "restore @latest --dry-run --members m2=%s --output-dir %s".formatted(m2.peerUrl, m2.data))
+            "restore @latest --dry-run --members m2=%s --output-dir %s"
+                .formatted(m2.peerUrl, m2.data))
         .ends(3, "the disk of m1", "fireweed node recover");
     Files.writeString(site.store().resolve(site.plan().path(Step.REPORT, "m1")), "damaged");
     m2.fireweed(
-            "restore @latest --dry-run --members m2=%s --output-dir %s".formatted(m2.peerUrl, m2.data))
+            "restore @latest --dry-run --members m2=%s --output-dir %s"
+                .formatted(m2.peerUrl, m2.data))
         .ends(0, "warning", "is unreadable");
   }
 
