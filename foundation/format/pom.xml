@@ -21,6 +21,10 @@
       <artifactId>jackson-core</artifactId>
     </dependency>
     <dependency>
+      <groupId>commons-io</groupId>
+      <artifactId>commons-io</artifactId>
+    </dependency>
+    <dependency>
       <groupId>io.fireweed</groupId>
       <artifactId>fireweed-fixtures</artifactId>
       <scope>test</scope>

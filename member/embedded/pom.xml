@@ -189,6 +189,10 @@
               <shadedPattern>io.fireweed.shaded.io.perfmark.</shadedPattern>
             </relocation>
             <relocation>
+              <pattern>org.apache.commons.io.</pattern>
+              <shadedPattern>io.fireweed.shaded.org.apache.commons.io.</shadedPattern>
+            </relocation>
+            <relocation>
               <pattern>org.bouncycastle.</pattern>
               <shadedPattern>io.fireweed.shaded.org.bouncycastle.</shadedPattern>
             </relocation>

@@ -225,7 +225,7 @@ class InitVerbTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"UTF-8, false", "UTF-16, true", "UTF-16LE, true"})
+  @CsvSource({"UTF-8, false", "UTF-16, true", "x-UTF-16LE-BOM, true"})
   void initAddsTheKeysToAFileAsAnEditorLeftIt(String charset, boolean isOfWindows)
       throws IOException {
     String text = isOfWindows ? least().replace("\n", "\r\n") : least();

@@ -67,8 +67,8 @@ class RecoveryVerbsTest {
             FireweedRun.of("restore", snapshot, "--members", file, "--output-dir", out("p"))
                 .requireExit(2)
                 .err())
-        .contains("wide.yaml: line 1: text in UTF-8 expected, found byte 0xfc")
-        .contains("hint: it was saved in a code page");
+        .contains("wide.yaml: line 1 is not valid UTF-8")
+        .contains("hint: save it as UTF-8");
   }
 
   @Test

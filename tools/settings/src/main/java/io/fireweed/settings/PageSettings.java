@@ -2,7 +2,6 @@ package io.fireweed.settings;
 
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.text.HumanText;
-import io.fireweed.format.text.PastedText;
 import io.fireweed.net.PortUrl;
 import io.fireweed.net.tls.TlsFiles;
 import java.io.IOException;
@@ -70,7 +69,7 @@ public record PageSettings(
   ///
   /// That is in lower case and ASCII, without port, brackets or a final dot.
   public static Optional<String> findHost(String text) {
-    String typed = PastedText.strip(text).toLowerCase(Locale.ROOT);
+    String typed = text.strip().toLowerCase(Locale.ROOT);
     Matcher host = HOST.matcher(typed);
     boolean matches = host.matches();
     if (!matches || host.group(1) != null) {

@@ -86,7 +86,7 @@ public final class SettingsFile {
     try (InputStream in = Files.newInputStream(file)) {
       return HumanText.decodeLeniently(in.readNBytes(SettingsText.MAX_BYTES))
           .lines()
-          .map(PastedText::strip)
+          .map(String::strip)
           .anyMatch(line -> !line.isEmpty() && !line.startsWith("#"));
     }
   }

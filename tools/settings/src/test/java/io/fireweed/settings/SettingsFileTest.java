@@ -90,7 +90,7 @@ class SettingsFileTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"UTF-8", "UTF-16", "UTF-16LE"})
+  @ValueSource(strings = {"UTF-8", "UTF-16", "x-UTF-16LE-BOM"})
   void theUsualFileIsReadAsWindowsSavesIt(String charset) throws IOException {
     String yaml =
         """

@@ -52,7 +52,8 @@ public record PeerUrl(String text) implements Comparable<PeerUrl> {
   /// @param where the flag or the place in a file, for the message
   /// @throws RefusedException showing the right form
   public static PeerUrl parseTyped(String text, String where) {
-    String typed = PastedText.strip(text);
+    String typed = text.strip();
+    PastedText.requireNoneAround(typed, where);
     String reason = "it needs a scheme, a host, and a port from 1 to " + PORT_MAX;
     try {
       if (typed.contains(":/") || typed.matches("unixs?:.*")) {

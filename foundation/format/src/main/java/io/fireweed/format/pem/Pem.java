@@ -1,10 +1,9 @@
 package io.fireweed.format.pem;
 
+import io.fireweed.format.text.HumanText;
 import io.fireweed.format.text.PastedText;
 import io.fireweed.format.wire.Bytes;
 import java.io.ByteArrayInputStream;
-import java.nio.charset.Charset;
-import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.PrivateKey;
 import java.security.PublicKey;
@@ -21,6 +20,8 @@ import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -34,13 +35,12 @@ import org.jspecify.annotations.Nullable;
 /// | `PUBLIC KEY`, `RSA PUBLIC KEY` | the other half of one |
 /// | `X509 CRL` | a list of revoked certificates |
 ///
-/// Lines may end in CRLF and begin with blanks, the file with the mark of UTF-8 or UTF-16. A file
-/// that is no text is taken for the one thing that is asked for, in DER.
+/// Lines may end in CRLF and begin with blanks. A file that is no text is read as the one thing
+/// that is asked for, in DER.
 public final class Pem {
-  private static final String CUT = " without its end";
-  private static final String BEGIN = "-----BEGIN ";
-  private static final String END = "-----END ";
-  private static final String DASHES = "-----";
+  private static final Pattern BEGIN = Pattern.compile("(?<=\\p{Pd})BEGIN\\h");
+  private static final Pattern BLOCK =
+      Pattern.compile("(?s)([\\w #.]*+)-----(.*?)-----END \\1-----");
   private static final String PRIVATE = "PRIVATE KEY";
   private static final String ENCRYPTED = "ENCRYPTED";
   private static final String BARE = "DER";
@@ -68,40 +68,24 @@ public final class Pem {
       return new Pem(
           List.of(new Block(BARE, false, Bytes.of(file))), List.of("something else in DER"));
     }
-    String text = PastedText.plain(new String(file, charset(file)));
+    String text = HumanText.decodeLeniently(file);
     List<Block> blocks = new ArrayList<>();
     List<String> found = new ArrayList<>();
-    int at = text.indexOf(BEGIN);
-    while (at >= 0) {
-      int labelEnd = text.indexOf(DASHES, at + BEGIN.length());
-      if (labelEnd < 0) {
-        break;
-      }
-      String label = text.substring(at + BEGIN.length(), labelEnd);
-      int from = labelEnd + DASHES.length();
-      int next = text.indexOf(BEGIN, from);
-      int end = text.indexOf(END + label + DASHES, from);
-      if (end < 0 || (next >= 0 && next < end)) {
-        found.add(label + CUT);
+    for (String part : BEGIN.splitAsStream(text).skip(1).toList()) {
+      Matcher block = BLOCK.matcher(part);
+      if (block.lookingAt()) {
+        found.add(block.group(1));
+        add(blocks, block.group(1), block.group(2));
       } else {
-        found.add(label);
-        add(blocks, label, text.substring(from, end));
+        found.add(
+            part.split("[^\\w\\h]", 2)[0].replaceAll("\\h", " ")
+                + PastedText.findIn(part).map(" with "::concat).orElse(" without its end"));
       }
-      at = next;
+    }
+    if (found.isEmpty() && text.indexOf(0) >= 0) {
+      found.add("zero bytes, as in UTF-16 without a byte order mark");
     }
     return new Pem(blocks, found);
-  }
-
-  /// What is no UTF-8 stands between the blocks, and does not matter.
-  private static Charset charset(byte[] file) {
-    if (file.length < 2) {
-      return StandardCharsets.UTF_8;
-    }
-    boolean isHighFirst = file[0] == 0 || (file[0] == (byte) 0xFE && file[1] == (byte) 0xFF);
-    boolean isLowFirst = file[1] == 0 || (file[0] == (byte) 0xFF && file[1] == (byte) 0xFE);
-    return isHighFirst
-        ? StandardCharsets.UTF_16BE
-        : isLowFirst ? StandardCharsets.UTF_16LE : StandardCharsets.UTF_8;
   }
 
   /// Headers are `name: value`, before the content. One says that it is encrypted.
@@ -125,9 +109,7 @@ public final class Pem {
 
   /// {@return the certificates in their order, at least one}
   public List<X509Certificate> certificates() throws CertificateException {
-    if (found.contains("CERTIFICATE" + CUT)) {
-      throw new CertificateException("a certificate in it is cut short");
-    }
+    requireWhole("CERTIFICATE");
     CertificateFactory factory = CertificateFactory.getInstance("X.509");
     List<X509Certificate> certificates = new ArrayList<>();
     for (Block block : blocks) {
@@ -232,9 +214,7 @@ public final class Pem {
 
   /// {@return the lists of revoked certificates, at least one}
   public List<X509CRL> revocations() throws GeneralSecurityException {
-    if (found.contains("X509 CRL" + CUT)) {
-      throw new CRLException("a list of revoked certificates in it is cut short");
-    }
+    requireWhole("X509 CRL");
     CertificateFactory factory = CertificateFactory.getInstance("X.509");
     List<X509CRL> lists = new ArrayList<>();
     for (Block block : blocks) {
@@ -247,6 +227,15 @@ public final class Pem {
       throw new CRLException("expected a list of revoked certificates, found " + foundText());
     }
     return lists;
+  }
+
+  /// A damaged block must not be left out in silence because others of its kind are whole.
+  private void requireWhole(String label) throws CertificateException {
+    for (String one : found) {
+      if (one.startsWith(label + " with")) {
+        throw new CertificateException("it is cut short or was changed: it has a " + one);
+      }
+    }
   }
 
   private String foundText() {

@@ -1,81 +1,71 @@
 package io.fireweed.format.text;
 
 import io.fireweed.format.fault.RefusedException;
-import java.nio.ByteBuffer;
-import java.nio.CharBuffer;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.io.UncheckedIOException;
 import java.nio.charset.Charset;
-import java.nio.charset.CharsetDecoder;
-import java.nio.charset.CoderResult;
 import java.nio.charset.CodingErrorAction;
 import java.nio.charset.StandardCharsets;
+import org.apache.commons.io.ByteOrderMark;
+import org.apache.commons.io.Charsets;
+import org.apache.commons.io.input.BOMInputStream;
 
-/// Text as editors save it.
-///
-/// | begins with | is |
-/// |---|---|
-/// | `EF BB BF`, or no mark | UTF-8 |
-/// | `FF FE`, or a zero as second byte | UTF-16, low byte first, as Windows writes it |
-/// | `FE FF`, or a zero as first byte | UTF-16, high byte first |
-///
-/// Anything else is of a code page, which the text does not name: nobody can say which letters it
-/// means.
+/// Turns the bytes of a file that a person has saved into text. The file is in UTF-8, unless it
+/// begins with the byte order mark of UTF-16. The mark is not part of the text.
 public final class HumanText {
-  private static final char MARK = '\uFEFF';
+  /// Stands for bytes that are invalid in the encoding. Unicode reserves it for such internal use.
+  private static final String INVALID = "\uFFFF";
+
+  private record Decoded(String text, Charset charset) {}
 
   private HumanText() {}
 
-  /// {@return the text without the mark at its begin}
-  ///
   /// @param name of the file, for the message
-  /// @throws RefusedException if it is of another encoding
+  /// @throws RefusedException if the file has a zero, or bytes that are invalid in its encoding
   public static String decode(byte[] bytes, String name) {
-    Charset charset = charset(bytes);
-    CharsetDecoder decoder =
-        charset
-            .newDecoder()
-            .onMalformedInput(CodingErrorAction.REPORT)
-            .onUnmappableCharacter(CodingErrorAction.REPORT);
-    ByteBuffer in = ByteBuffer.wrap(bytes);
-    CharBuffer out = CharBuffer.allocate(bytes.length + 1);
-    CoderResult result = decoder.decode(in, out, true);
-    if (result.isError()) {
-      throw refused(bytes, in.position(), name, charset);
+    Decoded file = read(bytes, INVALID);
+    for (String flaw : new String[] {"\0", INVALID}) {
+      int at = file.text().indexOf(flaw);
+      if (at >= 0) {
+        throw new RefusedException(
+            "%s: line %d %s"
+                .formatted(
+                    name,
+                    file.text().substring(0, at + 1).lines().count(),
+                    flaw.equals(INVALID)
+                        ? "is not valid " + file.charset()
+                        : "has a zero byte, as in UTF-16 without a byte order mark"),
+            "save it as UTF-8, or convert it: iconv -f %s -t UTF-8"
+                .formatted(flaw.equals(INVALID) ? "LATIN1" : "UTF-16LE"));
+      }
     }
-    return withoutMark(out.flip().toString());
+    return file.text();
   }
 
-  /// {@return the same, with U+FFFD for what is of another encoding}
+  /// {@return the text, with U+FFFD for invalid bytes} This is for the files of other programs,
+  /// which accept any bytes in comments.
   public static String decodeLeniently(byte[] bytes) {
-    return withoutMark(new String(bytes, charset(bytes)));
+    return read(bytes, "\uFFFD").text();
   }
 
-  private static String withoutMark(String text) {
-    return !text.isEmpty() && text.charAt(0) == MARK ? text.substring(1) : text;
-  }
-
-  /// {@return the encoding that a text begins with}
+  /// {@return the encoding in which text must be appended to a file}
   public static Charset charset(byte[] bytes) {
-    if (bytes.length < 2) {
-      return StandardCharsets.UTF_8;
-    }
-    int first = Byte.toUnsignedInt(bytes[0]);
-    int second = Byte.toUnsignedInt(bytes[1]);
-    if ((first == 0xFF && second == 0xFE) || (first != 0 && second == 0)) {
-      return StandardCharsets.UTF_16LE;
-    }
-    return (first == 0xFE && second == 0xFF) || (first == 0 && second != 0)
-        ? StandardCharsets.UTF_16BE
-        : StandardCharsets.UTF_8;
+    return read(bytes, INVALID).charset();
   }
 
-  private static RefusedException refused(byte[] bytes, int at, String name, Charset charset) {
-    long line = 1;
-    for (int i = 0; i < at; i++) {
-      line += bytes[i] == '\n' ? 1 : 0;
+  private static Decoded read(byte[] bytes, String replacement) {
+    try (BOMInputStream in =
+        BOMInputStream.builder()
+            .setByteArray(bytes)
+            .setByteOrderMarks(ByteOrderMark.UTF_8, ByteOrderMark.UTF_16LE, ByteOrderMark.UTF_16BE)
+            .get()) {
+      Charset charset = Charsets.toCharset(in.getBOMCharsetName(), StandardCharsets.UTF_8);
+      var decoder =
+          charset.newDecoder().onMalformedInput(CodingErrorAction.REPLACE).replaceWith(replacement);
+      return new Decoded(new InputStreamReader(in, decoder).readAllAsString(), charset);
+    } catch (IOException impossible) {
+      throw new UncheckedIOException(impossible);
     }
-    return new RefusedException(
-        "%s: line %d: text in %s expected, found byte 0x%02x"
-            .formatted(name, line, charset.name(), bytes[at]),
-        "it was saved in a code page of older systems: save it as UTF-8, or iconv -f LATIN1 -t UTF-8");
   }
 }

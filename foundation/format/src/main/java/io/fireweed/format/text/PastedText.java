@@ -2,13 +2,14 @@ package io.fireweed.format.text;
 
 import io.fireweed.format.fault.RefusedException;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /// The characters that web pages, mails and word processors put in place of plain ones.
 ///
-/// Where only the plain one can be meant, [#plain] puts it back. In settings either can be, so
-/// [#requireNoneInYaml] refuses them by name.
+/// They are refused by name, because nobody can see them. Only a recovery kit, which is stored data
+/// and is often kept in a mail, is repaired by [#plain].
 public final class PastedText {
   private static final String BLANKS = "\u00a0\u2000-\u200a\u202f\u205f\u3000";
   private static final String INVISIBLE =
@@ -17,6 +18,8 @@ public final class PastedText {
   private static final String DASHES = "\u2010-\u2015\u2212";
   private static final String QUOTES = "\u2018-\u201f\u00ab\u00bb";
   private static final String UNSEEN = "[" + BLANKS + INVISIBLE + BREAKS + "]";
+
+  private static final Pattern ANY = Pattern.compile(UNSEEN + "|[" + DASHES + QUOTES + "]");
 
   /// Within a word, dashes and quotes are those of a name or a password.
   private static final Pattern IN_YAML =
@@ -42,18 +45,15 @@ public final class PastedText {
 
   /// {@return the text with plain blanks, dashes and line ends, and without what is invisible}
   public static String plain(String text) {
-    return text.chars().allMatch(c -> c < 0x80)
-        ? text
-        : text.replaceAll("[" + BLANKS + "]", " ")
-            .replaceAll("[" + INVISIBLE + "]", "")
-            .replaceAll("[" + BREAKS + "]", "\n")
-            .replaceAll("[" + DASHES + "]", "-");
+    return text.replaceAll("[" + BLANKS + "]", " ")
+        .replaceAll("[" + INVISIBLE + "]", "")
+        .replaceAll("[" + BREAKS + "]", "\n")
+        .replaceAll("[" + DASHES + "]", "-");
   }
 
-  /// {@return the text without blanks or invisible characters at its ends}
-  public static String strip(String text) {
-    String around = "[\\s" + BLANKS + INVISIBLE + BREAKS + "]++";
-    return text.replaceFirst("\\A" + around, "").replaceFirst(around + "\\z", "");
+  /// {@return the name of the first such character in a text that should have none at all}
+  public static Optional<String> findIn(String text) {
+    return ANY.matcher(text).results().findFirst().map(found -> nameOf(found.group().charAt(0)));
   }
 
   /// Looks at all but comments.
@@ -84,7 +84,7 @@ public final class PastedText {
     }
   }
 
-  /// Refuses a secret that begins or ends with what nobody can see.
+  /// Refuses a value that begins or ends with what nobody can see.
   public static void requireNoneAround(String secret, String name) {
     Matcher found = Pattern.compile("\\A" + UNSEEN + "|" + UNSEEN + "\\z").matcher(secret);
     if (found.find()) {
@@ -101,10 +101,13 @@ public final class PastedText {
     }
   }
 
+  private static String nameOf(char found) {
+    return "U+%04X %s".formatted((int) found, Character.getName(found));
+  }
+
   private static RefusedException refusal(String where, char found) {
     return new RefusedException(
-        "%s: expected plain text, found U+%04X %s"
-            .formatted(where, (int) found, Character.getName(found)),
+        where + ": expected plain text, found " + nameOf(found),
         "it was probably pasted from a web page or a mail: delete it, or type the plain blank, dash or quote in its place");
   }
 }

@@ -4,7 +4,7 @@
 /// [DurationText] and [GoInteger] read the values of flags and settings; [JsonQuoting] writes a
 /// text into JSON, and [ListText] a list into a sentence.
 ///
-/// Who may call: whoever reads or writes such text. Depends on nothing.
+/// Who may call: whoever reads or writes such text. Only [HumanText] uses commons-io.
 @NullMarked
 package io.fireweed.format.text;
 

@@ -119,6 +119,17 @@ class PemTest {
   }
 
   @Test
+  void aPastedCertificateIsNamedAndNotLeftOut() {
+    String text = text("everything.pem");
+    String pasted =
+        text + text.replace("-----BEGIN", "\u2014\u2013BEGIN").replace("E-----", "E\u2014");
+    assertThatThrownBy(Pem.parse(pasted.getBytes(StandardCharsets.UTF_8))::certificates)
+        .hasMessageContainingAll("CERTIFICATE", "U+2014 EM DASH");
+    assertThatThrownBy(Pem.parse(text.getBytes(StandardCharsets.UTF_16LE))::certificates)
+        .hasMessageContaining("UTF-16 without a byte order mark");
+  }
+
+  @Test
   void aFileInDerIsTheOneThingAskedFor() throws IOException, GeneralSecurityException {
     X509Certificate certificate = Pem.parse(file("everything.pem")).certificates().getLast();
     assertThat(Pem.parse(certificate.getEncoded()).certificates()).containsExactly(certificate);

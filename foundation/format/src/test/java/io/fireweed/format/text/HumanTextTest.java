@@ -15,10 +15,23 @@ class HumanTextTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
-  void itIsTheSameInEveryEncodingWithAMarkAndWithout(String name) {
-    Charset charset = Charset.forName(name);
-    assertThat(HumanText.decode(TEXT.getBytes(charset), "f")).isEqualTo(TEXT);
-    assertThat(HumanText.decode(("\uFEFF" + TEXT).getBytes(charset), "f")).isEqualTo(TEXT);
+  void itIsTheSameInEveryEncodingThatItsMarkNames(String name) {
+    byte[] marked = ("\uFEFF" + TEXT).getBytes(Charset.forName(name));
+    assertThat(HumanText.decode(marked, "f")).isEqualTo(TEXT);
+    assertThat(HumanText.charset(marked).name()).isEqualTo(name);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"UTF-16LE", "UTF-16BE"})
+  void nothingIsGuessedFromZeros(String name) {
+    assertThatThrownBy(() -> HumanText.decode(TEXT.getBytes(Charset.forName(name)), "f"))
+        .hasMessage("f: line 1 has a zero byte, as in UTF-16 without a byte order mark");
+  }
+
+  @Test
+  void aReplacementCharacterThatWasSavedAsSuchIsText() {
+    assertThat(HumanText.decode("# \uFFFD".getBytes(StandardCharsets.UTF_8), "f"))
+        .isEqualTo("# \uFFFD");
   }
 
   @Test
@@ -28,8 +41,7 @@ class HumanTextTest {
         .isInstanceOfSatisfying(
             RefusedException.class,
             refused -> {
-              assertThat(refused)
-                  .hasMessage("members.yaml: line 2: text in UTF-8 expected, found byte 0xf6");
+              assertThat(refused).hasMessage("members.yaml: line 2 is not valid UTF-8");
               assertThat(refused.hint().orElseThrow().text()).contains("save it as UTF-8");
             });
   }

@@ -1,6 +1,7 @@
 package io.fireweed.net.tls;
 
 import io.fireweed.format.pem.Pem;
+import io.fireweed.format.text.HumanText;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -90,12 +91,11 @@ final class SystemAuthorities {
         .toList();
   }
 
-  /// Without its zeros, a certificate that Notepad has saved as UTF-16 is plain text.
   private static Stream<String> blocks(Path file) {
     try {
       return Files.isRegularFile(file) && Files.size(file) <= MAX_FILE_BYTES
           ? BLOCK
-              .matcher(Files.readString(file, StandardCharsets.ISO_8859_1).replace("\0", ""))
+              .matcher(HumanText.decodeLeniently(Files.readAllBytes(file)))
               .results()
               .map(MatchResult::group)
           : Stream.empty();
@@ -107,7 +107,7 @@ final class SystemAuthorities {
   /// One that the JDK cannot read must not take the others with it.
   private static Stream<X509Certificate> parse(String block) {
     try {
-      return Pem.parse(block.getBytes(StandardCharsets.ISO_8859_1)).certificates().stream();
+      return Pem.parse(block.getBytes(StandardCharsets.UTF_8)).certificates().stream();
     } catch (CertificateException odd) {
       return Stream.empty();
     }

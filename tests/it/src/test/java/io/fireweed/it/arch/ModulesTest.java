@@ -147,6 +147,7 @@ class ModulesTest {
         new Fence("com.azure..", Set.of("store.azure..")),
         new Fence("com.github.luben..", Set.of("archive.object..", "restore.packed..")),
         new Fence("org.apache.commons.compress..", Set.of("restore.packed..")),
+        new Fence("org.apache.commons.io..", Set.of("format.text..")),
         new Fence("org.tukaani..", Set.of("restore.packed..")),
         new Fence("com.exceptionfactory..", Set.of("archive.object..")),
         new Fence("at.favre.lib..", Set.of("storage.auth..")),

@@ -57,7 +57,7 @@ public sealed interface Moment {
 
   /// @param local the zone of a time that has none
   static Optional<Moment> parse(String text, Instant now, Supplier<ZoneRules> local) {
-    String word = PastedText.plain(text).strip().toLowerCase(Locale.ROOT);
+    String word = text.strip().toLowerCase(Locale.ROOT);
     if (findMistake(text).isPresent()) {
       return Optional.empty();
     }
@@ -93,7 +93,7 @@ public sealed interface Moment {
         && text.matches(".*\\d\\s*M(?![A-Za-z]).*(?i:ago)\\s*|.*\\dM(?i:ago)\\s*")) {
       return Optional.of("M may mean minutes or months: write 1m for a minute, 30d for a month");
     }
-    return Optional.empty();
+    return PastedText.findIn(text).map(name -> "it has " + name + ": type it again");
   }
 
   /// Puts the local date in place of `today` or `yesterday`, and the time too if none is given.

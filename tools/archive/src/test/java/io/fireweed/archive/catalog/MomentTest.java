@@ -33,8 +33,7 @@ class MomentTest {
         "yesterday 4:00",
         "Yesterday at 04:00:00",
         "04:00 yesterday",
-        "yesterday 03:00 UTC",
-        "2026\u201112\u201124\u00a004:00"
+        "yesterday 03:00 UTC"
       })
   void oneTimeHasManySpellings(String text) {
     assertThat(parse(text)).contains(new Moment.AtTime(Instant.parse("2026-12-24T03:00:00Z")));
@@ -91,6 +90,8 @@ class MomentTest {
   @Test
   void aTimeWithoutADayIsToldItsForm() {
     assertThat(parse("04:59")).isEmpty();
+    assertThat(Moment.findMistake("2026\u201112\u201124").orElseThrow())
+        .contains("NON-BREAKING HYPHEN");
     assertThat(Moment.findMistake("04:59").orElseThrow()).contains("'today 04:59'");
   }
 }

@@ -5,7 +5,6 @@ import io.fireweed.format.text.HumanText;
 import io.fireweed.format.text.RawWords;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -104,12 +103,7 @@ public record EtcdFlags(List<String> words, List<String> variables, UnaryOperato
 
   public static String read(Path file) throws IOException {
     try (InputStream in = Files.newInputStream(file)) {
-      byte[] bytes = in.readNBytes(MAX_TEXT_BYTES);
-      // The encoding is detected only by a byte order mark, because files in /proc have zero bytes
-      // without being UTF-16.
-      return bytes.length > 0 && bytes[0] < 0
-          ? HumanText.decodeLeniently(bytes)
-          : new String(bytes, StandardCharsets.UTF_8);
+      return HumanText.decodeLeniently(in.readNBytes(MAX_TEXT_BYTES));
     }
   }
 }

@@ -13,6 +13,7 @@ import io.fireweed.format.fault.FailureText;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.fault.UnavailableException;
 import io.fireweed.format.text.HumanText;
+import io.fireweed.format.text.PastedText;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.store.ObjectStore;
 import java.io.IOException;
@@ -291,11 +292,12 @@ public final class Plans {
   public String adopt(Path file) throws IOException {
     Label label;
     try (InputStream in = Files.newInputStream(file)) {
-      // An editor or a terminal may have changed the file's encoding, spaces and line ends.
+      String copied = HumanText.decode(in.readNBytes(2 * MAX_FILE_BYTES), file.toString());
+      PastedText.requireNoneInYaml(copied, file.toString());
+      // An editor or a terminal may have changed the line ends, and added empty lines.
       String text =
-          HumanText.decode(in.readNBytes(2 * MAX_FILE_BYTES), file.toString())
+          copied
               .lines()
-              .map(line -> line.replace('\u00a0', ' '))
               .filter(line -> !line.isBlank())
               .collect(Collectors.joining("\n", "", "\n"));
       label = Label.decode(Bytes.ofUtf8(text), Plan.KIND, repository.keys(), file.toString());

@@ -90,8 +90,7 @@ final class RcloneProcess implements AutoCloseable {
         if (serving.find()) {
           port.complete(Integer.valueOf(serving.group(1)));
         }
-        // A quoted line of a configuration in UTF-16 is followed by a line with one zero byte.
-        if (!line.replace("\0", "").isBlank()) {
+        if (line.chars().anyMatch(Character::isLetter)) {
           last = line;
         }
       }

@@ -19,10 +19,13 @@ public record Variables(Map<String, String> values) {
 
   /// {@return the first of them that is set}
   public Optional<String> find(String... names) {
-    return Stream.of(names)
-        .map(name -> PastedText.strip(values.getOrDefault(name, "")))
-        .filter(value -> !value.isEmpty())
-        .findFirst();
+    return Stream.of(names).map(this::value).filter(value -> !value.isEmpty()).findFirst();
+  }
+
+  private String value(String name) {
+    String value = values.getOrDefault(name, "").strip();
+    PastedText.requireNoneAround(value, name);
+    return value;
   }
 
   /// {@return the token in a file that a variable names}
