@@ -4,7 +4,7 @@
     msg: >-
       {{ fireweed_kit_path }} {{ 'has other keys than this machine' if fireweed_kit_path is file else 'is missing' }}.
       The backups are unchanged, but cannot be restored without their recovery kit.
-      Set fireweed_kit to the file that the first set-up of this cluster wrote.
+      Set fireweed_kit to the file that the first set-up of this cluster wrote, or the last fireweed rekey.
   when: >-
     fireweed_kit_path is not file
     or (fireweed_recipients is truthy and fireweed_recipients | select('in', fireweed_kit_text) | list is falsy)

@@ -35,6 +35,20 @@
   ansible.builtin.import_tasks: check_kit.yml
   when: fireweed_is_configured or not ansible_check_mode
 
+- name: Switch to the key of a new recovery kit
+  ansible.builtin.shell:
+    cmd: |
+      {{ fireweed_load_environment }}
+      fireweed rekey --recipient {{ fireweed_writing_keys | regex_findall('age1[a-z0-9]{58}') | join(',') }}
+  when:
+    - fireweed_is_configured
+    - fireweed_has_retired_key
+  changed_when: true
+  notify: Restart the agent
+
+- name: Give the agent its new key before it is asked for a backup
+  ansible.builtin.meta: flush_handlers
+
 # On a machine that has a configuration, init only backs up and makes sure that the agent runs.
 - name: Configure the machine with the keys for writing, and start the agent
   ansible.builtin.shell:

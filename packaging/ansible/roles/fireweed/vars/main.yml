@@ -12,7 +12,8 @@ fireweed_still_running: 75
 
 fireweed_package_copy: /var/cache/fireweed/fireweed{{ fireweed_package | splitext | last }}
 fireweed_is_configured: "{{ 'configured' in fireweed_survey.stdout_lines }}"
-fireweed_recipients: "{{ fireweed_survey.stdout_lines | select('match', 'age1') | list }}"
+fireweed_recipients: "{{ fireweed_survey.stdout_lines | select('match', '[a-z0-9]{16}$') | list }}"
+fireweed_has_retired_key: "{{ fireweed_recipients | map('regex_replace', '^', 'retired-') | select('in', fireweed_kit_text) | list is truthy }}"
 
 # Ansible's own environment keyword would show the credentials with -vvv, in spite of no_log.
 fireweed_load_environment: set -a; [ ! -e /etc/default/fireweed ] || . /etc/default/fireweed; set +a

@@ -11,7 +11,7 @@ final class CommandGuide {
   private static final List<Guidance.Topic> TOPICS =
       List.of(
           topic("In an emergency", "doctor"),
-          topic("Set up", "init", "kit", "drill"),
+          topic("Set up", "init", "kit", "drill", "rekey"),
           topic(
               "Back up", "run", "backup", "save", "status", "points", "verify", "pin", "expire",
               "copy"),
@@ -88,6 +88,10 @@ final class CommandGuide {
       fireweed init /srv/etcd-copy --copy-from s3://backups/etcd --identity recovery-kit.txt --enable
       # Pack this machine's programs and configuration
       fireweed kit --output kit.tar.gz
+      # Make a new recovery kit, because somebody who had the old one has left
+      fireweed rekey --identity old-kit.txt --output new-kit.txt
+      # Switch this machine to the key of that kit
+      fireweed rekey --identity new-kit.txt
       # Find out what has happened, and what to run
       fireweed doctor
       # Check that a recovery would work

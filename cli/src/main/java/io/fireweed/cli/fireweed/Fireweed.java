@@ -39,6 +39,7 @@ import io.fireweed.cli.fireweed.restore.RestoreVerb;
 import io.fireweed.cli.fireweed.salvage.SalvageVerb;
 import io.fireweed.cli.fireweed.setup.InitVerb;
 import io.fireweed.cli.fireweed.setup.KitVerb;
+import io.fireweed.cli.fireweed.setup.RekeyVerb;
 import io.fireweed.cli.fireweed.setup.VersionVerb;
 import io.fireweed.cli.fireweed.v2.V2Verbs;
 import io.fireweed.host.ProcessLimit;
@@ -85,6 +86,7 @@ public final class Fireweed {
             List.of(
                 InitVerb.command(),
                 KitVerb.command(),
+                RekeyVerb.command(),
                 DrillVerb.command(),
                 SaveVerb.command(),
                 ImportVerb.command(),

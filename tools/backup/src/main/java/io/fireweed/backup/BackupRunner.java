@@ -155,6 +155,12 @@ final class BackupRunner implements SlowStoreWork {
   }
 
   private void publishHead() throws IOException {
+    Optional<Long> keptMillis =
+        run.job()
+            .keep()
+            .filter(_ -> run.keys().hasRecipient())
+            .map(keep -> keep.longestTime(run.job().schedule().full()).toMillis());
+    run.writer().change(head -> head.withNumberNote(Head.KEEP, keptMillis));
     run.writer()
         .publish(
             run.report().problems().stream()

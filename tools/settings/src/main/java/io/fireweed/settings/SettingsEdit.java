@@ -25,6 +25,7 @@ import org.snakeyaml.engine.v2.nodes.MappingNode;
 import org.snakeyaml.engine.v2.nodes.Node;
 import org.snakeyaml.engine.v2.nodes.NodeTuple;
 import org.snakeyaml.engine.v2.nodes.ScalarNode;
+import org.snakeyaml.engine.v2.nodes.SequenceNode;
 import org.snakeyaml.engine.v2.nodes.Tag;
 
 /// The text of a configuration, in which the places and their credentials can be changed.
@@ -33,6 +34,8 @@ import org.snakeyaml.engine.v2.nodes.Tag;
 /// stay. A file that cannot be changed line by line, such as one in JSON, loses its comments.
 public final class SettingsEdit {
   private static final String ENVIRONMENT = "environment|env";
+
+  private static final String RECIPIENTS = "recipients|recipient";
 
   private final Path file;
   private final String text;
@@ -119,6 +122,38 @@ public final class SettingsEdit {
 
   public SettingsEdit withIdentityFile(Path kit) {
     return withIn("encryption", "identity-file", value(kit.toString()));
+  }
+
+  /// {@return the public keys as the text has them; none if it does not encrypt}
+  public List<String> recipients() {
+    return findIn("encryption", RECIPIENTS).stream()
+        .flatMap(
+            value ->
+                value instanceof SequenceNode list ? list.getValue().stream() : Stream.of(value))
+        .flatMap(
+            item ->
+                item instanceof ScalarNode words
+                    ? Stream.of(words.getValue().split("[,\\s]+"))
+                    : Stream.empty())
+        .filter(word -> !word.isEmpty())
+        .toList();
+  }
+
+  public boolean hasIdentityFile() {
+    return findIn("encryption", "identity-file").isPresent();
+  }
+
+  /// {@return the configuration with these public keys} It is unchanged if it has exactly them.
+  public SettingsEdit withRecipients(List<String> publicKeys) {
+    if (Set.copyOf(recipients()).equals(Set.copyOf(publicKeys))) {
+      return this;
+    }
+    List<Node> items = publicKeys.stream().map(SettingsEdit::value).toList();
+    return withIn("encryption", RECIPIENTS, new SequenceNode(Tag.SEQ, items, FlowStyle.FLOW));
+  }
+
+  private Optional<Node> findIn(String section, String spellings) {
+    return find(whole, section).flatMap(part -> find(part, spellings));
   }
 
   private Section top(Map<String, String> environment) {

@@ -6,13 +6,11 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
 /// The keys that a machine needs to back up, as they are typed. They cannot read a backup.
 public record WritingKeys(List<String> recipients, String linkKey) {
   private static final Pattern LINK_KEY = Pattern.compile("(?i)FIREWEED-LINK-KEY-\\w+");
-  private static final Pattern RECIPIENT = Pattern.compile("(?i)age1\\w+");
 
   public WritingKeys {
     recipients = List.copyOf(recipients);
@@ -25,15 +23,6 @@ public record WritingKeys(List<String> recipients, String linkKey) {
     return encryption.isEmpty()
         ? Optional.empty()
         : Optional.of(of(SettingsFile.encryptionOf(encryption.get())));
-  }
-
-  /// {@return the public keys that a recovery kit lists; none for another text}
-  public static List<String> recipientsInKit(String text) {
-    return text.lines()
-        .filter(line -> line.contains("recipients:"))
-        .flatMap(line -> RECIPIENT.matcher(line).results())
-        .map(MatchResult::group)
-        .toList();
   }
 
   static WritingKeys of(Section encryption) throws IOException {

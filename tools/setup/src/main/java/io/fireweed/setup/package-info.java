@@ -3,6 +3,7 @@
 /// - `init` has the workflows of `fireweed init`. Start there.
 /// - `discover` works out a configuration from the etcd that runs on the machine.
 /// - `kit` has the formats of the recovery kit and of the installer bundle.
+/// - `rekey` replaces the key of a recovery kit.
 ///
 /// The only caller is `cli`. Nothing here prints.
 @NullMarked

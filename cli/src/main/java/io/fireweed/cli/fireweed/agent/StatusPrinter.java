@@ -104,6 +104,14 @@ record StatusPrinter(PrintStream out, WriteOut format, InstantSource clock) {
     out.println("drill     " + coverage.drill().map(this::drill).orElse("never drilled"));
     coverage.standby().ifPresent(kept -> out.println("standby   " + mark(kept)));
     coverage.db().ifPresent(db -> out.println("db        " + usage(db)));
+    coverage
+        .keyChange()
+        .ifPresent(
+            change -> {
+              out.println(KeyChangePrinter.line(change, coverage, clock.instant()));
+              KeyChangePrinter.findAdvice(change, coverage)
+                  .ifPresent(next -> out.println(advice.apply(Advice.of(HINT).and(next))));
+            });
     warnings(coverage.warnings(), advice);
     for (PendingRewind rewind : rewinds) {
       Finding finding = rewind.finding();
@@ -250,6 +258,7 @@ record StatusPrinter(PrintStream out, WriteOut format, InstantSource clock) {
                     .name("differing_members")
                     .value(capture.differingCount()));
     coverage.db().ifPresent(db -> usage(json.name("db"), db));
+    coverage.keyChange().ifPresent(change -> KeyChangePrinter.describe(json, change));
     if (!rewinds.isEmpty()) {
       json.name("plans_going_back").beginArray();
       rewinds.forEach(rewind -> rewind(json, rewind));

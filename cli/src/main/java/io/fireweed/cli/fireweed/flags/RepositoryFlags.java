@@ -41,16 +41,17 @@ public final class RepositoryFlags {
     return Stream.concat(
             Stream.of(own),
             Stream.of(
-                Configuration.flag(),
-                Configuration.secondFlag(),
-                Flag.repeated(
-                        IDENTITY,
-                        "the recovery kit or age identity `file` of an encrypted REPO (or "
-                            + IDENTITY_VARIABLE
-                            + "), or - for standard input; may be repeated")
-                    .orShort("i"),
-                clusterFlag()))
+                Configuration.flag(), Configuration.secondFlag(), identityFlag(), clusterFlag()))
         .toList();
+  }
+
+  public static Flag identityFlag() {
+    return Flag.repeated(
+            IDENTITY,
+            "the recovery kit or age identity `file` of an encrypted REPO (or "
+                + IDENTITY_VARIABLE
+                + "), or - for standard input; may be repeated")
+        .orShort("i");
   }
 
   public static Flag clusterFlag() {
@@ -148,16 +149,21 @@ public final class RepositoryFlags {
   /// This machine's configuration knows how to reach its own repository. A broken one stops
   /// nothing.
   public static Optional<Settings> usualSettings(Invocation call, String location) {
+    return findUsualSettings(call)
+        .filter(
+            settings ->
+                settings.repositories().stream()
+                    .anyMatch(
+                        place ->
+                            Locations.isSame(place, location)
+                                || (settings.agent().watch().isPresent()
+                                    && isInWatched(location, place))));
+  }
+
+  /// {@return this machine's configuration, if it has one that can be used}
+  public static Optional<Settings> findUsualSettings(Invocation call) {
     try {
-      return Optional.of(Configuration.read(call))
-          .filter(
-              settings ->
-                  settings.repositories().stream()
-                      .anyMatch(
-                          place ->
-                              Locations.isSame(place, location)
-                                  || (settings.agent().watch().isPresent()
-                                      && isInWatched(location, place))));
+      return Optional.of(Configuration.read(call));
     } catch (IOException | Fault | CommandFailure unusable) {
       return Optional.empty();
     }

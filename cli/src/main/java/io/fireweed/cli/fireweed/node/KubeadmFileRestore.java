@@ -44,6 +44,7 @@ final class KubeadmFileRestore {
                   access.recentCatalogOfOne(),
                   call.findText("history"),
                   call.pathFlag(Configuration.FLAG),
+                  access.kitKeys(),
                   call.terminal().err()::println)
               .restoreFiles(call.now());
     } catch (Fault failure) {

@@ -253,6 +253,7 @@ public final class NodeVerbs {
   private static ExitCode run(Invocation call, NodeOptions.Verb role) throws IOException {
     WriteOut format = WriteOut.of(call);
     KubeadmFileRestore.ifNeeded(call, call.findText("from"));
+    NewerKit.follow(call);
     Machine machine = controlledMachine(call);
     Waiter waiter = waiter(call, machine);
     try (Closeable _ = new CommandTurn(machine).takeForOperator()) {

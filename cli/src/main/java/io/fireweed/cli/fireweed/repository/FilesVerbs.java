@@ -21,9 +21,11 @@ import io.fireweed.format.text.RawWords;
 import io.fireweed.recovery.backup.ThisMachine;
 import io.fireweed.restore.files.FileRestore;
 import io.fireweed.restore.files.PointFiles;
+import io.fireweed.restore.files.SavedConfiguration;
 import io.fireweed.restore.point.PointName;
 import io.fireweed.restore.repository.OpenRepository;
 import io.fireweed.settings.Settings;
+import io.fireweed.settings.WritingKeys;
 import io.fireweed.store.Persistence;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -58,7 +60,8 @@ public final class FilesVerbs {
       Writes the files of one machine below --root, with their owners and modes, and never outside it.
       If a different file is in the way it writes nothing, unless --overwrite; the old one is then
       kept beside it as .NAME.before-1. Manifests that the kubelet lacks go into manifests-stopped,
-      from where fireweed node recover or start takes them.
+      from where fireweed node recover or start takes them. Fireweed's configuration gets the
+      recipients of the recovery kit.
       JSON, stable: machine, revision, written[], same[], kept[].
       Exit codes: 0 written; 3 damaged; 4 another file is in the way; 5 no such point, machine or file.
       """;
@@ -92,7 +95,10 @@ public final class FilesVerbs {
                 new Command.Body.Leaf(arguments, FilesVerbs::restore))));
   }
 
-  private static List<PointFiles> read(Invocation call) throws IOException {
+  /// @param kitKeys those of the recovery kit that has opened the files
+  private record Read(List<PointFiles> machines, Optional<WritingKeys> kitKeys) {}
+
+  private static Read read(Invocation call) throws IOException {
     PointName.InRepository point =
         PointFlags.findInRepository(call, 0)
             .orElseThrow(
@@ -103,11 +109,13 @@ public final class FilesVerbs {
     try (OpenRepository access =
         RepositoryFlags.open(
             call, point.location(), RepositoryFlags.patient(call, Persistence.Scope.EVERYTHING))) {
-      return PointFiles.all(
-          access.recentCatalogOfOne().reaching(point.moment()),
-          point.moment(),
-          call.findText("history"),
-          call.findText(MACHINE));
+      return new Read(
+          PointFiles.all(
+              access.recentCatalogOfOne().reaching(point.moment()),
+              point.moment(),
+              call.findText("history"),
+              call.findText(MACHINE)),
+          access.kitKeys());
     }
   }
 
@@ -129,7 +137,7 @@ public final class FilesVerbs {
   private static ExitCode list(Invocation call) throws IOException {
     WriteOut format = WriteOut.of(call);
     PrintStream out = call.terminal().out();
-    for (PointFiles files : read(call)) {
+    for (PointFiles files : read(call).machines()) {
       List<SavedFile> chosen = chosen(call, files);
       ObjectName name = files.stored().name();
       if (format == WriteOut.JSON) {
@@ -199,9 +207,13 @@ public final class FilesVerbs {
     if (call.text(ROOT).isEmpty()) {
       throw new CommandFailure(ExitCode.USAGE, "--root must not be empty");
     }
-    PointFiles files = own(call, read(call));
+    Read read = read(call);
+    PointFiles files = own(call, read.machines());
     FileRestore restore = new FileRestore(call.pathFlag(ROOT), files.set().source());
-    List<FileRestore.Item> items = restore.survey(chosen(call, files));
+    List<FileRestore.Item> items =
+        restore.survey(
+            SavedConfiguration.withKeysOf(
+                read.kitKeys(), chosen(call, files), text -> RemarkPrinter.note(call, text)));
     if (!call.isOn(OVERWRITE)) {
       FileRestore.requireNoneDifferent(
           items,

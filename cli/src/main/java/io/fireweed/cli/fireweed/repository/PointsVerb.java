@@ -127,8 +127,13 @@ public final class PointsVerb {
           continue;
         }
         overview
-            .findOtherRecipients()
-            .ifPresent(text -> call.terminal().err().println("warning: " + text));
+            .keyProblem()
+            .filter(_ -> maxAge.isEmpty())
+            .ifPresent(
+                problem ->
+                    call.terminal()
+                        .err()
+                        .println("warning: " + problem.code().tag(problem.text())));
         if (maxAge.isPresent() && overview.generations().size() > 1) {
           for (ClusterGeneration generation : overview.generations()) {
             hints.add(

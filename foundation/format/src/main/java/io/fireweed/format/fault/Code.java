@@ -11,6 +11,7 @@ import java.util.stream.Stream;
 public enum Code {
   // Settings and this machine
   WRONG_SETTING,
+  WRONG_RECIPIENTS,
   WRONG_MACHINE,
   COMMAND_FAILED,
   ALREADY_RUNNING(Remedy.TIME),

@@ -6,6 +6,7 @@ import io.fireweed.archive.object.Keys;
 import io.fireweed.fixtures.Authority;
 import io.fireweed.fixtures.EtcdPrograms;
 import io.fireweed.fixtures.KubeadmManifests;
+import io.fireweed.fixtures.PrintedHint;
 import io.fireweed.fixtures.ProgramRun;
 import io.fireweed.fixtures.Slow;
 import io.fireweed.format.disk.LocalDisk;
@@ -399,6 +400,23 @@ class DiscoverIT {
         .doesNotContain(Code.WRONG_SETTING.tag(), "0.0.0.0");
     assertThat(machine.run("cat /mnt/backup/etcd/etcd/first/head").out())
         .contains("endpoint http://10.9.0.2:2379 m2", "endpoint http://10.9.0.3:2379 m3");
+  }
+
+  @Test
+  void theKeyIsChangedAsItsPageSays() throws IOException {
+    boot("3.4");
+    machine.startUnit("etcd", "exec etcd --data-dir /var/lib/etcd");
+    machine.run(INIT);
+    Page.Step step = Page.of("docs/backup/change-the-key.md").steps().getFirst();
+    assertThat(step.heading()).isEqualTo("Make a new kit");
+
+    machine.run(PrintedHint.in(machine.run(step.command()).out()).getFirst().text());
+    machine.run("fireweed backup");
+
+    assertThat(machine.run("fireweed status").out()).contains("all machines have switched");
+    assertThat(machine.run("cat new-kit.txt").out())
+        .contains("fireweed node recover --identity new-kit.txt", "fireweed files restore");
+    machine.run("fireweed doctor --identity new-kit.txt");
   }
 
   @Test

@@ -4,6 +4,7 @@ import io.fireweed.archive.object.Keys;
 import io.fireweed.fixtures.FuzzTarget;
 import io.fireweed.format.text.HumanText;
 import io.fireweed.restore.repository.KitText;
+import io.fireweed.settings.KitKeys;
 import io.fireweed.settings.WritingKeys;
 import io.fireweed.setup.kit.RecoveryKit;
 import java.io.IOException;
@@ -39,12 +40,12 @@ public final class KitFuzzTarget implements FuzzTarget {
         input -> {
           KitText file = KitText.of("kit", input);
           RecoveryKit.locationsIn(file);
-          RecoveryKit.findIdentitiesIn(file);
+          file.keys();
           RecoveryKit.keysIn(List.of(file)).parse("the kit");
         },
         input -> {
           String text = HumanText.decode(input, "the kit");
-          WritingKeys.recipientsInKit(text);
+          KitKeys.in(text);
           Keys.NONE.withIdentityFile(text, "the kit");
         });
   }

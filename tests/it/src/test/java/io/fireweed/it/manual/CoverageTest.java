@@ -34,6 +34,7 @@ class CoverageTest {
     "docs/backup/snapshots.md, ../snapshots/LayoutsIT ../snapshots/LastNightIT",
     "docs/backup/usage.md, UsagePageIT",
     "docs/backup/by-hand.md, BackupPageIT",
+    "docs/backup/change-the-key.md, ../discover/DiscoverIT",
     "docs/backup/setup.md, BackupPageIT ../discover/DiscoverIT",
     "docs/reference/exit-codes-and-json.md, ToolPagesIT RecoverPageIT",
     "docs/reference/v2.md, V2PageIT",

@@ -39,6 +39,7 @@ class AnsibleIT {
       story.setUp();
       story.aSecondRunChangesNothing();
       story.aHealthyClusterIsLeftAlone();
+      story.theKeyIsChanged();
       story.allDisksAreWiped();
       story.aMachineIsLostOnlyIfTheOperatorSaysSo();
       story.theRoleFailsUnlessDoctorSaysReady();
@@ -84,6 +85,23 @@ class AnsibleIT {
           .contains("quorum", "exit code 4");
 
       assertThat(cluster.runOnAll(PROCESSES)).isEqualTo(before);
+      requireNoKit(cluster.machines());
+    }
+
+    /// The rest of the story has only the new kit.
+    void theKeyIsChanged() {
+      SystemdMachine first = cluster.machines().getFirst();
+      String old = controller.run("ansible-vault view recovery-kit.txt " + VAULT).out();
+      String fresh =
+          first.run(
+              "fireweed rekey -i - --output /run/new-kit.txt >/dev/null <<'END'\n"
+                  + old
+                  + "END\ncat /run/new-kit.txt; rm /run/new-kit.txt");
+      controller.run("cat >recovery-kit.txt <<'END'\n" + fresh + "END\n").requireSuccess();
+
+      assertThat(controller.play("Set up").requireSuccess().out()).contains("verdict  ready");
+
+      first.await("fireweed status | grep 'all machines have switched'");
       requireNoKit(cluster.machines());
     }
 

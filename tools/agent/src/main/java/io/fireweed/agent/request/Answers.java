@@ -4,6 +4,7 @@ import io.fireweed.agent.status.AgentAlarm;
 import io.fireweed.agent.status.Coverage;
 import io.fireweed.agent.status.DrillRecord;
 import io.fireweed.agent.status.ServiceHints;
+import io.fireweed.archive.health.KeyChange;
 import io.fireweed.archive.object.DbUsage;
 import io.fireweed.archive.object.EtcdWarning;
 import io.fireweed.archive.object.Keys;
@@ -187,7 +188,8 @@ public final class Answers {
             .withAll("code", texts(coverage.alarms(), alarm -> alarm.code().word()))
             .withAll("text", texts(coverage.alarms(), AgentAlarm::text))
             .withAll("hint", texts(coverage.alarms(), one -> one.hint().text()));
-    Label dated = coverage.base().map(time -> label.with("base", time)).orElse(label);
+    Label keyed = coverage.keyChange().map(change -> change.into(label)).orElse(label);
+    Label dated = coverage.base().map(time -> keyed.with("base", time)).orElse(keyed);
     return coverage
         .capture()
         .map(
@@ -238,6 +240,7 @@ public final class Answers {
                         answer.number("differing"))),
         mark(answer, "standby"),
         answer.find("db").flatMap(DbUsage::parse),
+        KeyChange.findIn(answer),
         warnings(answer),
         each(answer, "trouble", i -> alarm(answer, i)));
   }

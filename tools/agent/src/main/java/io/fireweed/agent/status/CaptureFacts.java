@@ -74,6 +74,7 @@ public record CaptureFacts(
         Optional.of(capture(longestWait(stored, now))),
         listed.standby(),
         head.flatMap(DbUsage::findFullest).or(listed::db),
+        listed.keyChange(),
         head.filter(one -> DbUsage.findFullest(one).isPresent())
             .map(EtcdWarning::allIn)
             .orElse(listed.warnings()),

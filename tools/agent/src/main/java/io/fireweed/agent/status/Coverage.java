@@ -1,5 +1,6 @@
 package io.fireweed.agent.status;
 
+import io.fireweed.archive.health.KeyChange;
 import io.fireweed.archive.health.Reach;
 import io.fireweed.archive.object.DbUsage;
 import io.fireweed.archive.object.EtcdWarning;
@@ -23,6 +24,7 @@ import java.util.stream.Stream;
 /// @param standby present if the agent keeps a standby; its time is when the standby last matched
 ///     the repository
 /// @param db the size of the db of the member that is nearest to its quota
+/// @param keyChange present until a change of keys is complete
 /// @param warnings the warnings about etcd itself and from the last drill; [#isCovered] ignores
 ///     them
 public record Coverage(
@@ -41,6 +43,7 @@ public record Coverage(
     Optional<Capture> capture,
     Optional<Mark> standby,
     Optional<DbUsage> db,
+    Optional<KeyChange> keyChange,
     List<EtcdWarning> warnings,
     List<AgentAlarm> alarms) {
   private static final Duration USUAL_START = Duration.ofSeconds(20);
@@ -103,6 +106,7 @@ public record Coverage(
         capture,
         standby,
         db,
+        keyChange,
         otherWarnings,
         otherAlarms);
   }
@@ -138,6 +142,7 @@ public record Coverage(
         capture,
         standby,
         db,
+        keyChange,
         own,
         all);
   }
@@ -159,6 +164,7 @@ public record Coverage(
         capture,
         kept,
         db,
+        keyChange,
         warnings,
         alarms);
   }

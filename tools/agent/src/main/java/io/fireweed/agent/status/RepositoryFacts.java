@@ -80,6 +80,7 @@ public final class RepositoryFacts {
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),
+        Optional.empty(),
         List.of(),
         List.of());
   }
@@ -148,6 +149,7 @@ public final class RepositoryFacts {
         Optional.empty(),
         Optional.empty(),
         DbUsage.findLatest(heads),
+        overview.keyChange(),
         EtcdWarning.latestIn(heads),
         alarms);
   }
@@ -195,6 +197,13 @@ public final class RepositoryFacts {
   }
 
   private static Advice hint(RepositoryProblem problem) {
+    if (problem.code() == Code.WRONG_RECIPIENTS) {
+      return BackupHints.SWITCH_KEYS;
+    }
+    if (problem.code() == Code.KEYS_NEEDED) {
+      return Advice.of("if the key was changed, give this machine the new recovery kit: ")
+          .run("fireweed rekey --identity KIT");
+    }
     if (problem.code() == Code.MEMBER_LEFT_OUT) {
       return LeftOutMembers.HINT;
     }

@@ -72,6 +72,7 @@ public final class WatchFacts {
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),
+        Optional.empty(),
         List.of(),
         alarms);
   }

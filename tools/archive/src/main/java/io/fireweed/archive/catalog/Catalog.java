@@ -38,12 +38,14 @@ import java.util.function.Predicate;
 /// @param damage the heads and records that could not be read
 /// @param headless the folders whose head is lost, damaged or archived, by their paths
 /// @param besideFlags the paths of the files [#BESIDE]
+/// @param keyFlags the changes of keys, which hold for all clusters of a repository
 public record Catalog(
     Repository repository,
     List<Folder> folders,
     List<Damage> damage,
     Map<String, LostHead> headless,
-    Set<String> besideFlags) {
+    Set<String> besideFlags,
+    KeyFlags keyFlags) {
   /// An empty file in a history's folder: the head of its machine was removed with a later history.
   public static final String ENDED = "ended";
 
@@ -73,7 +75,7 @@ public record Catalog(
   }
 
   public Catalog(Repository repository, List<Folder> folders, List<Damage> damage) {
-    this(repository, folders, damage, Map.of(), Set.of());
+    this(repository, folders, damage, Map.of(), Set.of(), KeyFlags.NONE);
   }
 
   /// Lists a place, and reads its heads and the records of its histories.
@@ -193,7 +195,7 @@ public record Catalog(
   }
 
   Catalog withFolders(List<Folder> others) {
-    return new Catalog(repository, others, damage, headless, besideFlags);
+    return new Catalog(repository, others, damage, headless, besideFlags, keyFlags);
   }
 
   /// {@return this catalog} Fails if it has no backups.
@@ -292,7 +294,8 @@ public record Catalog(
                                     && damaged.path().startsWith(other + "/")))
             .toList(),
         headless,
-        besideFlags);
+        besideFlags,
+        keyFlags);
   }
 
   /// {@return the restores that were recorded, the oldest first; damaged records are left out}

@@ -58,7 +58,8 @@ final class CatalogReader {
             .map(ObjectStore.Entry::name)
             .filter(name -> Folder.lastName(name).startsWith(Catalog.BESIDE))
             .collect(Collectors.toSet());
-    return new Catalog(opened, folders, damage, headless(folders, entries), besideFlags);
+    return new Catalog(
+        opened, folders, damage, headless(folders, entries), besideFlags, KeyFlags.among(entries));
   }
 
   /// {@return the readable heads, by the path of the history that each names}

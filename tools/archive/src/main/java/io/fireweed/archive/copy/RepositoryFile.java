@@ -1,5 +1,6 @@
 package io.fireweed.archive.copy;
 
+import io.fireweed.archive.catalog.KeyFlags;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.object.Label;
@@ -32,7 +33,7 @@ record RepositoryFile(Entry entry, Role role, Optional<ObjectName> object) {
     OBJECT(HISTORY + "(?:files/)?([a-z]+-\\d{12,19}-[^/]+)"),
     SURVIVOR("survivors/[0-9a-f]{1,32}-([^/]+)"),
     MARK(Repository.MARK),
-    FLAG(HISTORY + "(?:ended|split|beside-[0-9a-f]{16})"),
+    FLAG(HISTORY + "(?:ended|split|beside-[0-9a-f]{16})|" + CLUSTER + KeyFlags.NAME),
     /// What speaks only of processes that run now.
     CLAIM("founder|" + CLUSTER + "turns/.*|plans/slot-.*|plans/plan-[0-9a-f]+-down\\..*"),
     PLAN("plans/plan-[0-9a-f]{1,32}-[\\w.@-]{1,200}\\.txt"),

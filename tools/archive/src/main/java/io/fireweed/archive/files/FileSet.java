@@ -13,9 +13,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.crypto.Mac;
 
@@ -67,6 +70,16 @@ public record FileSet(List<SavedFile> files, List<FileLack> lacks, FileSource so
 
   public Optional<SavedFile> find(Path path) {
     return files.stream().filter(file -> file.path().equals(path)).findFirst();
+  }
+
+  /// {@return this with some files named as lacking}
+  public FileSet without(Predicate<SavedFile> isLeftOut, String reason) {
+    Map<Boolean, List<SavedFile>> parts =
+        files.stream().collect(Collectors.partitioningBy(isLeftOut));
+    Stream<FileLack> more =
+        parts.getOrDefault(true, List.of()).stream().map(file -> FileLack.of(file.path(), reason));
+    return new FileSet(
+        parts.getOrDefault(false, List.of()), Stream.concat(lacks.stream(), more).toList(), source);
   }
 
   /// {@return this, and what an earlier set has of that which this lacks}

@@ -227,6 +227,11 @@ public final class Alarms {
         > 1;
   }
 
+  /// {@return whether the machine of a folder with a head has made a backup run lately}
+  static boolean stillRuns(Folder folder, List<Clocks.Skew> skews, Instant now) {
+    return ranShortlyBefore(now, folder.head().orElseThrow(), skews, folder, Duration.ZERO);
+  }
+
   private static List<Alarm> alarms(Folder folder) {
     return folder.head().map(Head::alarms).orElse(List.of());
   }

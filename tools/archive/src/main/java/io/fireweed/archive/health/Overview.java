@@ -27,13 +27,10 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.stream.LongStream;
 
 /// The state of one cluster's backups, from names and heads, for `fireweed points` and monitoring.
@@ -43,6 +40,8 @@ import java.util.stream.LongStream;
 /// @param skews the clocks that are known to differ
 /// @param alarms the alarms of all heads, whether they count or not
 /// @param findings the problems that monitoring must report
+/// @param keyProblem present if machines encrypt to a retired key, or to different keys
+/// @param keyChange present while a change of keys is not complete
 public record Overview(
     List<Entry> entries,
     List<ClusterGeneration> generations,
@@ -50,7 +49,9 @@ public record Overview(
     Optional<Lag> lag,
     List<Clocks.Skew> skews,
     List<Alarms.Reported> alarms,
-    List<RepositoryProblem> findings) {
+    List<RepositoryProblem> findings,
+    Optional<RepositoryProblem> keyProblem,
+    Optional<KeyChange> keyChange) {
 
   private static final Duration TIMER_ACCURACY = Duration.ofSeconds(1);
 
@@ -91,27 +92,6 @@ public record Overview(
   /// {@return the texts of the findings}
   public List<String> problems() {
     return findings.stream().map(RepositoryProblem::text).toList();
-  }
-
-  /// {@return a warning if machines encrypt to different recipients} Their heads have only digests,
-  /// so one identity may still open all.
-  public Optional<String> findOtherRecipients() {
-    Map<String, String> machines = new HashMap<>();
-    for (Entry entry : entries) {
-      if (entry.state() == State.CURRENT) {
-        entry
-            .folder()
-            .head()
-            .flatMap(Head::findRecipients)
-            .ifPresent(digest -> machines.putIfAbsent(digest, entry.folder().told()));
-      }
-    }
-    if (machines.size() < 2) {
-      return Optional.empty();
-    }
-    return Optional.of(
-        "%s encrypt to different recipients; one identity may not open the newest point"
-            .formatted(String.join(" and ", new TreeSet<>(machines.values()))));
   }
 
   /// {@return the overview with all checks of monitoring, except that of the newest point's age}
@@ -201,6 +181,10 @@ public record Overview(
       Predecessor.news(catalog, all, generation, now)
           .forEach(text -> problems.add(RepositoryProblem.ofLaterWrites(text)));
     }
+    MachineKeys keys = new MachineKeys(catalog, skews);
+    Optional<RepositoryProblem> keyProblem =
+        keys.findProblem(folder -> !all.isReplaced(folder) && Alarms.stillRuns(folder, skews, now));
+    keyProblem.filter(_ -> maxAge.isPresent()).ifPresent(problems::add);
     if (newest.isEmpty()) {
       problems.add(
           RepositoryProblem.of(
@@ -226,7 +210,8 @@ public record Overview(
                                 List.of(head.lag(), Duration.between(head.reached(), now))),
                         head.findTick()))
             .min(Comparator.comparing(one -> one.tick().orElse(one.promised())));
-    return new Overview(entries, generations, newest, lag, skews, alarms, problems);
+    return new Overview(
+        entries, generations, newest, lag, skews, alarms, problems, keyProblem, keys.findChange());
   }
 
   /// {@return the furthest chain that has no archived or truncated object}

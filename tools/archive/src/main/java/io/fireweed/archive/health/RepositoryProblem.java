@@ -12,9 +12,9 @@ import java.util.stream.Stream;
 /// One finding of an [Overview].
 ///
 /// A missing base is excused for 10 minutes from the head's `stale-since`, or for 20 runs if that
-/// is longer. `fireweed verify REPO` exits with 3 for every problem except the age, the settings
-/// and files of machines, and writes after a restore. Its verdict is then `in doubt` if no file is
-/// damaged. With `--history` it only checks the files.
+/// is longer. `fireweed verify REPO` exits with 3 for every problem except the age, the settings,
+/// keys and files of machines, and writes after a restore. Its verdict is then `in doubt` if no
+/// file is damaged. With `--history` it only checks the files.
 ///
 /// @param expectedUntil up to this time a backup run in progress explains it, so it is no alarm yet
 public record RepositoryProblem(Subject subject, Code code, String text, Instant expectedUntil) {
@@ -25,6 +25,8 @@ public record RepositoryProblem(Subject subject, Code code, String text, Instant
     SETTINGS,
     /// The files that are saved beside the data.
     FILES,
+    /// The keys to which the machines encrypt.
+    KEYS,
     /// The old cluster accepted writes after a restore.
     LATER_WRITES
   }
@@ -49,6 +51,10 @@ public record RepositoryProblem(Subject subject, Code code, String text, Instant
   static RepositoryProblem ofLaterWrites(String text) {
     return new RepositoryProblem(
         Subject.LATER_WRITES, Code.CLUSTER_CONTRADICTS_BACKUPS, text, Instant.MIN);
+  }
+
+  static RepositoryProblem ofKeys(String text) {
+    return new RepositoryProblem(Subject.KEYS, Code.WRONG_RECIPIENTS, text, Instant.MIN);
   }
 
   public boolean isAboutLaterWrites() {

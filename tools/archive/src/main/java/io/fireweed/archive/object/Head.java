@@ -39,6 +39,10 @@ public final class Head {
   /// as the last check of the machine's settings saw them.
   public static final String CHECKED_URL = "checked-url";
 
+  /// The key of the [#notes] with the milliseconds for which the machine's `keep` holds a backup at
+  /// most. Only a machine that encrypts and has such a rule notes it.
+  public static final String KEEP = "keep";
+
   private static final Duration LAG_MEMORY = Duration.ofDays(1);
 
   private final Label label;
@@ -83,7 +87,9 @@ public final class Head {
   /// {@return a copy with the notes that a machine carries from one history into its next}
   public Head inheriting(Head earlier) {
     return withNotes(REMOVED_ADDRESS, earlier.notes(REMOVED_ADDRESS))
-        .withNotes(CHECKED_URL, earlier.notes(CHECKED_URL));
+        .withNotes(CHECKED_URL, earlier.notes(CHECKED_URL))
+        .withNotes(UsedKeys.IDS, earlier.notes(UsedKeys.IDS))
+        .withNotes(UsedKeys.SINCE, earlier.notes(UsedKeys.SINCE));
   }
 
   /// {@return a copy whose backups end with a newly stored base or segment}
@@ -647,6 +653,17 @@ public final class Head {
   /// recoveries and monitoring}
   public List<String> notes(String about) {
     return label.all("own-" + about);
+  }
+
+  public Optional<Long> findNumberNote(String about) {
+    return notes(about).stream()
+        .filter(text -> text.matches("\\d{1,15}"))
+        .findFirst()
+        .map(Long::parseLong);
+  }
+
+  public Head withNumberNote(String about, Optional<Long> number) {
+    return withNotes(about, number.map(String::valueOf).stream().toList());
   }
 
   public Head withNotes(String about, List<String> values) {

@@ -17,10 +17,12 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
@@ -97,6 +99,10 @@ public final class Keys {
           "print it with: age-keygen -y KEYFILE");
     }
     return new Keys(more, identities, linkKey, isConfirmed, keylessFile);
+  }
+
+  public Keys withoutRecipients() {
+    return new Keys(Map.of(), identities, linkKey, isConfirmed, keylessFile);
   }
 
   /// In Bech32 the last `1` ends the name of the kind.
@@ -177,6 +183,22 @@ public final class Keys {
     return Optional.of(String.join(" ", recipients.keySet()))
         .filter(_ -> hasRecipient())
         .map(all -> digest("recipients", Bytes.ofUtf8(all)).slice(0, 16).toHex());
+  }
+
+  /// {@return the public keys to which these keys encrypt, sorted}
+  public List<String> publicKeys() {
+    return List.copyOf(recipients.keySet());
+  }
+
+  /// {@return the [#recipientId] of each of the [#publicKeys]}
+  public Set<String> recipientIds() {
+    return recipients.keySet().stream().map(this::recipientId).collect(Collectors.toSet());
+  }
+
+  /// {@return what stands for a public key in the repository} The key itself is not stored, because
+  /// with it anybody could write an object that a bare identity accepts.
+  public String recipientId(String publicKey) {
+    return digest("recipient-id", Bytes.ofUtf8(publicKey)).slice(0, 8).toHex();
   }
 
   public boolean hasIdentity() {

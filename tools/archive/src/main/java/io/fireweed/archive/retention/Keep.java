@@ -7,12 +7,14 @@ import java.time.OffsetDateTime;
 import java.time.YearMonth;
 import java.time.ZoneOffset;
 import java.time.temporal.ChronoUnit;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 
 /// Which bases stay, each with the segments up to the next, in restic's words.
 ///
@@ -38,6 +40,22 @@ public record Keep(
   /// A policy of counts alone.
   public Keep(int last, int hourly, int daily, int weekly, int monthly, int yearly) {
     this(Duration.ZERO, last, hourly, daily, weekly, monthly, yearly);
+  }
+
+  /// {@return for how long a backup stays at most while backups go on, until it is marked}
+  ///
+  /// @param full the time between bases
+  public Duration longestTime(Duration full) {
+    UnaryOperator<Duration> withBase = period -> Collections.max(List.of(period, full));
+    return Collections.max(
+        List.of(
+            within.plus(full),
+            full.multipliedBy(last),
+            withBase.apply(Duration.ofHours(1)).multipliedBy(hourly),
+            withBase.apply(Duration.ofDays(1)).multipliedBy(daily),
+            withBase.apply(Duration.ofDays(7)).multipliedBy(weekly),
+            withBase.apply(Duration.ofDays(31)).multipliedBy(monthly),
+            withBase.apply(Duration.ofDays(366)).multipliedBy(yearly)));
   }
 
   /// {@return those that the counts keep}

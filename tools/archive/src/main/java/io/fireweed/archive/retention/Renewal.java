@@ -46,9 +46,9 @@ import java.util.regex.Pattern;
 /// that a bucket's rule that goes by age does not take it.
 ///
 /// That is the mark, the `history` and `restore` records of the cluster's folders that still have
-/// backups, the [ComparisonEvidence] of old folders, each [Acceptance], and the steps of plans that
-/// the guard reads. Records are also copied to the machine, and put back from there when they are
-/// lost. Plans are not: an operator may delete them.
+/// backups, the [ComparisonEvidence] of old folders, each [Acceptance], the changes of keys, and
+/// the steps of plans that the guard reads. Records are also copied to the machine, and put back
+/// from there when they are lost. Plans are not: an operator may delete them.
 ///
 /// A call costs one small read, and once a day a list of the cluster's folder and of the plans.
 public final class Renewal {
@@ -140,6 +140,9 @@ public final class Renewal {
       }
     }
     renewMark();
+    for (String flag : catalog.keyFlags().paths()) {
+      store.put(flag, Bytes.EMPTY);
+    }
     renewPlans();
     renewAcceptances(own.substring(0, own.indexOf('/')));
     remember(own, ownRecord);

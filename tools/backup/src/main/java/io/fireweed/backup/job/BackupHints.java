@@ -17,6 +17,12 @@ public final class BackupHints {
   public static final String NEW_TOKEN =
       "this cluster was restored from an extract with the old cluster's token, which gave it the old id. Stop its members, extract again, and restore that file with a new --initial-cluster-token";
 
+  /// The hint for machines that encrypt to a retired key, or to different keys.
+  public static final Advice SWITCH_KEYS =
+      Advice.of(
+              "on each machine, run the line that was printed with the newest recovery kit, or give it the kit's lines that begin with #>: ")
+          .runAnywhere("fireweed rekey --identity FILE");
+
   private BackupHints() {}
 
   /// {@return the hint for a member whose data differs from the others'}

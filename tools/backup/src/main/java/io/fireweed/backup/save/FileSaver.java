@@ -19,6 +19,7 @@ import io.fireweed.format.fault.FailureText;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.StoredAdvice;
 import io.fireweed.format.wire.Bytes;
+import io.fireweed.settings.KitKeys;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.util.List;
@@ -116,7 +117,16 @@ public record FileSaver(RunState run) {
     if (!next.equals(noted)) {
       run.workspace().keep(VALUABLES, next);
     }
-    return known.check(found);
+    return withoutNewerKits(known.check(found));
+  }
+
+  /// A kit that replaces this machine's keys would be encrypted to them, and whoever has the old
+  /// kit would get the new one.
+  private FileSet withoutNewerKits(FileSet set) {
+    List<String> mentions = run.keys().publicKeys().stream().map(KitKeys::mention).toList();
+    return set.without(
+        file -> mentions.stream().anyMatch(file.content().toUtf8()::contains),
+        "a recovery kit with newer keys than this machine uses");
   }
 
   private boolean isStillThere(String path) throws IOException {

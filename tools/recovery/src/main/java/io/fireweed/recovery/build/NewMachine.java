@@ -23,6 +23,7 @@ import io.fireweed.recovery.kubeadm.Units;
 import io.fireweed.recovery.probe.SocketNetwork;
 import io.fireweed.restore.files.FileRestore;
 import io.fireweed.restore.files.MachineFiles;
+import io.fireweed.restore.files.SavedConfiguration;
 import io.fireweed.restore.plan.Address;
 import io.fireweed.restore.plan.Peer;
 import io.fireweed.restore.plan.Plan;
@@ -30,6 +31,7 @@ import io.fireweed.restore.plan.PlanDefinition;
 import io.fireweed.restore.plan.Plans;
 import io.fireweed.settings.Settings;
 import io.fireweed.settings.SettingsFile;
+import io.fireweed.settings.WritingKeys;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -49,9 +51,14 @@ import java.util.stream.Stream;
 /// last, so that an interrupted call leaves the machine recognizably incomplete.
 ///
 /// @param configuration where `fireweed.yaml` belongs
+/// @param kitKeys those of the operator's recovery kit, which the restored configuration gets
 /// @param say takes a line for the operator
 public record NewMachine(
-    Catalog catalog, Optional<String> history, Path configuration, AdviceSink say) {
+    Catalog catalog,
+    Optional<String> history,
+    Path configuration,
+    Optional<WritingKeys> kitKeys,
+    AdviceSink say) {
   /// Matches the files of the certificate authorities and the service account key. All machines of
   /// a control plane share these files, so files from two control planes must not be mixed.
   private static final Pattern SHARED = Pattern.compile("(.*-)?ca\\.(crt|key)|sa\\.(key|pub)");
@@ -118,7 +125,11 @@ public record NewMachine(
               + own.name()
               + ", which loses the writes that only its disk held, and add this machine with kubeadm join");
     }
-    write(own.name(), set, readdressed(set, own));
+    write(
+        own.name(),
+        set,
+        SavedConfiguration.withKeysOf(
+            kitKeys, readdressed(set, own), text -> say.accept("note: " + text)));
     return true;
   }
 

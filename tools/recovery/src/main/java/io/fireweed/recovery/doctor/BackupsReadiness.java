@@ -85,6 +85,11 @@ record BackupsReadiness(Machine machine, OtherRepository other, Instant now, Che
             Part.BACKUPS,
             stopsRecovery ? State.FAILED : State.WARNING,
             new Finding(problem.code(), problem.text(), BackupHints.ACCEPT));
+      } else if (problem.subject() == RepositoryProblem.Subject.KEYS) {
+        checks.add(
+            Part.KEYS,
+            State.FAILED,
+            new Finding(problem.code(), problem.text(), BackupHints.SWITCH_KEYS));
       } else if (problem.subject() != RepositoryProblem.Subject.SETTINGS) {
         // Wrong settings are left out here, because MachinesReadiness reports them.
         checks.add(

@@ -1,10 +1,14 @@
 package io.fireweed.restore.repository;
 
 import io.fireweed.format.text.HumanText;
+import io.fireweed.settings.KitKeys;
+import io.fireweed.settings.WritingKeys;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
 
 /// The content of a recovery kit or of an age identity file. It is read once, because it may come
 /// from a pipe.
@@ -21,6 +25,15 @@ public record KitText(String name, String text) {
 
   public static KitText of(String name, byte[] content) {
     return new KitText(name, HumanText.decode(content, name));
+  }
+
+  public KitKeys keys() {
+    return KitKeys.in(text);
+  }
+
+  /// {@return the keys for writing of the newest of some kits}
+  public static Optional<WritingKeys> findWritingKeys(List<KitText> kits) {
+    return KitKeys.findNewest(kits.stream().map(KitText::keys).toList());
   }
 
   /// Leaves out the keys.

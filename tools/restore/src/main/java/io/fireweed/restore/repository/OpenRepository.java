@@ -18,7 +18,6 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -28,23 +27,22 @@ import java.util.Optional;
 /// @param cluster the one that is meant, if that was said
 /// @param configured the names that the settings have
 /// @param keysElsewhere those of them whose API server keys are kept outside the backups
-/// @param kitRecipients the public keys in the recovery kits that were given
+/// @param kitKeys the keys for writing of the newest recovery kit that was given
 public record OpenRepository(
     Repository repository,
     Optional<String> cluster,
     List<String> configured,
     List<String> keysElsewhere,
-    List<String> kitRecipients)
+    Optional<WritingKeys> kitKeys)
     implements AutoCloseable {
 
   public OpenRepository {
     configured = List.copyOf(configured);
     keysElsewhere = List.copyOf(keysElsewhere);
-    kitRecipients = List.copyOf(kitRecipients);
   }
 
   public OpenRepository(Repository repository, Optional<String> cluster) {
-    this(repository, cluster, List.of(), List.of(), List.of());
+    this(repository, cluster, List.of(), List.of(), Optional.empty());
   }
 
   /// {@return whether a word is a store's location, or a directory with backups}
@@ -91,10 +89,8 @@ public record OpenRepository(
       Persistence persistence)
       throws IOException {
     Keys keys = settings.map(Settings::keys).orElse(Keys.NONE);
-    List<String> recipients = new ArrayList<>();
     for (KitText kit : identities) {
       keys = keys.withIdentityFile(kit.text(), kit.name());
-      recipients.addAll(WritingKeys.recipientsInKit(kit.text()));
     }
     List<String> names = settings.map(all -> all.configured().names()).orElse(List.of());
     boolean isWatched = settings.flatMap(all -> all.agent().watch()).isPresent();
@@ -108,14 +104,18 @@ public record OpenRepository(
             .filter(Settings.Cluster::keysElsewhere)
             .map(Settings.Cluster::name)
             .toList(),
-        recipients);
+        KitText.findWritingKeys(identities));
   }
 
   /// {@return the repository, which encrypts to the recipients of the settings, or else of the
-  /// kits}
+  /// kit}
   public Repository forWriting() {
     Keys keys = repository.keys();
-    for (String recipient : keys.hasRecipient() ? List.<String>of() : kitRecipients) {
+    for (String recipient :
+        kitKeys
+            .filter(_ -> !repository.keys().hasRecipient())
+            .map(WritingKeys::recipients)
+            .orElse(List.of())) {
       keys = keys.withRecipient(recipient, "a recipient in the recovery kit");
     }
     return new Repository(repository.store(), keys);

@@ -13,7 +13,6 @@ import io.fireweed.recovery.settings.SettingAlarms;
 import io.fireweed.restore.repository.KitText;
 import io.fireweed.restore.repository.OpenRepository;
 import io.fireweed.settings.Settings;
-import io.fireweed.setup.kit.RecoveryKit;
 import io.fireweed.store.open.Stores;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -128,7 +127,7 @@ public record InitCheck(
   private Optional<String> findIdentityInKit() {
     List<String> identities = new ArrayList<>();
     for (KitText kit : kitFiles) {
-      RecoveryKit.findIdentitiesIn(kit).ifPresent(identities::add);
+      identities.addAll(kit.keys().identities());
     }
     return identities.stream().reduce((one, other) -> one + "\n" + other);
   }

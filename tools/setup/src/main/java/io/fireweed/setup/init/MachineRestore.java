@@ -3,7 +3,6 @@ package io.fireweed.setup.init;
 import io.fireweed.archive.catalog.Moment;
 import io.fireweed.archive.files.SavedFile;
 import io.fireweed.format.fault.Code;
-import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.Finding;
 import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.fault.RefusedException;
@@ -13,6 +12,7 @@ import io.fireweed.format.wire.Bytes;
 import io.fireweed.recovery.control.UnitSettings;
 import io.fireweed.restore.files.FileRestore;
 import io.fireweed.restore.files.PointFiles;
+import io.fireweed.restore.files.SavedConfiguration;
 import io.fireweed.restore.repository.OpenRepository;
 import io.fireweed.settings.Settings;
 import io.fireweed.settings.SettingsEdit;
@@ -73,8 +73,15 @@ public final class MachineRestore {
   /// {@return the restored configuration}
   public Settings run() throws IOException {
     boolean isConfigured = context.configuration().isFilledIn();
-    PointFiles files = readFiles();
-    SavedFile saved = requireConfiguration(files);
+    PointFiles files;
+    SavedFile saved;
+    try (OpenRepository access = caller.open()) {
+      files = readFiles(access);
+      saved =
+          SavedConfiguration.withKeysOf(
+                  access.kitKeys(), List.of(requireConfiguration(files)), context::note)
+              .getFirst();
+    }
     SettingsEdit before = SettingsEdit.of(saved.path(), saved.content());
     Map<String, String> variables =
         StoreVariables.chooseOverriding(
@@ -114,18 +121,16 @@ public final class MachineRestore {
     return settings;
   }
 
-  private PointFiles readFiles() throws IOException {
-    try (OpenRepository access = caller.open()) {
-      PointFiles files =
-          PointFiles.all(
-                  access.recentCatalogOfOne(),
-                  new Moment.Latest(),
-                  request.history(),
-                  Optional.of(request.machine()))
-              .getFirst();
-      files.remarks().forEach(text -> context.note(shown(text)));
-      return files;
-    }
+  private PointFiles readFiles(OpenRepository access) throws IOException {
+    PointFiles files =
+        PointFiles.all(
+                access.recentCatalogOfOne(),
+                new Moment.Latest(),
+                request.history(),
+                Optional.of(request.machine()))
+            .getFirst();
+    files.remarks().forEach(text -> context.note(shown(text)));
+    return files;
   }
 
   /// The configuration goes back to its own path, because other paths in it may be relative.
@@ -146,12 +151,7 @@ public final class MachineRestore {
   }
 
   private static boolean isConfiguration(SavedFile file) {
-    try {
-      return file.type() == SavedFile.Type.FILE
-          && SettingsEdit.of(file.path(), file.content()).hasRepository();
-    } catch (Fault other) {
-      return false;
-    }
+    return SavedConfiguration.find(file).isPresent();
   }
 
   /// With kubeadm, only what the configuration needs is chosen. `node recover` restores the rest,

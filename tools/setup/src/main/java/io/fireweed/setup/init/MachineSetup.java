@@ -129,7 +129,7 @@ public final class MachineSetup {
             Code.WRONG_SETTING,
             "the newest full snapshot, by the machine %s, is encrypted to other recipients than this recovery kit names. If the kit is from before a change of keys, this machine encrypts to the old key again, and the new identity cannot open its backups"
                 .formatted(Printable.text(Bytes.ofUtf8(machine))),
-            "put the present public keys into encryption.recipients in %s, and restart the agent if it runs"
+            "put the present public keys into encryption.recipients in %s, for example with fireweed rekey --identity and the newest kit"
                 .formatted(context.configuration().path()));
     context.warn(warning);
   }

@@ -8,13 +8,13 @@ import io.fireweed.format.text.PastedText;
 import io.fireweed.format.text.ShellWord;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.restore.repository.KitText;
+import io.fireweed.settings.KitKeys;
 import io.fireweed.settings.WritingKeys;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
@@ -22,9 +22,14 @@ import java.util.stream.Collectors;
 ///
 /// @param locations of the repository, and of a second if there is one
 /// @param keys absent without encryption
-/// @param identity absent if the operator has their own
+/// @param identities the secret keys; none if the operator has their own
+/// @param retired a [KitKeys#mention] of each public key of the kits that this one replaces
 public record RecoveryKit(
-    List<String> locations, Optional<WritingKeys> keys, Optional<String> identity, Setup setup) {
+    List<String> locations,
+    Optional<WritingKeys> keys,
+    List<String> identities,
+    List<String> retired,
+    Setup setup) {
   /// What the backups are of.
   public enum Setup {
     ANY_ETCD,
@@ -50,6 +55,19 @@ public record RecoveryKit(
 
   public RecoveryKit {
     locations = List.copyOf(locations);
+    identities = List.copyOf(identities);
+    retired = List.copyOf(retired);
+  }
+
+  /// The first kit of a repository.
+  public RecoveryKit(
+      List<String> locations, Optional<WritingKeys> keys, Optional<String> identity, Setup setup) {
+    this(locations, keys, identity.stream().toList(), List.of(), setup);
+  }
+
+  /// {@return the newest secret key}
+  public Optional<String> identity() {
+    return identities.stream().findFirst();
   }
 
   /// Writes the kit to a new file. An existing file is accepted only if it holds this kit.
@@ -83,45 +101,24 @@ public record RecoveryKit(
     return LOCATION.matcher(textOf(kit)).results().map(found -> found.group(1)).toList();
   }
 
-  /// {@return the keys for writing of the last kit among some files} The keys of several kits are
-  /// not joined, because an earlier kit may name a key that was given up.
+  /// {@return the keys for writing of the newest kit among some files}
   public static WritingKeys keysIn(List<KitText> files) {
-    for (KitText file : files.reversed()) {
-      Optional<WritingKeys> keys = findKeysIn(file);
-      if (keys.isPresent()) {
-        return keys.get();
-      }
+    return KitText.findWritingKeys(files)
+        .orElseThrow(
+            () ->
+                new RefusedException(
+                    Code.KEYS_NEEDED,
+                    files.getLast() + " lacks the recipients and the link key of a recovery kit",
+                    "name the file that fireweed init or fireweed rekey wrote"));
+  }
+
+  /// {@return what the backups are of, going by the commands that the given kits advise}
+  public static Setup setupIn(List<KitText> files) {
+    String text = files.stream().map(RecoveryKit::textOf).collect(Collectors.joining());
+    if (text.contains("fireweed node recover")) {
+      return text.contains("fireweed files restore") ? Setup.DISCOVERED : Setup.KUBEADM;
     }
-    throw new RefusedException(
-        Code.KEYS_NEEDED,
-        files.getLast() + " lacks the recipients and the link key of a recovery kit",
-        "name the file that the first fireweed init wrote");
-  }
-
-  private static Optional<WritingKeys> findKeysIn(KitText file) {
-    String text = textOf(file);
-    List<String> recipients =
-        Pattern.compile("(?i)\\bage1[a-z0-9]+")
-            .matcher(text)
-            .results()
-            .map(MatchResult::group)
-            .distinct()
-            .toList();
-    return Pattern.compile("(?i)FIREWEED-LINK-KEY-\\w+")
-        .matcher(text)
-        .results()
-        .filter(_ -> !recipients.isEmpty())
-        .map(link -> new WritingKeys(recipients, link.group()))
-        .findFirst();
-  }
-
-  /// {@return the secret keys that a kit holds, one on each line}
-  public static Optional<String> findIdentitiesIn(KitText file) {
-    return Pattern.compile("(?i)AGE-SECRET-KEY-1\\w+")
-        .matcher(textOf(file))
-        .results()
-        .map(MatchResult::group)
-        .reduce((one, other) -> one + "\n" + other);
+    return text.contains("fireweed extract") ? Setup.BACKUP_ONLY : Setup.ANY_ETCD;
   }
 
   private static String textOf(KitText kit) {
@@ -203,17 +200,22 @@ public record RecoveryKit(
             .map(line -> "#> " + line + "\n")
             .collect(Collectors.joining())
         + "#\n"
-        + identity
-            .map(
-                secret ->
-                    comments("The only copy of the secret key. Without it nobody can restore.")
-                        + secret
-                        + "\n")
-            .orElseGet(
-                () ->
-                    comments(
-                        "The secret key is NOT in this file. Before a restore, add that of a recipient:\n  cat KEYFILE >>"
-                            + file));
+        + secrets(file);
+  }
+
+  private String secrets(String file) {
+    if (identities.isEmpty()) {
+      return comments(
+          "The secret key is NOT in this file. Before a restore, add that of a recipient:\n  cat KEYFILE >>"
+              + file);
+    }
+    String about =
+        retired.isEmpty()
+            ? "The only copy of the secret key. Without it nobody can restore."
+            : "This kit replaces those with the public keys that end like these:\n  "
+                + String.join("\n  ", retired)
+                + "\nThe secret keys of the old and the new backups. Without them nobody can restore.";
+    return comments(about) + String.join("\n", identities) + "\n";
   }
 
   private static String comments(String text) {

@@ -19,6 +19,7 @@ import io.fireweed.archive.object.Position;
 import io.fireweed.archive.object.Repository;
 import io.fireweed.archive.object.RevisionTimes;
 import io.fireweed.archive.object.StoredObject;
+import io.fireweed.archive.object.UsedKeys;
 import io.fireweed.archive.object.Witness;
 import io.fireweed.archive.rows.Chain;
 import io.fireweed.archive.rows.ClusterMetadata;
@@ -385,6 +386,7 @@ public final class HistoryWriter {
   public void publish(String failure) throws IOException {
     if (head.isPresent() && waitingSegments.isEmpty()) {
       change(last -> last.needingBase(BaseFreshness.alarms(last), clock.instant()));
+      change(last -> UsedKeys.noted(last, repository.keys()));
       Bytes bytes = head().label(clock.instant(), failure).encode(repository.keys());
       isPublished = false;
       try {

@@ -1,0 +1,186 @@
+package io.fireweed.cli.fireweed;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fireweed.archive.files.FileSelection;
+import io.fireweed.archive.files.FileSource;
+import io.fireweed.archive.object.Keys;
+import io.fireweed.fixtures.Slow;
+import io.fireweed.format.disk.LocalDisk;
+import io.fireweed.format.fault.Code;
+import io.fireweed.restore.repository.KitText;
+import io.fireweed.setup.kit.RecoveryKit;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/// `fireweed rekey` beside the mistakes that an operator may make with it.
+@Slow
+class RekeyIT extends BackupScene {
+  private RecordedCluster etcd;
+  private Path configuration;
+  private Path second;
+  private Path oldKit;
+  private Path newKit;
+
+  @BeforeEach
+  void setUp() throws IOException {
+    etcd = only("etcd").write(2);
+    second = folder.resolve("second");
+    oldKit = folder.resolve("old-kit.txt");
+    newKit = folder.resolve("new-kit.txt");
+    configuration = Files.createDirectories(folder.resolve("etc")).resolve("fireweed.yaml");
+    Files.writeString(
+        configuration,
+        """
+        repositories: ['%s', '%s']
+        machine-id: one
+        cluster: {name: prod, endpoints: ['%s']}
+        backup: {work-dir: '%s', same-disk: accept}
+        # Ours.
+        files: [.]
+        """
+            .formatted(
+                repo.root, second, etcd.options().endpoints().getFirst(), folder.resolve("work")));
+    onMachine("init", "--encrypt", "--write-config", "--output", oldKit).requireExit(0);
+    onMachine("backup").requireExit(0);
+  }
+
+  @Test
+  void bothRepositoriesAndTheCopyLearnOfTheChange() throws IOException {
+    Path copier = folder.resolve("copier.yaml");
+    Path copy = folder.resolve("copy");
+    run("init", copy, "--copy-from", repo.root, "-i", oldKit, "-c", copier).requireExit(0);
+
+    String key = rekey(newKit);
+    for (Path repository : List.of(repo.root, second)) {
+      run("status", repository).requireExit(3, Code.WRONG_RECIPIENTS);
+      run("verify", repository, "-i", newKit).requireExit(0);
+    }
+    onMachine("rekey", "--recipient", key).requireExit(0);
+    etcd.write(1);
+    onMachine("backup").requireExit(0);
+    assertThat(configuration).content().contains("# Ours.", key);
+    assertThat(run("status", second, "-w", "json").requireExit(0).out())
+        .contains("\"key_change\":{\"waiting\":[]");
+
+    run("copy", "-c", copier).requireExit(0);
+    assertThat(run("status", "-c", copier).requireExit(3).out())
+        .contains("fireweed rekey --identity KIT")
+        .doesNotContain("destroy");
+    run("rekey", "--recipient", key, "-c", copier).requireExit(4, Code.KEYS_NEEDED);
+    run("rekey", "-i", newKit, "-c", copier).requireExit(0);
+    assertThat(run("status", "-c", copier).requireExit(0).out()).contains("destroy the old kit");
+  }
+
+  @Test
+  void aMachineTakesOnlyTheKeyOfTheLastChange() throws IOException {
+    String unused = rekey(folder.resolve("lost.txt"));
+    String key = rekey(newKit);
+    String before = Files.readString(configuration);
+
+    assertThat(rekey(newKit)).as("a repeated call").isEqualTo(key);
+    onMachine("rekey", "--recipient", unused).requireExit(4, Code.WRONG_RECIPIENTS);
+    onMachine("rekey", "--recipient", Keys.newPair().recipient())
+        .requireExit(4, Code.WRONG_RECIPIENTS);
+    onMachine("rekey", "-i", oldKit).requireExit(4, Code.WRONG_RECIPIENTS);
+    onMachine("rekey").requireExit(2);
+    run("rekey", "-i", oldKit, "--output", configuration).requireExit(4);
+    assertThat(configuration).hasContent(before);
+
+    onMachine("rekey", "-i", newKit, "-i", oldKit).requireExit(0);
+    assertThat(configuration).content().contains(key);
+  }
+
+  @Test
+  void aNewKitNeedsEveryKeyOfTheNewestBackups() throws IOException {
+    Path writing = folder.resolve("writing-keys.txt");
+    Files.write(
+        writing, Files.readAllLines(oldKit).stream().filter(one -> one.startsWith("#")).toList());
+    Path third = folder.resolve("third.txt");
+    run("rekey", "-i", writing, "--output", third).requireExit(4, Code.KEYS_NEEDED);
+
+    onMachine("rekey", "--recipient", rekey(newKit)).requireExit(0);
+    etcd.write(1);
+    onMachine("backup").requireExit(0);
+    run("rekey", "-i", oldKit, "--output", third).requireExit(4, Code.KEYS_NEEDED);
+    assertThat(third).doesNotExist();
+
+    run("rekey", "-i", newKit, "--output", third).requireExit(0);
+    run("verify", repo.root, "-i", third).requireExit(0);
+  }
+
+  @Test
+  void theNewKitIsNeverSavedUnderTheOldKey() throws IOException {
+    Path beside = configuration.resolveSibling("new-kit.txt");
+    rekey(beside);
+
+    onMachine("backup");
+
+    assertThat(run("files", "ls", repo.root + "@latest", "-i", oldKit).requireExit(0).out())
+        .contains("fireweed.yaml")
+        .doesNotContain("new-kit.txt");
+  }
+
+  @Test
+  void aSecondRepositoryThatIsDownDoesNotStopTheChange() throws IOException {
+    new LocalDisk().deleteTree(second);
+
+    assertThat(run("rekey", "-i", oldKit, "--output", newKit).requireExit(0).err())
+        .contains("the second repository does not know yet");
+    run("status", repo.root).requireExit(3, Code.WRONG_RECIPIENTS);
+  }
+
+  @Test
+  void aRestoredConfigurationHasTheKeyOfTheKit() throws IOException {
+    String key = rekey(newKit);
+    Files.delete(configuration);
+
+    onMachine("init", repo.root, "--restore-machine", "one", "-i", newKit).requireExit(0);
+
+    assertThat(configuration).content().contains(key);
+  }
+
+  @Test
+  void soHasThatOfABlankMachineOfKubeadm() throws IOException {
+    repo.keys = RecoveryKit.keysIn(List.of(KitText.read(oldKit))).parse("the kit");
+    FileSource source =
+        new FileSource(
+            Optional.of("m2"),
+            List.of("http://127.0.0.1:1"),
+            Optional.of(configuration),
+            Optional.of(folder.resolve("kubernetes")),
+            Optional.empty());
+    repo.files = new FileSelection(List.of(configuration), List.of(), List.of(), source);
+    repo.save(etcd, "two");
+    String key = rekey(newKit);
+    Files.delete(configuration);
+
+    // The files come first. The command then ends, because this configuration names no member.
+    onMachine("node", "join", "-i", newKit).requireExit(2);
+
+    assertThat(configuration).content().contains(key);
+  }
+
+  /// {@return the new public key}
+  private String rekey(Path output) throws IOException {
+    String said = run("rekey", "-i", oldKit, "--output", output).requireExit(0).out();
+    String key = RecoveryKit.keysIn(List.of(KitText.read(output))).recipients().getFirst();
+    assertThat(said).contains("fireweed rekey --recipient " + key).doesNotContain("AGE-SECRET");
+    return key;
+  }
+
+  private FireweedRun onMachine(Object... words) {
+    return run(Stream.concat(Stream.of(words), Stream.of("-c", configuration)).toArray());
+  }
+
+  private FireweedRun run(Object... words) {
+    return FireweedRun.with(Map.of("STATE_DIRECTORY", folder.resolve("state").toString()), words);
+  }
+}

@@ -1,0 +1,75 @@
+package io.fireweed.settings;
+
+import io.fireweed.format.text.PastedText;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+
+/// The keys that stand anywhere in the text of a recovery kit, or of a part of one.
+///
+/// @param identities the secret keys
+/// @param retired a [#mention] of each public key of the kits that this one replaces
+public record KitKeys(
+    Optional<WritingKeys> writing, List<String> identities, List<String> retired) {
+  private static final Pattern RECIPIENT = Pattern.compile("(?i)\\bage1[a-z0-9]+");
+  private static final Pattern LINK_KEY = Pattern.compile("(?i)FIREWEED-LINK-KEY-\\w+");
+  private static final Pattern IDENTITY = Pattern.compile("(?i)AGE-SECRET-KEY-1\\w+");
+  private static final Pattern MENTION = Pattern.compile("(?i)\\bretired-[a-z0-9]{16}\\b");
+  private static final int MENTIONED_LENGTH = 16;
+
+  /// `age-keygen` writes this comment, so it comes along with a key that is appended to a kit.
+  private static final Pattern KEYGEN_COMMENT = Pattern.compile("(?i)public key: *age1\\w+");
+
+  public KitKeys {
+    identities = List.copyOf(identities);
+    retired = List.copyOf(retired);
+  }
+
+  public static KitKeys in(String kit) {
+    String text = PastedText.plain(kit);
+    List<String> recipients =
+        all(
+            RECIPIENT,
+            text.contains("recipients:") ? KEYGEN_COMMENT.matcher(text).replaceAll("") : text);
+    return new KitKeys(
+        all(LINK_KEY, text).stream()
+            .filter(_ -> !recipients.isEmpty())
+            .map(link -> new WritingKeys(recipients, link))
+            .findFirst(),
+        all(IDENTITY, text),
+        all(MENTION, text).stream().map(word -> word.toLowerCase(Locale.ROOT)).toList());
+  }
+
+  private static List<String> all(Pattern pattern, String text) {
+    return pattern.matcher(text).results().map(MatchResult::group).distinct().toList();
+  }
+
+  /// {@return the keys for writing of the last kit that none of the others replaces} The keys of
+  /// several kits are not joined, because one of them may name a key that was given up.
+  public static Optional<WritingKeys> findNewest(List<KitKeys> kits) {
+    return kits.reversed().stream()
+        .flatMap(kit -> kit.writing.stream())
+        .filter(keys -> kits.stream().noneMatch(other -> other.retiresAny(keys.recipients())))
+        .findFirst();
+  }
+
+  /// {@return how a kit names a retired public key} It has only the key's end, so that no reader of
+  /// the kit takes it for a recipient.
+  public static String mention(String publicKey) {
+    return "retired-"
+        + publicKey
+            .substring(Math.max(0, publicKey.length() - MENTIONED_LENGTH))
+            .toLowerCase(Locale.ROOT);
+  }
+
+  public boolean retiresAny(List<String> publicKeys) {
+    return publicKeys.stream().map(KitKeys::mention).anyMatch(retired::contains);
+  }
+
+  @Override
+  public String toString() {
+    return "the keys of a recovery kit";
+  }
+}

@@ -1,0 +1,39 @@
+package io.fireweed.settings;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fireweed.archive.object.Keys;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class KitKeysTest {
+  private final String link = Keys.newLinkKey();
+  private final Keys.Pair old = Keys.newPair();
+  private final Keys.Pair next = Keys.newPair();
+
+  @Test
+  void aKeyFileThatIsAppendedToAKitAddsNoRecipient() {
+    String appended = "# public key: " + old.recipient() + "\n" + old.identity() + "\n";
+
+    KitKeys kit = KitKeys.in(kitFor(next) + appended);
+
+    assertThat(kit.writing().orElseThrow().recipients()).containsExactly(next.recipient());
+    assertThat(kit.identities()).containsExactly(next.identity(), old.identity());
+  }
+
+  @Test
+  void aKitThatAnotherReplacesGivesNoKeysInEitherOrder() {
+    List<KitKeys> kits =
+        List.of(
+            KitKeys.in(kitFor(old)), KitKeys.in(kitFor(next) + KitKeys.mention(old.recipient())));
+
+    for (List<KitKeys> order : List.of(kits, kits.reversed())) {
+      assertThat(KitKeys.findNewest(order).orElseThrow().recipients())
+          .containsExactly(next.recipient());
+    }
+  }
+
+  private String kitFor(Keys.Pair pair) {
+    return new WritingKeys(List.of(pair.recipient()), link).yaml() + pair.identity() + "\n";
+  }
+}
