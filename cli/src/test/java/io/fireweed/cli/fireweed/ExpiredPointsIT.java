@@ -62,7 +62,7 @@ class ExpiredPointsIT extends BackupScene {
   @Test
   void everyCommandSaysThatThePointHasExpiredAndNamesItsNeighbours() {
     Path output = folder.resolve("output");
-    FireweedRun.of("init", folder.resolve("other")).requireExit(0);
+    FireweedRun.of("init", folder.resolve("other"), "--encrypt=false").requireExit(0);
     for (String point : List.of(expired, "rev:5")) {
       assertThat(
               List.of(

@@ -33,7 +33,7 @@ class ImportVerbTest {
     snapshot = Fixtures.copyFile("v34-snapshot.db", folder.resolve("backup.db"));
     Files.setLastModifiedTime(snapshot, FileTime.from(TAKEN));
     repo = new BackedUp(folder.resolve("repo"));
-    FireweedRun.of("init", repo.root).requireExit(0);
+    FireweedRun.of("init", repo.root, "--encrypt=false").requireExit(0);
   }
 
   private FireweedRun store(Object point, Object... more) {
@@ -140,7 +140,7 @@ class ImportVerbTest {
     store(snapshot + "@rev:9").requireExit(0);
     BackedUp first = repo;
     repo = new BackedUp(folder.resolve("second"));
-    FireweedRun.of("init", repo.root).requireExit(0);
+    FireweedRun.of("init", repo.root, "--encrypt=false").requireExit(0);
 
     String told = store(first.root + "@latest", "-w", "json").requireExit(0).out();
 

@@ -144,7 +144,7 @@ class OneVerdictTest {
     Path file = DAMAGES.get(damage).make(directory.resolve("member/snap/db"));
     Path repository = scratch.resolve("repository");
     if (call.contains("REPO")) {
-      run("fireweed init " + repository).requireExit(0);
+      run("fireweed init --encrypt=false " + repository).requireExit(0);
     }
     FireweedRun run =
         run(

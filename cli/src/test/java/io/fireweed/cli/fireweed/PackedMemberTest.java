@@ -86,7 +86,7 @@ class PackedMemberTest {
 
   private List<FireweedRun> useAllOf(Object point) {
     Path repository = output();
-    run("init", repository).requireExit(0);
+    run("init", repository, "--encrypt=false").requireExit(0);
     return List.of(
         run("restore", point, MEMBERS, "--output-dir", output()),
         run("restore", point, MEMBERS, "--output-dir", output(), "--skip-hash-check"),

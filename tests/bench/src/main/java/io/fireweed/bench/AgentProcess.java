@@ -1,10 +1,10 @@
 package io.fireweed.bench;
 
 import io.fireweed.fixtures.LoggedProcess;
+import io.fireweed.fixtures.Unencrypted;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 
 /// `fireweed run` with the priority that its unit gives it, watched through `/proc`.
 final class AgentProcess implements AutoCloseable {
@@ -33,7 +33,7 @@ final class AgentProcess implements AutoCloseable {
         List.of("nice", "-n", "10", launcher, "run", "-c", configuration),
         installation.folder().resolve("agent.log"),
         installation.folder(),
-        Map.of());
+        Unencrypted.VARIABLES);
   }
 
   /// Returns when it has its base and its watch.

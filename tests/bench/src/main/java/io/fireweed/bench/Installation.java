@@ -31,6 +31,7 @@ record Installation(Path root, Path folder) {
             List.of(
                 "env",
                 "TMPDIR=" + folder,
+                "FIREWEED_ENCRYPT=false",
                 "FIREWEED_JAVA_OPTS=" + options,
                 root.resolve("bin/fireweed").toString()));
     command.addAll(List.of(arguments));

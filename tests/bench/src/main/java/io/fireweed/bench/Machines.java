@@ -162,7 +162,7 @@ final class Machines {
                 () -> new IOException("expected Go's etcdutl, found none; hint: .ci/etcd-3.5"));
     String prelude =
         """
-      cd "$0"; export TMPDIR=$PWD
+      cd "$0"; export TMPDIR=$PWD FIREWEED_ENCRYPT=false
       FIREWEED='%s' ETCDCTL='%s' ETCDUTL='%s' MEMBERS=%s ENDPOINTS=%s MACHINES='%s'
       ctl() { "$ETCDCTL" --endpoints $ENDPOINTS --command-timeout 1m "$@"; }
       measured() { (echo $BASHPID >${m:-m1}.measured; exec "$@"); }

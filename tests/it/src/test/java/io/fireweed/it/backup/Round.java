@@ -11,6 +11,7 @@ import io.fireweed.fixtures.FaultyProxy;
 import io.fireweed.fixtures.OwnJvm;
 import io.fireweed.fixtures.ProgramRun;
 import io.fireweed.fixtures.StoreServer;
+import io.fireweed.fixtures.Unencrypted;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.it.cluster.Member;
 import io.fireweed.it.fault.SmallDisk;
@@ -354,6 +355,7 @@ final class Round {
     Path log = Files.createFile(folder.resolve("log"));
     ProcessBuilder builder =
         new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile());
+    builder.environment().putAll(Unencrypted.VARIABLES);
     builder.environment().put("CLASSPATH", OwnJvm.classPath());
     Set<Path> seen = new HashSet<>(files());
     int enough = seen.size() + 1 + random.nextInt(8);

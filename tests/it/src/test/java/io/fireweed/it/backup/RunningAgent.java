@@ -9,6 +9,7 @@ import io.fireweed.cli.fireweed.Fireweed;
 import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.LoggedProcess;
 import io.fireweed.fixtures.OwnJvm;
+import io.fireweed.fixtures.Unencrypted;
 import io.fireweed.host.Waiting;
 import io.fireweed.recovery.kubeadm.KubeadmSettings;
 import io.fireweed.settings.Settings;
@@ -19,7 +20,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -48,7 +48,7 @@ public final class RunningAgent implements AutoCloseable {
   public RunningAgent(Path configuration, Map<String, String> more, InstantSource clock)
       throws IOException {
     this.configuration = configuration;
-    this.environment = new HashMap<>(more);
+    this.environment = Unencrypted.and(more);
     environment.putIfAbsent("PATH", System.getenv("PATH"));
     Settings settings = KubeadmSettings.read(configuration, environment);
     this.agent =
@@ -107,7 +107,7 @@ public final class RunningAgent implements AutoCloseable {
         command,
         configuration.resolveSibling("agent.log"),
         configuration.resolveSibling(""),
-        environment);
+        Unencrypted.and(environment));
   }
 
   /// {@return what the agent of a configuration says of each cluster and repository, if one runs}

@@ -25,6 +25,7 @@ import io.fireweed.cli.fireweed.Fireweed;
 import io.fireweed.client.ClientOptions;
 import io.fireweed.fixtures.LoggedProcess;
 import io.fireweed.fixtures.ProgramRun;
+import io.fireweed.fixtures.Unencrypted;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.host.Progress;
 import io.fireweed.it.hint.TriedHints;
@@ -38,7 +39,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -162,7 +162,7 @@ final class Saver {
   ProgramRun fireweed(String... words) {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     ByteArrayOutputStream err = new ByteArrayOutputStream();
-    Map<String, String> variables = new HashMap<>(environment);
+    Map<String, String> variables = Unencrypted.and(environment);
     variables.putAll(Map.of("TMPDIR", folder.toString(), "STATE_DIRECTORY", workDir.toString()));
     Terminal terminal =
         new Terminal(

@@ -9,6 +9,7 @@ import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.OwnJvm;
 import io.fireweed.fixtures.ProgramRun;
 import io.fireweed.fixtures.Slow;
+import io.fireweed.fixtures.Unencrypted;
 import io.fireweed.format.fault.Code;
 import io.fireweed.it.cluster.Kind;
 import io.fireweed.it.fault.SmallDisk;
@@ -19,7 +20,6 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -97,7 +97,7 @@ class WorkDirectoryIT {
             "backup",
             "-c",
             saver.configuration()));
-    ProgramRun run = ProgramRun.of(command, Map.of(), Duration.ofMinutes(5));
+    ProgramRun run = ProgramRun.of(command, Unencrypted.VARIABLES, Duration.ofMinutes(5));
     assumeTrue(!run.err().contains("setpriv"), "setpriv does not work here");
     return run;
   }

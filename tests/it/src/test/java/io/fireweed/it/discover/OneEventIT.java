@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.fireweed.fixtures.EtcdPrograms;
 import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.Slow;
+import io.fireweed.fixtures.Unencrypted;
 import io.fireweed.format.disk.LocalDisk;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -25,7 +26,8 @@ class OneEventIT {
   private static final String KIT = " --identity recovery-kit.txt";
   private static final String ETCD = "exec etcd --data-dir /var/lib/etcd";
   private static final String BY_HAND =
-      "repository: /mnt/backup/etcd\ncluster: {name: prod, endpoints: '127.0.0.1:2379'}\n";
+      "repository: /mnt/backup/etcd\ncluster: {name: prod, endpoints: '127.0.0.1:2379'}\n"
+          + Unencrypted.SETTING;
   private static final String UNIT = "/etc/systemd/system/etcd.service";
   private static final String KEYS = "/var/lib/kubernetes/keys.yaml";
   private static final String SAME_DISK = "[repository-on-data-disk]";

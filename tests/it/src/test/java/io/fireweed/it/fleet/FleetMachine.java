@@ -9,6 +9,7 @@ import io.fireweed.cli.fireweed.Fireweed;
 import io.fireweed.fixtures.EtcdPrograms;
 import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.ProgramRun;
+import io.fireweed.fixtures.Unencrypted;
 import io.fireweed.it.backup.RunningAgent;
 import io.fireweed.it.manual.Page;
 import java.io.ByteArrayOutputStream;
@@ -86,7 +87,7 @@ final class FleetMachine {
             new PrintStream(out, true, UTF_8),
             new PrintStream(err, true, UTF_8),
             false,
-            Map.of("TMPDIR", root.toString()));
+            Unencrypted.and(Map.of("TMPDIR", root.toString())));
     int exit = new CommandLine(Fireweed.program(), Dialect.FIREWEED, terminal).run(words);
     return new ProgramRun(List.of(words), exit, out.toString(UTF_8), err.toString(UTF_8));
   }

@@ -15,6 +15,7 @@ import io.fireweed.fixtures.FreePorts;
 import io.fireweed.fixtures.LoggedProcess;
 import io.fireweed.fixtures.ProgramRun;
 import io.fireweed.fixtures.Slow;
+import io.fireweed.fixtures.Unencrypted;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Finding;
 import io.fireweed.net.tls.TlsFiles;
@@ -167,7 +168,9 @@ class AuthorityChangeIT {
     PrintStream stream = new PrintStream(printed, true, StandardCharsets.UTF_8);
     int exitCode =
         new CommandLine(
-                Fireweed.program(), Dialect.FIREWEED, new Terminal(stream, stream, false, Map.of()))
+                Fireweed.program(),
+                Dialect.FIREWEED,
+                new Terminal(stream, stream, false, Unencrypted.VARIABLES))
             .run(verb, "-c", folder.resolve("fireweed.yaml").toString());
     return new ProgramRun(List.of(verb), exitCode, printed.toString(StandardCharsets.UTF_8), "");
   }

@@ -17,6 +17,7 @@ import io.fireweed.fixtures.EtcdPrograms;
 import io.fireweed.fixtures.Fixtures;
 import io.fireweed.fixtures.RealEtcd;
 import io.fireweed.fixtures.Slow;
+import io.fireweed.fixtures.Unencrypted;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.it.RecordedRepository;
 import io.fireweed.it.backup.RunningAgent;
@@ -100,7 +101,8 @@ class JsonFieldsIT {
       Files.writeString(
           folder.resolve("live.yaml"),
           "repository: file:%1$s/fresh\ncluster: {name: prod, endpoints: ['%2$s']}\nbackup: {same-disk: accept, work-dir: %1$s/work}\n"
-              .formatted(folder, etcd.clientUrl()));
+                  .formatted(folder, etcd.clientUrl())
+              + Unencrypted.SETTING);
       etcd.etcdctl("put", "/app/greeting", "hello").requireSuccess();
       aVerbPrintsItsFields("save", "~/live.db -c ~/live.yaml");
       aVerbPrintsItsFields("backup", "-c ~/live.yaml --machine-id a");

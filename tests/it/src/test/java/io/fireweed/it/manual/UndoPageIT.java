@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fireweed.fixtures.EtcdPrograms;
 import io.fireweed.fixtures.RealEtcd;
 import io.fireweed.fixtures.Slow;
+import io.fireweed.fixtures.Unencrypted;
 import io.fireweed.it.backup.RunningAgent;
 import io.fireweed.it.kubernetes.ControlPlane;
 import java.nio.file.Files;
@@ -96,6 +97,7 @@ class UndoPageIT {
     return Files.writeString(
         folder.resolve("fireweed.yaml"),
         "repository: backups\nmachine-id: a\ncluster: {name: prod, endpoints: ['%s']}\nbackup: {same-disk: accept, work-dir: state}\n"
-            .formatted(etcd.clientUrl()));
+                .formatted(etcd.clientUrl())
+            + Unencrypted.SETTING);
   }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fireweed.fixtures.EtcdPrograms;
 import io.fireweed.fixtures.RealEtcd;
 import io.fireweed.fixtures.Slow;
+import io.fireweed.fixtures.Unencrypted;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -26,7 +27,8 @@ class UsagePageIT {
       Files.writeString(
           folder.resolve("backup.yaml"),
           "repository: backups\nmachine-id: a\ncluster: {name: prod, endpoints: ['%s']}\nbackup: {same-disk: accept, work-dir: state}\n"
-              .formatted(etcd.clientUrl()));
+                  .formatted(etcd.clientUrl())
+              + Unencrypted.SETTING);
       operator.type("fireweed backup -c backup.yaml");
       operator.type("export REPO=file:" + folder.resolve("backups"));
       assertThat(operator.follow(page, "Name the cause")).contains("  /registry/events/shop/\n");

@@ -8,6 +8,7 @@ import io.fireweed.fixtures.EtcdPrograms;
 import io.fireweed.fixtures.ProgramRun;
 import io.fireweed.fixtures.RealEtcd;
 import io.fireweed.fixtures.Slow;
+import io.fireweed.fixtures.Unencrypted;
 import io.fireweed.it.Checkout;
 import io.fireweed.it.cluster.Kind;
 import io.fireweed.recovery.kubeadm.KubeadmSettings;
@@ -173,8 +174,9 @@ class BackupUnitsIT {
     try (RealEtcd etcd = RealEtcd.start(EtcdPrograms.assume("3.4"), folder.resolve("etcd"))) {
       Files.writeString(
           folder.resolve("machine/etc/fireweed/fireweed.yaml"),
-          "repository: %s/repo\nmachine-id: m\ncluster: {name: c, endpoints: %s}"
-              .formatted(folder, etcd.clientUrl()));
+          Unencrypted.SETTING
+              + "repository: %s/repo\nmachine-id: m\ncluster: {name: c, endpoints: %s}"
+                  .formatted(folder, etcd.clientUrl()));
       etcd.etcdctl("put", "greeting", "hello").requireSuccess();
       run(SERVICE.script(folder + "/machine"));
     }

@@ -54,7 +54,7 @@ class ImageIT {
       machine-id: m
       backup: {work-dir: work}
       END
-      fireweed init repository --output kit
+      fireweed init repository --encrypt=false --output kit
       fireweed backup -c fireweed.yaml
       kill $!
       fireweed restore file:repository@latest --members m=http://localhost:2380 --output-dir back

@@ -25,7 +25,7 @@ class ReleaseIT {
   private static final String START_BACKUPS =
       """
       sed -i -E 's/^#(repository|cluster|  name|  endpoints)/\\1/' /etc/fireweed/fireweed.yaml
-      fireweed init --output /srv/recovery-kit.txt
+      fireweed init --encrypt=false --output /srv/recovery-kit.txt
       etcdctl --command-timeout 2m put greeting hello
       fireweed backup
       systemctl enable --now fireweed-agent

@@ -47,7 +47,7 @@ class SystemdIT {
           printf '[Service]\\nTimeoutStartSec=20min' >/etc/systemd/system/fireweed-guard.service.d/slow.conf
           sed -i -E 's/^#(repository|cluster|  name|  endpoints|member)/\\1/' /etc/fireweed/fireweed.yaml
           echo 'backup: {same-disk: accept}' >>/etc/fireweed/fireweed.yaml
-          fireweed init --output /srv/recovery-kit.txt
+          fireweed init --encrypt=false --output /srv/recovery-kit.txt
           systemctl enable fireweed-backup.timer
           sync
           etcdctl put greeting hello
@@ -98,7 +98,7 @@ class SystemdIT {
           backup: {same-disk: accept}
           notify: {heartbeat: "http://127.0.0.1:9479/healthz", every: 5s}
           END
-          fireweed init --output /srv/recovery-kit.txt
+          fireweed init --encrypt=false --output /srv/recovery-kit.txt
           etcdctl put greeting hello
           systemctl enable fireweed-agent fireweed-backup.timer
           sync

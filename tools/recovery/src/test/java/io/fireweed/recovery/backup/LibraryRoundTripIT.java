@@ -16,6 +16,7 @@ import io.fireweed.client.EtcdClient;
 import io.fireweed.fixtures.ClusterPlan;
 import io.fireweed.fixtures.EtcdCluster;
 import io.fireweed.fixtures.EtcdPrograms;
+import io.fireweed.fixtures.Unencrypted;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.schema.KeyValue;
@@ -193,7 +194,7 @@ class LibraryRoundTripIT {
         new Settings(
             repository(),
             Optional.empty(),
-            Map.of(),
+            Unencrypted.VARIABLES,
             Keys.NONE,
             ConfiguredClusters.of(cluster),
             Optional.empty(),

@@ -19,6 +19,7 @@ import io.fireweed.fixtures.LoggedProcess;
 import io.fireweed.fixtures.OwnJvm;
 import io.fireweed.fixtures.PrintedHint;
 import io.fireweed.fixtures.ProgramRun;
+import io.fireweed.fixtures.Unencrypted;
 import io.fireweed.format.bbolt.Cursor;
 import io.fireweed.format.bbolt.DbFile;
 import io.fireweed.format.bbolt.ReadTx;
@@ -228,7 +229,7 @@ public final class Box {
   }
 
   private Map<String, String> environment() {
-    return Map.of("TMPDIR", home.toString(), "PATH", System.getenv("PATH"));
+    return Unencrypted.and(Map.of("TMPDIR", home.toString(), "PATH", System.getenv("PATH")));
   }
 
   /// Begins `fireweed node`, in the form of the site.
