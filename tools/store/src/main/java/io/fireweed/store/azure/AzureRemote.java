@@ -159,8 +159,13 @@ public record AzureRemote(BlobContainerClient container, String prefix, Attempts
   }
 
   @Override
+  public long bytesAtOnce(long offset) {
+    return Math.clamp(4 * offset, RANGE_BYTES_MIN, RANGE_BYTES_MAX);
+  }
+
+  @Override
   public Optional<Download> read(String name, long offset) throws IOException {
-    long count = Math.clamp(4 * offset, RANGE_BYTES_MIN, RANGE_BYTES_MAX);
+    long count = bytesAtOnce(offset);
     ByteArrayOutputStream content = new ByteArrayOutputStream((int) count);
     try {
       BlobDownloadHeaders head =

@@ -99,7 +99,11 @@ public final class Attempts {
 
   /// {@return the time that one try has for so many bytes}
   public Duration limit(long sizeBytes) {
-    return timeout.plusSeconds(sizeBytes / SLOWEST_BYTES_PER_SECOND);
+    return timeout.plus(atSlowestPace(sizeBytes));
+  }
+
+  static Duration atSlowestPace(long sizeBytes) {
+    return Duration.ofSeconds(sizeBytes / SLOWEST_BYTES_PER_SECOND);
   }
 
   public <T> T run(String name, Step<T> request) throws IOException {
@@ -120,10 +124,11 @@ public final class Attempts {
     return answer;
   }
 
-  <T> T download(String name, Step<T> request) throws IOException {
+  /// @param sizeBytes that the request fetches before it returns
+  <T> T download(String name, long sizeBytes, Step<T> request) throws IOException {
     return run(
         name,
-        timeout,
+        limit(sizeBytes),
         switch (persistence.scope()) {
           case NOTHING -> false;
           case LARGE_OBJECTS -> hasTakenLarge;
@@ -187,8 +192,7 @@ public final class Attempts {
   }
 
   /// Sockets have no time limit for writing, but one closes when its virtual thread is interrupted.
-  private static <T> T once(Duration limit, Step<T> request)
-      throws IOException, InterruptedException {
+  static <T> T once(Duration limit, Step<T> request) throws IOException, InterruptedException {
     FutureTask<T> task = new FutureTask<>(request::run);
     try {
       if (!Thread.startVirtualThread(task).join(limit)) {

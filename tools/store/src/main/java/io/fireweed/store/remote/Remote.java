@@ -61,6 +61,11 @@ public interface Remote extends AutoCloseable {
   /// One try. {@return nothing if the store says that there is no such object}
   Optional<Download> read(String name, long offset) throws IOException;
 
+  /// {@return how many bytes [#read] fetches at most before it returns; none if it streams them}
+  default long bytesAtOnce(long offset) {
+    return 0;
+  }
+
   void put(String name, Path file) throws IOException;
 
   void put(String name, byte[] content) throws IOException;

@@ -11,7 +11,7 @@ import java.io.SequenceInputStream;
 import java.util.Objects;
 import java.util.Optional;
 
-/// The content of an object, asked for again from where a connection ended.
+/// The content of an object, asked for again from where a connection ended or became too slow.
 public final class ResumingInput extends BulkInput {
   /// A request counts only if it brings so much: each makes progress, and a small object is never
   /// pieced together.
@@ -29,7 +29,7 @@ public final class ResumingInput extends BulkInput {
     this.attempts = attempts;
     this.name = name;
     this.download =
-        request(0)
+        request(0, 0)
             .orElseThrow(() -> new NotFoundException(attempts.where(name) + ": no such object"));
   }
 
@@ -61,7 +61,8 @@ public final class ResumingInput extends BulkInput {
 
   private void resume() throws IOException {
     drop(download);
-    Optional<Download> next = request(position);
+    Optional<Download> next =
+        request(position, Math.min(remote.bytesAtOnce(position), download.sizeBytes() - position));
     if (next.isEmpty()
         || next.get().sizeBytes() != download.sizeBytes()
         || !next.get().version().equals(download.version())) {
@@ -72,16 +73,17 @@ public final class ResumingInput extends BulkInput {
     download = next.get();
   }
 
-  private Optional<Download> request(long offset) throws IOException {
+  private Optional<Download> request(long offset, long bytesAtOnce) throws IOException {
     return attempts.download(
         name,
+        bytesAtOnce,
         () -> {
           Optional<Download> found = remote.read(name, offset);
           return found.isEmpty() ? found : Optional.of(begun(found.get(), offset));
         });
   }
 
-  private static Download begun(Download download, long offset) throws IOException {
+  private Download begun(Download download, long offset) throws IOException {
     try {
       byte[] first = new byte[Math.clamp(download.sizeBytes() - offset, 0, FIRST_BYTES)];
       int count = download.content().readNBytes(first, 0, first.length);
@@ -94,7 +96,9 @@ public final class ResumingInput extends BulkInput {
                 + " bytes");
       }
       return new Download(
-          new SequenceInputStream(new ByteArrayInputStream(first), download.content()),
+          new SequenceInputStream(
+              new ByteArrayInputStream(first),
+              new PacedInput(download.content(), download.sizeBytes() - offset - count, attempts)),
           download.sizeBytes(),
           download.version());
     } catch (IOException | RuntimeException e) {
