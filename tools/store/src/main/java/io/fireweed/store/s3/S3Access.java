@@ -117,7 +117,8 @@ final class S3Access {
                     s3.pathStyleAccessEnabled(pathStyle)
                         .chunkedEncodingEnabled(false)
                         .expectContinueEnabled(false))
-            .overrideConfiguration(S3Access::plainly);
+            .overrideConfiguration(
+                all -> plainly(all.addExecutionInterceptor(new S3Redirects(url.bucket()))));
     endpoint.map(ServerAddress::uri).ifPresent(builder::endpointOverride);
     return builder.build();
   }

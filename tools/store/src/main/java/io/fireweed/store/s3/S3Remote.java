@@ -39,6 +39,7 @@ import software.amazon.awssdk.awscore.exception.AwsErrorDetails;
 import software.amazon.awssdk.core.ResponseInputStream;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.model.CompleteMultipartUploadResponse;
 import software.amazon.awssdk.services.s3.model.CompletedPart;
 import software.amazon.awssdk.services.s3.model.CreateMultipartUploadResponse;
 import software.amazon.awssdk.services.s3.model.GetObjectResponse;
@@ -119,7 +120,7 @@ public final class S3Remote implements Remote {
         new Attempts(
             location,
             url.timeout(),
-            S3Remote::translate,
+            failure -> translate(failure, url.bucket()),
             new EndpointDiagnosis(access.network(), url.bucket()),
             persistence,
             variables);
@@ -145,7 +146,9 @@ public final class S3Remote implements Remote {
       if (StoreErrors.namesNoBucket(code(e))) {
         return false;
       }
-      if (e.statusCode() == 501 || e.statusCode() == 404 || code(e).equals("InvalidRequest")) {
+      if ((e.statusCode() == 501 && !isDirectoryBucket(bucket))
+          || e.statusCode() == 404
+          || code(e).equals("InvalidRequest")) {
         return true;
       }
       throw e;
@@ -343,19 +346,7 @@ public final class S3Remote implements Remote {
     pause.await(name);
     String key = prefix + name;
     String mark = Names.unique();
-    CreateMultipartUploadResponse upload =
-        attempts.runOfLarge(
-            name,
-            0,
-            () ->
-                s3.createMultipartUpload(
-                    create ->
-                        create
-                            .bucket(bucket)
-                            .key(key)
-                            .contentType(TYPE)
-                            .metadata(Map.of(UPLOAD, mark))
-                            .overrideConfiguration(protection::ask)));
+    CreateMultipartUploadResponse upload = attempts.runOfLarge(name, 0, () -> begin(key, mark));
     String id = upload.uploadId();
     try {
       List<CompletedPart> parts =
@@ -384,6 +375,22 @@ public final class S3Remote implements Remote {
     }
   }
 
+  private CreateMultipartUploadResponse begin(String key, String mark) {
+    CreateMultipartUploadResponse upload =
+        s3.createMultipartUpload(
+            create ->
+                create
+                    .bucket(bucket)
+                    .key(key)
+                    .contentType(TYPE)
+                    .metadata(Map.of(UPLOAD, mark))
+                    .overrideConfiguration(protection::ask));
+    if (upload.uploadId() == null) {
+      throw withoutResult("beginning");
+    }
+    return upload;
+  }
+
   private CompletedPart putPart(String key, String id, int number, byte[] content) {
     String tag =
         s3.uploadPart(
@@ -398,21 +405,40 @@ public final class S3Remote implements Remote {
     return CompletedPart.builder().partNumber(number).eTag(tag).build();
   }
 
+  /// S3 sends the status 200 before it joins the parts, so only the body shows that it succeeded.
   private S3Response complete(String key, String id, String mark, List<CompletedPart> parts) {
+    CompleteMultipartUploadResponse result;
     try {
-      return s3.completeMultipartUpload(
-          end -> end.bucket(bucket).key(key).uploadId(id).multipartUpload(all -> all.parts(parts)));
+      result =
+          s3.completeMultipartUpload(
+              end ->
+                  end.bucket(bucket)
+                      .key(key)
+                      .uploadId(id)
+                      .multipartUpload(all -> all.parts(parts)));
     } catch (S3Exception e) {
-      try {
-        HeadObjectResponse there = s3.headObject(head -> head.bucket(bucket).key(key));
-        if (there.sdkHttpResponse().matchingHeaders("x-amz-meta-" + UPLOAD).contains(mark)) {
-          return there;
-        }
-      } catch (NoSuchKeyException absent) {
-        e.addSuppressed(absent);
-      }
-      throw e;
+      return findUploaded(key, mark).orElseThrow(() -> e);
     }
+    return result.eTag() != null || result.key() != null
+        ? result
+        : findUploaded(key, mark).orElseThrow(() -> withoutResult("completion"));
+  }
+
+  /// {@return the object, if it is the one that the upload with this mark has made}
+  private Optional<HeadObjectResponse> findUploaded(String key, String mark) {
+    try {
+      return Optional.of(s3.headObject(head -> head.bucket(bucket).key(key)))
+          .filter(
+              there ->
+                  there.sdkHttpResponse().matchingHeaders("x-amz-meta-" + UPLOAD).contains(mark));
+    } catch (NoSuchKeyException absent) {
+      return Optional.empty();
+    }
+  }
+
+  private static UnavailableException withoutResult(String step) {
+    return new UnavailableException(
+        "the store answered the " + step + " of an upload in parts with 200, but without a result");
   }
 
   @Override
@@ -512,7 +538,19 @@ public final class S3Remote implements Remote {
     return Base64.getEncoder().encodeToString(Parts.md5(content));
   }
 
-  private static Setback translate(Exception failure) {
+  /// Amazon reserves this ending for the buckets of S3 Express One Zone.
+  private static boolean isDirectoryBucket(String bucket) {
+    return bucket.endsWith("--x-s3");
+  }
+
+  private static Setback translate(Exception failure, String bucket) {
+    if (failure instanceof S3Exception e && isNotImplemented(e) && isDirectoryBucket(bucket)) {
+      return Setback.of(
+              new RefusedException(
+                  bucket + " is a directory bucket (S3 Express One Zone), which is not supported",
+                  "use a general purpose bucket"))
+          .explainedBy(explanation(e));
+    }
     return failure instanceof S3Exception e
         ? StoreErrors.answered(
                 e.statusCode(),

@@ -104,7 +104,7 @@ class RetriesTest {
             Reply.xml(
                     asked.target().endsWith("?uploads")
                         ? "<InitiateMultipartUploadResult><UploadId>u</UploadId></InitiateMultipartUploadResult>"
-                        : "<CompleteMultipartUploadResult/>")
+                        : "<CompleteMultipartUploadResult><ETag>t</ETag></CompleteMultipartUploadResult>")
                 .with("ETag", "t");
     try (PlayedServer server =
             new PlayedServer(afterHiccup(asked -> asked.target().contains("partNumber=2"), usual));
