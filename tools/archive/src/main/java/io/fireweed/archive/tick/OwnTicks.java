@@ -11,6 +11,7 @@ import io.fireweed.archive.object.Repository;
 import io.fireweed.archive.object.SmallObject;
 import io.fireweed.archive.object.StoredObject;
 import io.fireweed.format.fault.Code;
+import io.fireweed.format.fault.FailureText;
 import io.fireweed.format.fault.RefusedException;
 import java.io.IOException;
 import java.time.Instant;
@@ -38,8 +39,8 @@ public final class OwnTicks {
   /// Those that segments held at the last sweep. A reader that listed them before may still ask.
   private final Set<ObjectName> replaced = new HashSet<>();
 
-  /// Whether the last sweep failed to delete one. Otherwise the replaced ones only wait.
-  private volatile boolean isDeletionFailing;
+  /// Why the last sweep failed to delete one. Without a failure, the replaced ones only wait.
+  private volatile Optional<String> deletionFailure = Optional.empty();
 
   private List<Span> inSegments = List.of();
   private String history = "";
@@ -108,13 +109,15 @@ public final class OwnTicks {
 
   /// A tick counts before it is stored: a request that fails may have taken effect.
   private synchronized void count(String of, ObjectName tick) {
-    if (isDeletionFailing && replaced.size() > MAX_UNDELETED) {
+    Optional<String> failure = deletionFailure;
+    if (failure.isPresent() && replaced.size() > MAX_UNDELETED) {
       throw new RefusedException(
           Code.STORAGE_MISCONFIGURED,
           "cannot delete "
               + replaced.size()
-              + " temporary increments that an incremental backup has replaced, so no more are written; other backups continue",
-          "allow these credentials to delete tick-*, or set backup.tick: off");
+              + " temporary increments that an incremental backup has replaced, so no more are written; other backups continue; the last deletion failed with: "
+              + failure.get(),
+          "let the storage delete tick-*, or set backup.tick: off");
     }
     if (isAt(of)) {
       ticks.add(tick);
@@ -210,12 +213,12 @@ public final class OwnTicks {
   }
 
   private void deleteReplaced(String path) throws IOException {
-    boolean isDeleted = false;
     try {
       repository.store().delete(path);
-      isDeleted = true;
-    } finally {
-      isDeletionFailing = !isDeleted;
+      deletionFailure = Optional.empty();
+    } catch (IOException | RuntimeException failure) {
+      deletionFailure = Optional.of(FailureText.of(failure));
+      throw failure;
     }
   }
 }

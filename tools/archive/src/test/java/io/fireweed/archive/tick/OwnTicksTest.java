@@ -50,7 +50,8 @@ class OwnTicksTest {
   void ticksThatCannotBeDeletedStopNewOnesUntilTheyAreGone() throws IOException {
     store.mayDelete = false;
     assertThatIOException().isThrownBy(this::sweep);
-    assertThatThrownBy(() -> putTick(TICKS + 1)).hasMessageContaining("cannot delete 3000");
+    assertThatThrownBy(() -> putTick(TICKS + 1))
+        .hasMessageContainingAll("cannot delete 3000", "access denied");
 
     store.mayDelete = true;
     assertThat(sweep()).isTrue();

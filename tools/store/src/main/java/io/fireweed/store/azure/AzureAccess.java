@@ -39,6 +39,8 @@ import java.util.function.Supplier;
 
 /// Where an Azure container is and who asks: from the location, then the environment.
 public final class AzureAccess {
+  private static final String BEARER = "Bearer ";
+
   private final BucketUrl url;
   private final Variables variables;
   private final ServerAddress server;
@@ -151,7 +153,17 @@ public final class AzureAccess {
     return new HttpPipelineSyncPolicy() {
       @Override
       protected void beforeSendingRequest(HttpPipelineCallContext call) {
-        call.getHttpRequest().setHeader(HttpHeaderName.AUTHORIZATION, "Bearer " + token.get());
+        call.getHttpRequest().setHeader(HttpHeaderName.AUTHORIZATION, BEARER + token.get());
+      }
+
+      @Override
+      protected HttpResponse afterReceivedResponse(
+          HttpPipelineCallContext call, HttpResponse answer) {
+        if (answer.getStatusCode() == 401) {
+          String sent = call.getHttpRequest().getHeaders().getValue(HttpHeaderName.AUTHORIZATION);
+          token.dropIf(held -> (BEARER + held).equals(sent));
+        }
+        return answer;
       }
     };
   }

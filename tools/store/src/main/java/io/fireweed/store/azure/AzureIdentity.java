@@ -22,14 +22,16 @@ import java.net.URI;
 import java.net.URLEncoder;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// Tokens of Microsoft Entra for a storage account, without a key of its own.
 ///
-/// Each kind is one request. The SDK's library for that reads only the variables of the process,
-/// and tries the metadata address by itself.
+/// Each kind is one request. Microsoft's library for that reads the variables of the process, and
+/// would not see those of the configuration.
 public record AzureIdentity(Variables variables, Duration timeout) {
   public static final String TOKEN_FILE = "AZURE_FEDERATED_TOKEN_FILE";
 
@@ -149,10 +151,13 @@ public record AzureIdentity(Variables variables, Duration timeout) {
       throw new UnavailableException(what + StoreErrors.unanswered(silent).getMessage());
     }
     String token = answer.getOrDefault("access_token", "");
+    // The metadata service caches tokens, and may count expires_in from when one was issued.
     Optional<Instant> end =
-        findSeconds(answer, "expires_in")
-            .map(asked::plusSeconds)
-            .or(() -> findSeconds(answer, "expires_on").map(Instant::ofEpochSecond));
+        Stream.of(
+                findSeconds(answer, "expires_in").map(asked::plusSeconds),
+                findSeconds(answer, "expires_on").map(Instant::ofEpochSecond))
+            .flatMap(Optional::stream)
+            .min(Comparator.naturalOrder());
     if (status == 200 && token.matches("[!-~]+") && end.isPresent()) {
       return new Renewed.Lasting<>(token, end.get());
     }

@@ -4,6 +4,7 @@ import io.fireweed.format.fault.Fault;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /// A secret that ends, fetched anew some minutes before it does.
@@ -24,6 +25,14 @@ public final class Renewed<T> {
 
   public Renewed(Supplier<Lasting<T>> source) {
     this.source = source;
+  }
+
+  /// Drops the secret if it is the one that a server has rejected, so that a new one is fetched.
+  public synchronized void dropIf(Predicate<T> wasRejected) {
+    if (held.map(Lasting::secret).filter(wasRejected).isPresent()) {
+      held = Optional.empty();
+      due = Instant.MIN;
+    }
   }
 
   /// While the old one still holds, a source that fails stops nothing.

@@ -29,7 +29,7 @@ public record Setback(
   /// Whether another try may end otherwise.
   public enum Outlook {
     PASSING,
-    /// Only if the store was a moment behind.
+    /// Only if the store was a moment behind, or if the next try has a new token.
     DOUBTFUL,
     LASTING
   }

@@ -124,7 +124,7 @@ public final class StoreErrors {
     Setback usual = Setback.of(fault(status, code));
     return new Setback(
         usual.fault(),
-        code.equals("NoSuchUpload") || code.equals("InvalidBlockList")
+        status == 401 || code.equals("NoSuchUpload") || code.equals("InvalidBlockList")
             ? Setback.Outlook.DOUBTFUL
             : usual.outlook(),
         retryAfter
@@ -157,7 +157,9 @@ public final class StoreErrors {
           "set it in the variable: http://USER:PASSWORD@HOST:PORT");
     }
     if (status == 501) {
-      return new RefusedException(text, "leave out the parameters that this store does not know");
+      return new RefusedException(
+          text + ", so it lacks a feature that this request needs",
+          "if the location has sse or lock, leave them out; otherwise use another kind of bucket, or reach this one through rclone");
     }
     if (code.endsWith("QuotaExceeded")) {
       return new RefusedException(
@@ -180,6 +182,10 @@ public final class StoreErrors {
           new RefusedException(
               text + ": this object has as many versions as the store allows",
               OldVersions.PRUNING_HINT);
+      case "BlobImmutableDueToPolicy", "BlobImmutableDueToLegalHold" ->
+          new RefusedException(
+              text + ": an immutability policy or legal hold forbids deleting or replacing it",
+              "protect the backups with blob versioning in place of immutability, see docs/backup/other-storage.md#azure");
       case "RequestTimeTooSkewed" ->
           new RefusedException(Code.CLOCKS_DIFFER, text, "set this machine's clock");
       case "ExpiredToken", "TokenRefreshRequired" ->
@@ -205,7 +211,10 @@ public final class StoreErrors {
           status >= 500 || status == 408 || status == 429
               ? new UnavailableException(text)
               : new RefusedException(
-                  text, "check the location, the credentials and their permissions");
+                  text,
+                  status / 100 == 3
+                      ? CHECK_ENDPOINT
+                      : "check the location, the credentials and their permissions");
     };
   }
 
