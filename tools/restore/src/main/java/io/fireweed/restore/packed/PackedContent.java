@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.zip.GZIPInputStream;
 import org.apache.commons.compress.compressors.bzip2.BZip2CompressorInputStream;
 import org.tukaani.xz.MemoryLimitException;
+import org.tukaani.xz.UnsupportedOptionsException;
 import org.tukaani.xz.XZInputStream;
 
 /// What is in a packed file: the files of an archive, or else one stream. What its streams throw
@@ -47,6 +48,8 @@ record PackedContent(Path path, Packing packing, Optional<List<ArchiveEntry>> en
           "packed with xz so that it needs %d MiB of memory, more than %d"
               .formatted(large.getMemoryNeeded() >> 10, XZ_MEMORY_KIB_MAX >> 10),
           large);
+    } catch (UnsupportedOptionsException other) {
+      throw new UnsupportedException("packed with xz and an unknown filter or option", other);
     }
   }
 
@@ -76,7 +79,9 @@ record PackedContent(Path path, Packing packing, Optional<List<ArchiveEntry>> en
   }
 
   EntryReader openEntries() throws IOException {
-    return packing == Packing.ZIP ? ZipArchive.open(path) : TarArchive.open(unpack(path, packing));
+    return packing == Packing.ZIP
+        ? ZipArchive.open(path)
+        : TarArchive.open(path, unpack(path, packing));
   }
 
   private Packing form() {
@@ -92,9 +97,9 @@ record PackedContent(Path path, Packing packing, Optional<List<ArchiveEntry>> en
         case ZSTD -> new ZstdInput(file);
         case XZ -> new XZInputStream(file, XZ_MEMORY_KIB_MAX);
         case BZIP2 -> new BZip2CompressorInputStream(file, /* decompressConcatenated= */ true);
-        case ZIP, LZ4, SEVEN_ZIP, AGE, GPG, OPENSSL ->
+        case ZIP, LZ4, SEVEN_ZIP, COMPRESS, LZIP, LZOP, RAR, CPIO, AGE, GPG, OPENSSL ->
             throw new UnsupportedException(
-                path + " is packed with " + packing.word() + ", which this command does not unpack",
+                path + " is packed with " + packing.word() + ", which is not supported",
                 "unpack it first: " + packing.unpacking(path));
       };
     } catch (IOException | RuntimeException damaged) {

@@ -3,12 +3,15 @@ package io.fireweed.restore.packed;
 import io.fireweed.format.text.ShellWord;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import org.apache.commons.compress.archivers.tar.TarConstants;
+import org.apache.commons.compress.archivers.tar.TarUtils;
 
 /// A form in which people store files, told by its first bytes, never by the name of the file.
 ///
@@ -21,7 +24,8 @@ import java.util.regex.Pattern;
 /// | `BZh` | bzip2 |
 /// | `04 22 4d 18` | lz4 |
 /// | `37 7a bc af 27 1c` | 7z |
-/// | `ustar` at 257 | tar |
+/// | `ustar` at 257, or a tar header's checksum at 148 | tar; V7 and labels lack the first |
+/// | `1f 9d`, `LZIP`, `89 4c 5a 4f`, `Rar!`, `07070` | compress, lzip, lzop, rar, cpio |
 /// | `age-encryption.org/`, `-----BEGIN PGP`, `Salted__` | age, gpg, openssl |
 ///
 /// No db, log or .snap file of etcd begins like any of them.
@@ -34,6 +38,11 @@ public enum Packing {
   LZ4("lz4", 0, "lz4 -dc %s >%s", "04224d18"),
   SEVEN_ZIP("7z", 0, "7z x %s", "377abcaf271c"),
   TAR("tar", 257, "tar -xvf %s", "7573746172"),
+  COMPRESS("compress", 0, "gzip -dc %s >%s", "1f9d"),
+  LZIP("lzip", 0, "lzip -dc %s >%s", "4c5a4950"),
+  LZOP("lzop", 0, "lzop -dc %s >%s", "894c5a4f"),
+  RAR("rar", 0, "unrar x %s", "526172211a07"),
+  CPIO("cpio", 0, "cpio -idv <%s", "3037303730"),
   AGE("age", 0, "age -d -i KEYFILE %s >%s", "6167652d656e6372797074696f6e2e6f72672f"),
   GPG("gpg", 0, "gpg -d %s >%s", "2d2d2d2d2d424547494e20504750"),
   OPENSSL("openssl enc", 0, "openssl enc -d CIPHER-AND-OPTIONS -in %s >%s", "53616c7465645f5f");
@@ -42,7 +51,7 @@ public enum Packing {
   public static final int HEAD_BYTES = 512;
 
   private static final Pattern ENDING =
-      Pattern.compile("(?<=.)\\.(gz|gzip|zst|zstd|xz|bz2|lz4|age|gpg|pgp|asc|enc)$");
+      Pattern.compile("(?<=.)\\.(gz|gzip|zst|zstd|xz|bz2|lz4|lz|lzo|Z|age|gpg|pgp|asc|enc)$");
 
   private final String word;
   private final int offset;
@@ -58,7 +67,19 @@ public enum Packing {
 
   /// {@return the form of a file that begins so, if it is one of these}
   public static Optional<Packing> of(byte[] head) {
-    return Arrays.stream(values()).filter(packing -> packing.begins(head)).findFirst();
+    return Arrays.stream(values())
+        .filter(packing -> packing.begins(head))
+        .findFirst()
+        .or(() -> hasTarChecksum(head) ? Optional.of(TAR) : Optional.empty());
+  }
+
+  /// The library is asked only if the field holds an octal number, which it requires.
+  private static boolean hasTarChecksum(byte[] head) {
+    return head.length >= HEAD_BYTES
+        && new String(
+                head, TarConstants.CHKSUM_OFFSET, TarConstants.CHKSUMLEN, StandardCharsets.US_ASCII)
+            .matches(" *[0-7]+[ \\x00]+")
+        && TarUtils.verifyCheckSum(Arrays.copyOf(head, HEAD_BYTES));
   }
 
   /// {@return the form of an existing file, if it is one of these}

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
+import org.apache.commons.compress.archivers.tar.TarConstants;
 
 /// Lists the files of a tar archive, and reads some of them.
 ///
@@ -29,6 +30,9 @@ final class TarArchive {
   private static final String CHARSET = StandardCharsets.UTF_8.name();
   private static final int NAME_LENGTH_MAX = 256;
   private static final int BLOCK_BYTES = 512;
+
+  /// With `--listed-incremental`, GNU tar writes entries of this type that list a folder's files.
+  private static final byte INCREMENTAL_FOLDER = 'D';
 
   private TarArchive() {}
 
@@ -52,6 +56,7 @@ final class TarArchive {
         }
         return files;
       }
+      requireWhole(path, entry);
       if (index == ArchiveEntry.ENTRIES_MAX || entry.getRealSize() > BYTES_MAX - statedBytes) {
         throw tooLarge(path);
       }
@@ -70,8 +75,8 @@ final class TarArchive {
   }
 
   /// {@return a reader of the entries that [#list] has found} Closing it closes the stream.
-  static EntryReader open(InputStream unpacked) {
-    TarArchiveInputStream tar = new TarArchiveInputStream(unpacked, CHARSET);
+  static EntryReader open(Path path, InputStream unpacked) {
+    TarArchiveInputStream tar = new ShallowReader(path, new Metered(path, unpacked));
     return new EntryReader() {
       private int nextIndex;
 
@@ -90,6 +95,15 @@ final class TarArchive {
         tar.close();
       }
     };
+  }
+
+  /// A later volume begins with the rest of a file.
+  private static void requireWhole(Path path, TarArchiveEntry entry) {
+    if (entry.getLinkFlag() == TarConstants.LF_MULTIVOLUME) {
+      throw new UnsupportedException(
+          path + ": a tar archive in several volumes is not supported",
+          "unpack it first: " + Packing.TAR.unpacking(path));
+    }
   }
 
   private static UnsupportedException tooLarge(Path path) {
@@ -116,19 +130,33 @@ final class TarArchive {
         throw tooLarge(path);
       }
       try {
-        return super.getNextEntry();
+        TarArchiveEntry entry = super.getNextEntry();
+        if (depth == 1 && entry != null) {
+          skipListing(entry);
+        }
+        return entry;
       } finally {
         depth--;
+      }
+    }
+
+    /// The library expects no content in a folder's entry, and would read it as the next header.
+    private void skipListing(TarArchiveEntry entry) throws IOException {
+      if (entry.getLinkFlag() == INCREMENTAL_FOLDER && entry.isDirectory()) {
+        in.skipNBytes(Math.ceilDiv(entry.getSize(), BLOCK_BYTES) * BLOCK_BYTES);
       }
     }
   }
 
   /// Counts the unpacked bytes, and ends the reading when they exceed what is allowed.
+  ///
+  /// It fills every read. Within a sparse file, the library takes a short read for the end of a
+  /// stretch of data, and would go on with zeros.
   private static final class Metered extends InputStream {
     private final Path path;
     private final InputStream in;
     private long countBytes;
-    private long limitBytes;
+    private long limitBytes = BYTES_MAX;
 
     Metered(Path path, InputStream in) {
       this.path = path;
@@ -149,12 +177,17 @@ final class TarArchive {
 
     @Override
     public int read(byte[] target, int offset, int length) throws IOException {
-      int count = in.read(target, offset, length);
-      countBytes += Math.max(0, count);
+      int count = in.readNBytes(target, offset, length);
+      countBytes += count;
       if (countBytes > limitBytes) {
         throw tooLarge(path);
       }
-      return count;
+      return count == 0 && length > 0 ? -1 : count;
+    }
+
+    @Override
+    public void close() throws IOException {
+      in.close();
     }
   }
 }

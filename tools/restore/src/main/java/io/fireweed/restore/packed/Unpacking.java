@@ -198,7 +198,8 @@ public final class Unpacking {
     return refusal.hint().isPresent()
         ? refusal
         : new UnsupportedException(
-            path + ": " + refusal.getMessage(), "unpack it first: " + packing.unpacking(path));
+            path + ": this form is not supported: " + refusal.getMessage(),
+            "unpack it first: " + packing.unpacking(path));
   }
 
   private CorruptException damaged(Exception damage) {

@@ -64,9 +64,25 @@ final class ZipArchive {
         .toList();
   }
 
+  /// The JDK tells a feature that it lacks from damage only by its words.
+  private static ZipFile zipFile(Path path) throws IOException {
+    try {
+      return openByAnyName(path);
+    } catch (ZipException refusal) {
+      String words = String.valueOf(refusal.getMessage());
+      if (words.contains("encrypted entry")) {
+        throw new UnsupportedException("packed with zip and a password", refusal);
+      }
+      if (words.contains("bad compression method")) {
+        throw new UnsupportedException("packed with zip and a method other than deflate", refusal);
+      }
+      throw refusal;
+    }
+  }
+
   /// Names inside that are not marked as UTF-8 may be of any code page. The JDK opens a zip only by
   /// a name that is text, so another one gets a link for the moment.
-  private static ZipFile zipFile(Path path) throws IOException {
+  private static ZipFile openByAnyName(Path path) throws IOException {
     if (!RawWords.isGarbled(path.toString())) {
       return new ZipFile(path.toFile(), StandardCharsets.ISO_8859_1);
     }

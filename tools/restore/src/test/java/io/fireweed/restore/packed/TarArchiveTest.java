@@ -4,18 +4,26 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fireweed.fixtures.Fixtures;
+import io.fireweed.fixtures.ProgramRun;
+import io.fireweed.fixtures.Slow;
 import io.fireweed.format.fault.UnsupportedException;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarConstants;
 import org.apache.commons.compress.archivers.zip.ZipEncodingHelper;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class TarArchiveTest {
   private static final Path PATH = Path.of("etcd.tar");
@@ -76,10 +84,32 @@ class TarArchiveTest {
     assertThat(findMember()).isPresent();
     add("../snapshot.db", SNAPSHOT);
     assertThat(findMember()).isEmpty();
-    assertThat(TarArchive.open(new ByteArrayInputStream(ended())).next(choose()))
+    assertThat(TarArchive.open(PATH, new ByteArrayInputStream(ended())).next(choose()))
         .hasBinaryContent(SNAPSHOT);
     add("other.db", SNAPSHOT);
     assertThatThrownBy(this::choose).hasMessageContaining("../snapshot.db, other.db");
+  }
+
+  /// A stream that unpacks returns fewer bytes than were asked for.
+  @ParameterizedTest
+  @ValueSource(strings = {"gnu", "posix"})
+  @Slow
+  void aSparseFileIsReadExactly(String format, @TempDir Path folder) throws IOException {
+    String script =
+        """
+        set -e; cd "$0"
+        for at in 1 3; do seq 50000 | dd of=db bs=512k seek=$at conv=notrunc; done
+        truncate -s 3M db
+        tar --format="$1" -Sczf archive db
+        """;
+    ProgramRun.of(
+            List.of("sh", "-c", script, folder.toString(), format), Map.of(), Duration.ofMinutes(5))
+        .requireSuccess();
+    PackedContent content = PackedContent.of(folder.resolve("archive"), Packing.GZIP);
+    try (EntryReader reader = content.openEntries()) {
+      byte[] read = reader.next(content.entries().orElseThrow().getFirst()).readAllBytes();
+      assertThat(Arrays.mismatch(read, Files.readAllBytes(folder.resolve("db")))).isNegative();
+    }
   }
 
   @Test
