@@ -34,11 +34,13 @@ groups:
           summary: "The agent on {{ $labels.instance }} starts again and again"
           description: "Read journalctl -u fireweed-agent there."
       - alert: FireweedNotifyFailing
-        expr: increase(fireweed_notify_failures_total[10m]) > 0
-        for: 15m
+        # A dropped post is counted only once, perhaps before the first scrape.
+        expr: |
+          increase(fireweed_notify_failures_total[15m]) > 0
+            or (fireweed_notify_failures_total > 0 and time() - process_start_time_seconds < 900)
         labels: {severity: warning}
         annotations:
-          summary: "The agent on {{ $labels.instance }} cannot call its webhook or heartbeat"
+          summary: "The agent on {{ $labels.instance }} has failed to call its webhook or heartbeat"
           description: "Read journalctl -u fireweed-agent there."
 
   # Alarms about one agent.

@@ -14,6 +14,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,25 +29,6 @@ class AlertRulesIT {
   private static final String FAILURES = UP.replace("up", "fireweed_notify_failures_total");
   private static final String BURSTS = series("delete_bursts_total", "");
 
-  private static final Map<AgentAlarm.Kind, String> ALERTS =
-      Map.ofEntries(
-          Map.entry(AgentAlarm.Kind.BEHIND, "Behind"),
-          Map.entry(AgentAlarm.Kind.FAILING, "Failing"),
-          Map.entry(AgentAlarm.Kind.SPOOL, "Spooling"),
-          Map.entry(AgentAlarm.Kind.SPOOL_ASIDE, "SpoolAside"),
-          Map.entry(AgentAlarm.Kind.CONTRADICTION, "Contradiction"),
-          Map.entry(AgentAlarm.Kind.MEMBERS_DIFFER, "MembersDiffer"),
-          Map.entry(AgentAlarm.Kind.CLUSTER, "WrongCluster"),
-          Map.entry(AgentAlarm.Kind.REPOSITORY, "Repository"),
-          Map.entry(AgentAlarm.Kind.HOLE, "Hole"),
-          Map.entry(AgentAlarm.Kind.DRILL_FAILED, "DrillFailed"),
-          Map.entry(AgentAlarm.Kind.DRILL_OVERDUE, "DrillOverdue"),
-          Map.entry(AgentAlarm.Kind.STANDBY, "Standby"),
-          Map.entry(AgentAlarm.Kind.COPY, "CopyBehind"),
-          Map.entry(AgentAlarm.Kind.COPY_SOURCE, "CopySourceChanged"),
-          Map.entry(AgentAlarm.Kind.MEMBER, "MemberWaiting"),
-          Map.entry(AgentAlarm.Kind.SETTINGS, "SettingsRefused"));
-
   @TempDir Path folder;
   private final StringBuilder cases = new StringBuilder();
   private final Set<String> fired = new TreeSet<>();
@@ -54,8 +37,12 @@ class AlertRulesIT {
   void eachRuleFiresForItsTroubleAndNoOtherDoes() throws IOException {
     Monitoring.assume("promtool");
     expect("an idle cluster of one member", well());
-    assertThat(ALERTS).containsOnlyKeys(AgentAlarm.Kind.values());
-    ALERTS.forEach((kind, alert) -> expect(kind.word(), with(alarm(kind), "0x19 1x10"), alert));
+    assertThat(alertsByKind("alarm"))
+        .containsOnlyKeys(Stream.of(AgentAlarm.Kind.values()).map(AgentAlarm.Kind::word).toList());
+    for (String metric : List.of("alarm", "etcd_warning")) {
+      alertsByKind(metric)
+          .forEach((kind, alert) -> expect(kind, with(ofKind(metric, kind), "0x9 1x20"), alert));
+    }
     expect("an alarm that has ended", with(alarm(AgentAlarm.Kind.BEHIND), "1x25 0x4"));
     expect("an alarm of a moment", with(alarm(AgentAlarm.Kind.BEHIND), "0x29 1"));
     Map<String, String> both = with(alarm(AgentAlarm.Kind.HOLE), "1x30");
@@ -65,31 +52,14 @@ class AlertRulesIT {
     expect("a burst", with(BURSTS, "0x25 1x4"), "DeleteBurst");
     expect("a burst long ago, and a restart", with(BURSTS, "0x4 1x20 0x4"));
     expect("a db at 80 percent", with(series("db_size_bytes", ""), "800x30"), "QuotaNearlyFull");
-    Map.of(
-            "nospace",
-            "EtcdNoSpace",
-            "corrupt",
-            "EtcdCorrupt",
-            "quota_forecast",
-            "QuotaForecast",
-            "secrets",
-            "SecretsUnreadable",
-            "copy_expiry",
-            "CopyLargeExpiry",
-            "certificate",
-            "CertificateExpiring",
-            "maintenance",
-            "MaintenanceBlocked")
-        .forEach(
-            (kind, alert) ->
-                expect(
-                    kind,
-                    with(series("etcd_warning", ",kind=\"" + kind + "\""), "0x19 1x10"),
-                    alert));
     expect("restarts", with(STARTED, "1x20 2+1x9"), "AgentRestarting");
     expect("one restart", with(STARTED, "1x25 2x4"));
     expect("a webhook that is away", with(FAILURES, "0+1x30"), "NotifyFailing");
-    expect("one failed call", with(FAILURES, "0x21 1x8"));
+    expect("one failed call", with(FAILURES, "0x21 1x8"), "NotifyFailing");
+    expect("a failed call long ago", with(FAILURES, "0x4 1x25"));
+    Map<String, String> early = with(FAILURES, "_x25 1x5");
+    early.put(STARTED, "_x25 1490x5");
+    expect("a call that failed before the first scrape", early, "NotifyFailing");
 
     expect("a dead agent", with(UP, "1x25 0x4"), "AgentDown");
     expect("one failed scrape", with(UP, "1x29 0"));
@@ -114,8 +84,19 @@ class AlertRulesIT {
     Stream<String> listed =
         Page.of("docs/reference/metrics-and-alarms.md").table("| alert |").stream()
             .map(row -> Page.code(row.getFirst()).getFirst());
-    assertThat(Stream.concat(listed, ALERTS.values().stream().map(name -> "Fireweed" + name)))
+    assertThat(
+            Stream.concat(
+                listed, alertsByKind("alarm").values().stream().map(name -> "Fireweed" + name)))
         .containsExactlyInAnyOrderElementsOf(Monitoring.alerts());
+  }
+
+  /// {@return the alerts that stand for one kind of a metric, without the prefix of their names}
+  private static Map<String, String> alertsByKind(String metric) throws IOException {
+    return Pattern.compile(
+            "alert: Fireweed(\\w+)\n +expr: .*fireweed_" + metric + "\\{kind=\"(\\w+)\"}\\)? == 1")
+        .matcher(Files.readString(Monitoring.RULES))
+        .results()
+        .collect(Collectors.toMap(rule -> rule.group(2), rule -> rule.group(1)));
   }
 
   /// After half an hour these alerts fire, each once, and no others.
@@ -168,7 +149,11 @@ class AlertRulesIT {
   }
 
   private static String alarm(AgentAlarm.Kind kind) {
-    return series("alarm", ",kind=\"" + kind.word() + "\"");
+    return ofKind("alarm", kind.word());
+  }
+
+  private static String ofKind(String metric, String kind) {
+    return series(metric, ",kind=\"" + kind + "\"");
   }
 
   private static String series(String name, String labels) {
