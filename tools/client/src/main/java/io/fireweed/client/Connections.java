@@ -174,9 +174,9 @@ final class Connections implements AutoCloseable {
       return GrpcTls.read(
           endpoint.transport().isLocal() ? tls : GrpcDialler.tlsOfHost(tls, endpoint.host()));
     } catch (IOException e) {
-      throw new RefusedException("TLS files " + tls + ": " + PemFiles.inGosWords(e), e);
+      throw new RefusedException("cannot use the TLS files: " + PemFiles.inGosWords(e), e);
     } catch (GeneralSecurityException | IllegalArgumentException e) {
-      throw new RefusedException("TLS files " + tls + ": " + e.getMessage(), e);
+      throw new RefusedException("cannot use the TLS files: " + e.getMessage(), e);
     }
   }
 }

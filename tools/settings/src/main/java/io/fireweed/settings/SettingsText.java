@@ -1,10 +1,10 @@
 package io.fireweed.settings;
 
+import io.fireweed.format.disk.SmallFiles;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.text.HumanText;
 import io.fireweed.format.text.PastedText;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.regex.Matcher;
@@ -17,7 +17,7 @@ import org.snakeyaml.engine.v2.nodes.Node;
 
 /// Reads the small files that people write: the configuration, and the secrets that it names.
 final class SettingsText {
-  static final int MAX_BYTES = 1 << 20;
+  static final int MAX_BYTES = SmallFiles.MAX_BYTES;
 
   private SettingsText() {}
 
@@ -25,13 +25,7 @@ final class SettingsText {
     if (Files.isDirectory(file)) {
       throw new RefusedException(file + " is a directory, not a file");
     }
-    try (InputStream in = Files.newInputStream(file)) {
-      byte[] bytes = in.readNBytes(MAX_BYTES + 1);
-      if (bytes.length > MAX_BYTES) {
-        throw new RefusedException(file + " is larger than the limit of " + MAX_BYTES + " bytes");
-      }
-      return decode(bytes, file);
-    }
+    return decode(SmallFiles.read(file), file);
   }
 
   static String decode(byte[] content, Path file) {

@@ -16,6 +16,7 @@ import io.fireweed.cli.fireweed.output.PointQuality;
 import io.fireweed.cli.fireweed.output.WriteOut;
 import io.fireweed.cli.print.RevisionWarning;
 import io.fireweed.format.disk.Disk;
+import io.fireweed.format.disk.SmallFiles;
 import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.schema.EtcdRelease;
@@ -278,7 +279,7 @@ public final class RestoreVerb implements Action {
     } else {
       members =
           MembersFile.parse(
-              HumanText.decode(Files.readAllBytes(call.pathFlag("members")), text), text);
+              HumanText.decode(SmallFiles.read(call.pathFlag("members")), text), text);
     }
     return members;
   }

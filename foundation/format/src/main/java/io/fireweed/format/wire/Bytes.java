@@ -4,6 +4,7 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
+import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -152,17 +153,25 @@ public final class Bytes implements Comparable<Bytes> {
     return Arrays.hashCode(content);
   }
 
-  /// {@return printable ASCII as it is, everything else as `\xNN`}
+  /// {@return printable ASCII as it is, and everything else as `\xNN`} If all of the content is
+  /// UTF-8, its letters and their accents stay too.
   @Override
   public String toString() {
+    boolean isText = findUtf8().isPresent();
+    Charset charset = isText ? StandardCharsets.UTF_8 : StandardCharsets.ISO_8859_1;
     StringBuilder text = new StringBuilder(content.length);
-    for (byte b : content) {
-      if (b >= 0x20 && b < 0x7f && b != '\\') {
-        text.append((char) b);
+    for (int rune : new String(content, charset).codePoints().toArray()) {
+      if ((rune >= 0x20 && rune < 0x7f && rune != '\\') || (isText && isOfAWord(rune))) {
+        text.appendCodePoint(rune);
       } else {
-        text.append("\\x").append(HexFormat.of().toHexDigits(b));
+        byte[] bytes = Character.toString(rune).getBytes(charset);
+        text.append(HexFormat.of().withPrefix("\\x").formatHex(bytes));
       }
     }
     return text.toString();
+  }
+
+  private static boolean isOfAWord(int rune) {
+    return Character.isAlphabetic(rune) || Character.getType(rune) == Character.NON_SPACING_MARK;
   }
 }

@@ -26,7 +26,9 @@ class BytesTest {
 
   @Test
   void textIsShownReadablyAndOtherBytesAsHexadecimal() {
-    assertThat(Bytes.ofUtf8("a\\é")).hasToString("a\\x5c\\xc3\\xa9");
+    assertThat(Bytes.ofUtf8("a\\é東\u00a0\u202e\n"))
+        .hasToString("a\\x5cé東\\xc2\\xa0\\xe2\\x80\\xae\\x0a");
+    assertThat(Bytes.ofUtf8("aé").plus(Bytes.of(new byte[] {-1}))).hasToString("a\\xc3\\xa9\\xff");
     assertThat(Bytes.fromHex("c3").findUtf8()).isEmpty();
     assertThat(Bytes.ofUtf8("é").findUtf8()).contains("é");
   }

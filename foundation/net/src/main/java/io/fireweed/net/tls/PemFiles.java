@@ -91,7 +91,7 @@ public final class PemFiles {
       throw new Unreadable(file, e);
     }
     if (bytes.length > LIMIT_BYTES) {
-      throw new IOException(file + ": expected at most " + LIMIT_BYTES + " bytes, found more");
+      throw new IOException(file + " is larger than the limit of " + LIMIT_BYTES + " bytes");
     }
     try {
       return part.of(Pem.parse(bytes));

@@ -1,13 +1,14 @@
 package io.fireweed.server.auth;
 
 import com.auth0.jwt.algorithms.Algorithm;
+import io.fireweed.format.disk.SmallFiles;
+import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.text.RawWords;
 import io.fireweed.server.config.BadSettingException;
 import io.fireweed.server.config.GoText;
 import io.fireweed.server.config.ListText;
 import io.fireweed.server.config.TokenAuth;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
@@ -69,14 +70,14 @@ public final class TokenOptions {
       return new JwtTokens(algorithm, timeToLive, Clock.systemUTC());
     } catch (IOException unreadable) {
       throw invalid("problem loading JWT options", String.valueOf(unreadable.getMessage()));
-    } catch (BadSettingException | IllegalArgumentException bad) {
+    } catch (BadSettingException | IllegalArgumentException | RefusedException bad) {
       throw invalid("problem loading JWT options", String.valueOf(bad.getMessage()));
     }
   }
 
   private static byte[] file(Map<String, String> options, String name) throws IOException {
     String path = options.get(name);
-    return path == null ? new byte[0] : Files.readAllBytes(RawWords.path(path));
+    return path == null ? new byte[0] : SmallFiles.read(RawWords.path(path));
   }
 
   private static BadSettingException invalid(String what, String which) {
