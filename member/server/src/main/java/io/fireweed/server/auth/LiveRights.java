@@ -1,5 +1,7 @@
 package io.fireweed.server.auth;
 
+import io.fireweed.storage.watch.WatcherGroup;
+import io.fireweed.storage.watch.WatchSpec;
 import io.fireweed.api.error.EtcdError;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.server.member.Member;
@@ -131,5 +133,19 @@ public final class LiveRights implements Rights {
   @Override
   public Caller check(Permit permit) {
     return member.state().look(permit::check);
+  }
+
+  /// The check and the beginning share one hold of the state's lock, so that the watch misses no
+  /// change of rights.
+  @Override
+  public void watch(Asker asker, WatcherGroup group, WatchSpec spec, long wantedId) {
+    Permit toRead = asker.needing(Need.toRead(spec.range()));
+    Caller _ =
+        check(
+            tables -> {
+              Caller caller = toRead.check(tables);
+              group.watch(spec, wantedId, new ReadersRight(asker, caller, spec.range()));
+              return caller;
+            });
   }
 }

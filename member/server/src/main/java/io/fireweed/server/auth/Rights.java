@@ -1,5 +1,7 @@
 package io.fireweed.server.auth;
 
+import io.fireweed.storage.watch.WatcherGroup;
+import io.fireweed.storage.watch.WatchSpec;
 import io.fireweed.server.state.Permit;
 import io.fireweed.storage.auth.AuthStore.Caller;
 import java.util.Optional;
@@ -30,6 +32,12 @@ public interface Rights {
   ///
   /// @throws io.fireweed.server.state.RefusedCall if the call may not go on
   Caller check(Permit permit);
+
+  /// Begins a watch if the asker may read its keys, and has it ended when the asker no longer may.
+  ///
+  /// @param wantedId 0 to have one chosen
+  /// @throws io.fireweed.server.state.RefusedCall if the asker may not read them now
+  void watch(Asker asker, WatcherGroup group, WatchSpec spec, long wantedId);
 
   /// {@return the permit for the call that this thread handles}
   default Permit permit(Need need) {

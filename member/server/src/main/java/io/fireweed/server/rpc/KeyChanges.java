@@ -1,5 +1,7 @@
 package io.fireweed.server.rpc;
 
+import io.fireweed.server.auth.Asker;
+import io.fireweed.server.auth.Rights;
 import io.fireweed.storage.mvcc.KeyRange;
 import io.fireweed.storage.watch.Change;
 import io.fireweed.storage.watch.Event;
@@ -27,20 +29,29 @@ final class KeyChanges implements Receiver, AutoCloseable {
     this.group = hub.open(this);
   }
 
+  /// For changes that the member keeps to itself.
   static KeyChanges of(WatchHub hub, KeyRange range, long fromRevision) {
     KeyChanges begun = new KeyChanges(hub);
     begun.group.watch(new WatchSpec(range, fromRevision, Set.of()), 0);
     return begun;
   }
 
-  /// {@return the next change; nothing if it cannot be known, because history is gone}
+  /// For changes that a client is told, as long as it may read them.
+  static KeyChanges readBy(
+      Asker asker, Rights rights, WatchHub hub, KeyRange range, long fromRevision) {
+    KeyChanges begun = new KeyChanges(hub);
+    rights.watch(asker, begun.group, new WatchSpec(range, fromRevision, Set.of()), 0);
+    return begun;
+  }
+
+  /// {@return the next change; nothing if history is gone, or the right to know it}
   Optional<Change> next() throws InterruptedException {
     while (changes.isEmpty()) {
       switch (notices.take()) {
         case Notice.Events events ->
             events.batch().events().stream().map(Event::change).forEach(changes::add);
         case Notice.Created _, Notice.Progress _ -> {}
-        case Notice.Refused _, Notice.Canceled _, Notice.Compacted _ -> {
+        case Notice.Refused _, Notice.Canceled _, Notice.Forbidden _, Notice.Compacted _ -> {
           return Optional.empty();
         }
       }

@@ -264,8 +264,7 @@ final class LocalClient {
   }
 
   KeyChanges changes(KeyRange range, long fromRevision) {
-    rights.check(asker.needing(Need.toRead(range)));
-    return KeyChanges.of(hub, range, fromRevision);
+    return KeyChanges.readBy(asker, rights, hub, range, fromRevision);
   }
 
   static Bytes bytes(ByteString text) {

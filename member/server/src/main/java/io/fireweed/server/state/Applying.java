@@ -127,6 +127,7 @@ final class Applying {
     followers.forEach(EntryListener::installed);
     publish();
     listeners.forEach(listener -> listener.installed(revision, compactRevision));
+    tellRights();
   }
 
   /// Writes the row anew that was hidden from other members. Called with the lock held.
@@ -157,6 +158,9 @@ final class Applying {
     if (backend.gatheredRows() > rowsBefore && !listeners.isEmpty()) {
       tell(answered.revision(), rowsBefore);
     }
+    if (answered.result() instanceof ApplyResult.AuthChanged) {
+      tellRights();
+    }
     if (answered.result() instanceof ApplyResult.Compacted(long target, _)) {
       for (ChangeListener listener : listeners) {
         listener.compacted(target);
@@ -164,6 +168,10 @@ final class Applying {
       compactions.schedule(target, compactBefore);
     }
     return answered;
+  }
+
+  private void tellRights() {
+    listeners.forEach(listener -> listener.rightsChanged(stores.tables().auth()));
   }
 
   private void tell(long main, int rowsBefore) {

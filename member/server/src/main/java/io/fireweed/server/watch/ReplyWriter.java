@@ -1,5 +1,6 @@
 package io.fireweed.server.watch;
 
+import io.fireweed.api.error.EtcdError;
 import io.fireweed.format.wire.ProtoWriter;
 import io.fireweed.server.member.Member;
 import io.fireweed.storage.watch.Event;
@@ -21,7 +22,7 @@ import java.util.function.Consumer;
 /// | 3 | created | answers to a create |
 /// | 4 | canceled | the watch has ended, or never began |
 /// | 5 | compact_revision | it ended because it lagged behind a compaction |
-/// | 6 | cancel_reason | it never began |
+/// | 6 | cancel_reason | it never began, or has lost its right |
 /// | 7 | fragment | more parts of this response follow |
 /// | 11 | events | repeated |
 ///
@@ -62,6 +63,10 @@ final class ReplyWriter {
         begin(revision, watcher.id()).varint(CANCELED, 1);
         out.accept(reply(List.of()));
       }
+      case Notice.Forbidden(var watcher, EtcdError error, long revision) -> {
+        begin(revision, watcher.id()).varint(CANCELED, 1).utf8(6, reason(error));
+        out.accept(reply(List.of()));
+      }
       case Notice.Compacted(var watcher, long compactRevision) -> {
         begin(0, watcher.id()).varint(CANCELED, 1).varintUnlessZero(5, compactRevision);
         out.accept(reply(List.of()));
@@ -72,6 +77,15 @@ final class ReplyWriter {
       }
       case Notice.Events events -> events(events, out);
     }
+  }
+
+  /// {@return what a client is told of a refusal: of other errors than these only that it may not}
+  static String reason(EtcdError error) {
+    return GoStatus.render(
+        switch (error) {
+          case INVALID_AUTH_TOKEN, AUTH_OLD_REVISION, USER_EMPTY -> error;
+          default -> EtcdError.PERMISSION_DENIED;
+        });
   }
 
   private void events(Notice.Events notice, Consumer<WatchReply> out) {

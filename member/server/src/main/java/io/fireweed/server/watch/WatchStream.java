@@ -1,5 +1,6 @@
 package io.fireweed.server.watch;
 
+import io.fireweed.server.auth.Rights;
 import io.fireweed.api.error.EtcdError;
 import io.fireweed.api.rpc.WatchCreateRequest;
 import io.fireweed.api.rpc.WatchRequest;
@@ -93,32 +94,26 @@ final class WatchStream extends ServerCall.Listener<WatchRequest> implements Rec
   private void create(WatchCreateRequest request) {
     Bytes key = request.getKey().isEmpty() ? ZERO_KEY : Bytes.of(request.getKey().toByteArray());
     KeyRange range = KeyRange.of(key, Bytes.of(request.getRangeEnd().toByteArray()));
-    try {
-      service.rights().require(Need.toRead(range));
-    } catch (RefusedCall refused) {
-      group.refuse(GoStatus.render(reason(refused.error())));
-      return;
-    }
-    if (request.getStartRevision() < 0) {
-      group.refuse(EtcdError.COMPACTED.text());
-      return;
-    }
     Set<WatchOption> options = options(request);
+    Rights rights = service.rights();
+    try {
+      if (request.getStartRevision() < 0) {
+        rights.require(Need.toRead(range));
+        group.refuse(EtcdError.COMPACTED.text());
+        return;
+      }
+      WatchSpec spec = new WatchSpec(range, request.getStartRevision(), options);
+      rights.watch(rights.asker(), group, spec, request.getWatchId());
+    } catch (RefusedCall refused) {
+      group.refuse(ReplyWriter.reason(refused.error()));
+      return;
+    }
     if (options.contains(WatchOption.PROGRESS_NOTIFY)) {
       service.progress(this);
     }
-    group.watch(new WatchSpec(range, request.getStartRevision(), options), request.getWatchId());
     if (service.hub().behindCount() > 0) {
       service.wake();
     }
-  }
-
-  /// {@return what a client is told: of other errors than these only that it may not}
-  private static EtcdError reason(EtcdError error) {
-    return switch (error) {
-      case INVALID_AUTH_TOKEN, AUTH_OLD_REVISION, USER_EMPTY -> error;
-      default -> EtcdError.PERMISSION_DENIED;
-    };
   }
 
   private static Set<WatchOption> options(WatchCreateRequest request) {
@@ -247,7 +242,7 @@ final class WatchStream extends ServerCall.Listener<WatchRequest> implements Rec
         service.metrics().event().observe(seconds / Math.max(1, batch.events().size()));
       }
       case Notice.Progress _ -> service.metrics().progress().observe(seconds);
-      case Notice.Created _, Notice.Canceled _, Notice.Compacted _, Notice.Refused _ ->
+      case Notice.Created _, Notice.Canceled _, Notice.Forbidden _, Notice.Compacted _, Notice.Refused _ ->
           service.metrics().control().observe(seconds);
     }
   }
@@ -302,6 +297,7 @@ final class WatchStream extends ServerCall.Listener<WatchRequest> implements Rec
         progress.replace(watcher, false);
       }
       case Notice.Canceled(Watcher watcher, _) -> progress.remove(watcher);
+      case Notice.Forbidden(Watcher watcher, _, _) -> progress.remove(watcher);
       case Notice.Compacted(Watcher watcher, _) -> progress.remove(watcher);
       case Notice.Refused _, Notice.Progress _ -> {}
     }

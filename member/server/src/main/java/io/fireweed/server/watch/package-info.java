@@ -29,6 +29,8 @@
 /// 6. Such a watcher, or one that starts in the past, is caught up by the `WatchTicker` thread:
 ///    from `RecentChanges` (up to 256 revisions) or from the db. If its revision is compacted by
 ///    then, it is cancelled and told so. The same thread triggers progress notifications.
+/// 7. When users or roles change, or a snapshot is installed, the hub asks each watcher's
+///    `server.auth.ReadersRight` before any later event, and cancels those that are refused.
 @NullMarked
 package io.fireweed.server.watch;
 

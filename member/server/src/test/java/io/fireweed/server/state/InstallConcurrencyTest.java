@@ -195,7 +195,7 @@ class InstallConcurrencyTest {
           restartAt = compactRevision + 1;
         }
         case Notice.Created _ -> {}
-        case Notice.Refused _, Notice.Canceled _, Notice.Progress _ ->
+        case Notice.Refused _, Notice.Canceled _, Notice.Forbidden _, Notice.Progress _ ->
             throw new AssertionError("told " + notice);
       }
     }

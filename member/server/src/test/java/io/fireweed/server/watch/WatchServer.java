@@ -1,5 +1,7 @@
 package io.fireweed.server.watch;
 
+import io.fireweed.storage.watch.WatcherGroup;
+import io.fireweed.storage.watch.WatchSpec;
 import io.fireweed.api.error.EtcdError;
 import io.fireweed.server.auth.Asker;
 import io.fireweed.server.auth.Rights;
@@ -105,6 +107,12 @@ final class WatchServer implements AutoCloseable {
     @Override
     public Caller check(Permit permit) {
       return Caller.NOBODY;
+    }
+
+    @Override
+    public void watch(Asker asker, WatcherGroup group, WatchSpec spec, long wantedId) {
+      Caller _ = check(Permit.GIVEN);
+      group.watch(spec, wantedId);
     }
   }
 

@@ -1,5 +1,6 @@
 package io.fireweed.storage.watch;
 
+import io.fireweed.storage.auth.AuthStore;
 import java.util.List;
 
 /// Is told, on the thread that applies, what became of the keys, before any client is.
@@ -16,6 +17,11 @@ public interface ChangeListener {
   /// A compaction has been scheduled: from now on rows below `revision` may be gone. Told before
   /// the first of them goes.
   void compacted(long revision);
+
+  /// Users, roles or the need for them may have changed. Told before any later revision.
+  ///
+  /// @param auth only to be looked at during this call
+  default void rightsChanged(AuthStore auth) {}
 
   /// The whole state was replaced by that of a snapshot.
   ///

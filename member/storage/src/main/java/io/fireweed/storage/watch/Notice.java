@@ -1,5 +1,7 @@
 package io.fireweed.storage.watch;
 
+import io.fireweed.api.error.EtcdError;
+
 /// Something a stream is told. The order of notices is the order in which they must be sent.
 public sealed interface Notice {
   /// {@return about how many bytes it holds on to}
@@ -20,6 +22,11 @@ public sealed interface Notice {
   ///
   /// @param revision the current one
   record Canceled(Watcher watcher, long revision) implements Notice {}
+
+  /// Canceled because the rights of its client no longer allow it.
+  ///
+  /// @param revision the current one
+  record Forbidden(Watcher watcher, EtcdError error, long revision) implements Notice {}
 
   /// Canceled because history that it needed is gone.
   record Compacted(Watcher watcher, long compactRevision) implements Notice {}

@@ -1,5 +1,9 @@
 package io.fireweed.storage.watch;
 
+import java.util.LinkedHashSet;
+import java.util.Set;
+import io.fireweed.api.error.EtcdError;
+import io.fireweed.storage.auth.AuthStore;
 import io.fireweed.storage.mvcc.KeyRange;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -32,6 +36,10 @@ public final class WatchHub implements ChangeListener {
   private final ReentrantLock lock = new ReentrantLock();
 
   private final Places places = new Places();
+
+  /// Those that have begun a watch and are not closed.
+  private final Set<WatcherGroup> groups = new LinkedHashSet<>();
+
   private final RecentChanges recent;
   private final List<Watcher> matched = new ArrayList<>();
   private final Map<Watcher, List<Event>> gathered = new LinkedHashMap<>();
@@ -147,6 +155,27 @@ public final class WatchHub implements ChangeListener {
   }
 
   @Override
+  public void rightsChanged(AuthStore auth) {
+    lock.lock();
+    try {
+      for (WatcherGroup group : groups) {
+        for (Watcher watcher : List.copyOf(group.watchers())) {
+          if (watcher.place != Watcher.Place.GONE) {
+            watcher.right.refuse(auth).ifPresent(error -> cancelForbidden(watcher, error));
+          }
+        }
+      }
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private void cancelForbidden(Watcher watcher, EtcdError error) {
+    places.remove(watcher);
+    watcher.group.receiver.take(new Notice.Forbidden(watcher, error, revision));
+  }
+
+  @Override
   public void installed(long newRevision, long newCompactRevision) {
     lock.lock();
     try {
@@ -163,7 +192,7 @@ public final class WatchHub implements ChangeListener {
     }
   }
 
-  void watch(WatcherGroup group, WatchSpec spec, long wantedId) {
+  void watch(WatcherGroup group, WatchSpec spec, long wantedId, WatchRight right) {
     lock.lock();
     try {
       if (group.isClosed()) {
@@ -174,16 +203,17 @@ public final class WatchHub implements ChangeListener {
       } else if (wantedId != 0 && group.uses(wantedId)) {
         group.receiver.take(new Notice.Refused(DUPLICATE_ID, revision));
       } else {
-        begin(group, spec, wantedId == 0 ? group.freeId() : wantedId);
+        begin(group, spec, wantedId == 0 ? group.freeId() : wantedId, right);
       }
     } finally {
       lock.unlock();
     }
   }
 
-  private void begin(WatcherGroup group, WatchSpec spec, long id) {
+  private void begin(WatcherGroup group, WatchSpec spec, long id, WatchRight right) {
     long start = spec.startRevision() == 0 ? revision + 1 : spec.startRevision();
-    Watcher watcher = new Watcher(group, id, spec, start);
+    Watcher watcher = new Watcher(group, id, spec, right, start);
+    groups.add(group);
     places.add(watcher);
     group.receiver.take(new Notice.Created(watcher, revision));
     advance(watcher);
@@ -257,6 +287,7 @@ public final class WatchHub implements ChangeListener {
     try {
       group.markClosed();
       places.remove(group);
+      groups.remove(group);
     } finally {
       lock.unlock();
     }

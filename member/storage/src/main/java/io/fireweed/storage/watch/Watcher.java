@@ -20,6 +20,7 @@ public final class Watcher {
   }
 
   final WatcherGroup group;
+  final WatchRight right;
   private final long id;
   private final WatchSpec spec;
   private final boolean puts;
@@ -32,7 +33,8 @@ public final class Watcher {
   /// The position in the [WatcherSet] of its range, while synced.
   int position;
 
-  Watcher(WatcherGroup group, long id, WatchSpec spec, long next) {
+  Watcher(WatcherGroup group, long id, WatchSpec spec, WatchRight right, long next) {
+    this.right = right;
     this.group = group;
     this.id = id;
     this.spec = spec;

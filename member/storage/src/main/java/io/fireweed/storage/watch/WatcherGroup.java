@@ -27,7 +27,13 @@ public final class WatcherGroup {
   ///
   /// @param wantedId 0 to have one chosen
   public void watch(WatchSpec spec, long wantedId) {
-    hub.watch(this, spec, wantedId);
+    watch(spec, wantedId, WatchRight.GIVEN);
+  }
+
+  /// Begins a watch that ends with a [Notice.Forbidden] when it loses its right. The caller has
+  /// checked the right, and lets no change of rights come between that check and this call.
+  public void watch(WatchSpec spec, long wantedId, WatchRight right) {
+    hub.watch(this, spec, wantedId, right);
   }
 
   /// Answers a create that must not be: the caller knows why.

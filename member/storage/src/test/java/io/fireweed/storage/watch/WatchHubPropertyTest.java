@@ -238,6 +238,7 @@ class WatchHubPropertyTest {
           }
           case Notice.Refused(String reason, _) ->
               assertThat(reason).isIn(WatchHub.DUPLICATE_ID, WatchHub.EMPTY_RANGE);
+          case Notice.Forbidden _ -> throw new AssertionError(notice);
           case Notice.Canceled(Watcher watcher, _) -> {
             require(stream, watcher).ended = true;
             stream.told.remove(watcher.id());

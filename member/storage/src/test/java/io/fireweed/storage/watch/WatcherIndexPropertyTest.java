@@ -26,7 +26,7 @@ class WatcherIndexPropertyTest {
     for (int i = 0; i < 500; i++) {
       if (random.nextInt(3) > 0 || watchers.isEmpty()) {
         WatchSpec spec = new WatchSpec(range(random), 0, Set.of());
-        Watcher watcher = new Watcher(group, i, spec, 1);
+        Watcher watcher = new Watcher(group, i, spec, WatchRight.GIVEN, 1);
         watchers.add(watcher);
         index.add(watcher);
       } else {

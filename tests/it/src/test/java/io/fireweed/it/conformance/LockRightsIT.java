@@ -74,6 +74,21 @@ class LockRightsIT extends GuardedServer {
   }
 
   @Test
+  void anObserverThatHasLostItsRightHearsNoMore() {
+    assumeTrue(isOurs, "upstream's watches outlast their rights");
+    CampaignResponse elected = campaign(1, "one").by(root);
+    LeaderRequest election = LeaderRequest.newBuilder().setName(Ask.bytes(key("n"))).build();
+    Iterator<LeaderResponse> seen = user().stream(ElectionGrpc.getObserveMethod(), election);
+    assertThat(seen.next().getKv().getValue()).isEqualTo(Ask.bytes("one"));
+    String leader = elected.getLeader().getKey().toStringUtf8();
+    root.put(leader, "two");
+    assertThat(seen.next().getKv().getValue()).isEqualTo(Ask.bytes("two"));
+    revoke("u", "r").by(root);
+    root.put(leader, "three");
+    assertThatThrownBy(seen::next).hasMessageContaining(EtcdError.PERMISSION_DENIED.text());
+  }
+
+  @Test
   void aLockWithoutTheRightToReadTheQueueLeavesNoKey() {
     allow("r", Permission.Type.READWRITE, place("elsewhere", 2).toStringUtf8()).by(root);
     assertThat(lock("elsewhere", 2).refusal(user()).text())

@@ -1,5 +1,15 @@
 package io.fireweed.it.conformance;
 
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.ParameterizedTest;
+import com.google.protobuf.ByteString;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import static io.fireweed.it.conformance.Accounts.forbid;
+import static io.fireweed.it.conformance.Accounts.disable;
+import static io.fireweed.it.conformance.Accounts.deleteRole;
+import static io.fireweed.it.conformance.Accounts.changePassword;
+import static io.fireweed.it.conformance.Accounts.addRole;
 import static io.fireweed.it.conformance.Accounts.allow;
 import static io.fireweed.it.conformance.Accounts.deleteUser;
 import static io.fireweed.it.conformance.Accounts.revoke;
@@ -16,7 +26,7 @@ import io.fireweed.it.served.WatchStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// Who may watch which keys: asked once, when the watch is made.
+/// Who may watch which keys. etcd asks once, when the watch is made; we ask at each change of rights.
 @EverySubject
 class WatchRightsIT extends GuardedServer {
   private static final String DENIED =
@@ -26,8 +36,11 @@ class WatchRightsIT extends GuardedServer {
   private static final String BAD_TOKEN =
       "rpc error: code = Unauthenticated desc = etcdserver: invalid auth token";
 
+  private final boolean isOurs;
+
   WatchRightsIT(Subject subject) {
     super(subject);
+    this.isOurs = subject.isOurs();
   }
 
   private Client root;
@@ -86,7 +99,8 @@ class WatchRightsIT extends GuardedServer {
   }
 
   @Test
-  void aWatchStaysWhateverBecomesOfItsUser() {
+  void aWatchOfEtcdStaysWhateverBecomesOfItsUser() {
+    assumeFalse(isOurs);
     try (WatchStream stream = user().watch()) {
       stream.created(Ask.watch(key("a")));
       revoke("u", "r").by(root);
@@ -98,5 +112,69 @@ class WatchRightsIT extends GuardedServer {
       assertThat(stream.events(1)).hasSize(1);
       refused(stream, Ask.watch(key("b")), BAD_TOKEN);
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"user deleted", "role revoked", "role deleted", "permission revoked"})
+  void aWatchEndsWithTheRightToIt(String change) {
+    assumeTrue(isOurs);
+    try (WatchStream stream = user().watch();
+        WatchStream ofRoot = root.watch()) {
+      stream.created(Ask.watch(key("a")).setWatchId(7));
+      ofRoot.created(Ask.watch(key("a")));
+      root.put(key("a"), "before");
+      switch (change) {
+        case "user deleted" -> deleteUser("u").by(root);
+        case "role revoked" -> revoke("u", "r").by(root);
+        case "role deleted" -> deleteRole("r").by(root);
+        default -> forbid("r", key(""), Ask.endOf(key(""))).by(root);
+      }
+      root.put(key("a"), "after");
+
+      assertThat(stream.events(1).getFirst().getKv().getValue()).isEqualTo(Ask.bytes("before"));
+      ended(stream, 7, DENIED);
+      assertThat(ofRoot.events(2)).hasSize(2);
+      // An event would have come before this answer.
+      assertThat(stream.created(Ask.watch(key("a"))).getCanceled()).isTrue();
+    }
+  }
+
+  @Test
+  void aWatchThatIsStillAllowedGoesOnBesideOneThatEnds() {
+    assumeTrue(isOurs);
+    allow("r", Permission.Type.READ, "elsewhere").by(root);
+    try (WatchStream stream = user().watch()) {
+      stream.created(Ask.watch(key("a")).setWatchId(1));
+      stream.created(Ask.watch("elsewhere").setWatchId(2));
+      changePassword("u", "other").by(root);
+      addRole("unrelated").by(root);
+      forbid("r", "elsewhere", ByteString.EMPTY).by(root);
+      root.put(key("a"), "1");
+
+      ended(stream, 2, DENIED);
+      assertThat(stream.events(1)).hasSize(1);
+    }
+  }
+
+  @Test
+  void enablingAuthEndsTheWatchesOfThoseWithoutAName() {
+    assumeTrue(isOurs);
+    try (WatchStream named = user().watch();
+        WatchStream nameless = nobody.watch()) {
+      named.created(Ask.watch(key("a")));
+      disable().by(root);
+      nameless.created(Ask.watch(key("a")));
+      guard().put(key("a"), "1");
+
+      ended(nameless, 0, NO_NAME);
+      assertThat(named.events(1)).hasSize(1);
+    }
+  }
+
+  private static void ended(WatchStream stream, long id, String why) {
+    WatchResponse response = stream.next();
+    assertThat(response.getCanceled()).as("%s", response).isTrue();
+    assertThat(response.getWatchId()).isEqualTo(id);
+    assertThat(response.getCancelReason()).isEqualTo(why);
   }
 }
