@@ -1,5 +1,9 @@
 package io.fireweed.cli.fireweed;
 
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.ParameterizedTest;
+import java.util.regex.Pattern;
+import java.util.regex.Matcher;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.fixtures.KubernetesFiles;
@@ -47,6 +51,7 @@ class ObjectVerbsTest {
     puts.add(Map.entry("/registry/secrets/bank/safe", recorded("secret-encrypted")));
     puts.add(Map.entry("/registry/secrets/bank/torn", recorded("secret").slice(0, 400)));
     puts.add(Map.entry("/registry/deployments/bank/torn", recorded("deployment").slice(0, 30)));
+    puts.add(Map.entry("/registry/secrets/test/plain", Bytes.ofUtf8("open-sesame")));
     puts.add(Map.entry(CART, cart("a")));
     puts.add(Map.entry("deploy/web", Bytes.ofUtf8("mine")));
     db = scratch.resolve("now.db");
@@ -87,7 +92,7 @@ class ObjectVerbsTest {
         .contains("matches 2 objects", "\n  " + WEB + "\n  /registry/deployments/test/web");
     assertThat(FireweedRun.of("get", db, "deployment/web", "-n", "bank").requireExit(5).err())
         .contains(
-            "deployment/web --namespace bank does not exist at revision 12",
+            "deployment/web --namespace bank does not exist at revision 13",
             "fireweed log " + db + " deployment/web --namespace bank");
     assertThat(FireweedRun.of("get", db).requireExit(2).err()).contains("KIND/NAME");
   }
@@ -139,15 +144,45 @@ class ObjectVerbsTest {
     assertThat(run("diff", db + "@rev:1", db).out()).contains("an undecodable Secret, 400 bytes");
   }
 
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "get EARLY secret/till",
+        "get EARLY secret/torn",
+        "get EARLY secret/plain",
+        "ls EARLY --values",
+        "log DB secret/till",
+        "log DB secret/plain",
+        "diff EARLY DB",
+        "diff DB@rev:1 DB",
+        "inspect DB --bucket key"
+      })
+  void noFieldHasASecretUnlessItIsAskedFor(String line) {
+    String words = line.replace("EARLY", early).replace("DB", db.toString());
+    for (String format : List.of(" -w table", " -w json")) {
+      assertThat(withBase64Decoded(words + format)).doesNotContain("sesame", SESAME);
+    }
+    assertThat(withBase64Decoded(words + " -w json --show-secrets")).contains("open-sesame");
+  }
+
+  private static String withBase64Decoded(String words) {
+    return Pattern.compile("_base64\":\"([^\"]*)")
+        .matcher(run((Object[]) words.split(" ")).out())
+        .replaceAll(
+            found ->
+                Matcher.quoteReplacement(
+                    Bytes.of(Base64.getDecoder().decode(found.group(1))).toUtf8()));
+  }
+
   @Test
-  void whatScriptsReadStaysRaw() {
+  void jsonSaysThatAValueIsHiddenAndValueOnlyStaysRaw() {
     assertThat(run("get", early, TILL, "--value-only").out())
         .isEqualTo(recorded("secret").toUtf8());
     assertThat(run("get", early, TILL, "-wjson").out())
-        .contains(
-            "\"value_base64\":\""
-                + Base64.getEncoder().encodeToString(recorded("secret").toArray()),
-            "\"data\":{\"pin\":\"(hidden, 11 bytes)\"}");
+        .contains("\"value_hidden\":true", "\"data\":{\"pin\":\"(hidden, 11 bytes)\"}");
+    assertThat(run("get", early, WEB, "-wjson").out())
+        .contains(Base64.getEncoder().encodeToString(recorded("deployment").toArray()))
+        .doesNotContain("value_hidden");
   }
 
   @Test

@@ -1,5 +1,7 @@
 package io.fireweed.cli.fireweed;
 
+import java.util.regex.Matcher;
+import java.util.function.UnaryOperator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -388,10 +390,32 @@ class V2VerbsTest {
         .contains("etcd 2 cannot start");
   }
 
+  @Test
+  void aSecretIsHiddenUnlessItIsAskedForOrExported() throws IOException {
+    Path snap = snaps("v23").getLast();
+    String secret = "{'kind':'Secret','apiVersion':'v1','a':'sesame'}".replace("'", "\\\"");
+    rewrite(
+        snap,
+        0,
+        tree ->
+            tree.replaceFirst(
+                "(?<=\"Value\":\")Weiden.*?(?=\",\"Children)", Matcher.quoteReplacement(secret)));
+
+    assertThat(run("ls " + snap).out()).contains("(hidden, 48 bytes)").doesNotContain("sesame");
+    assertThat(run("ls -w json " + snap).out()).contains("value_hidden").doesNotContain("sesame");
+    assertThat(run("ls --show-secrets " + snap).out()).contains("sesame");
+    assertThat(run("export " + snap).out()).contains("sesame");
+  }
+
   /// Writes a whole file with one other value, some entries later.
   private static void rewrite(Path snap, long later) throws IOException {
+    rewrite(snap, later, tree -> tree.replace("Weiden", "Heiden"));
+  }
+
+  private static void rewrite(Path snap, long later, UnaryOperator<String> change)
+      throws IOException {
     RaftSnapshot was = SnapFile.read(new LocalDisk(), snap);
-    Bytes data = Bytes.ofUtf8(was.data().toUtf8().replace("Weiden", "Heiden"));
+    Bytes data = Bytes.ofUtf8(change.apply(was.data().toUtf8()));
     Files.delete(snap);
     SnapFile.write(
         new LocalDisk(),

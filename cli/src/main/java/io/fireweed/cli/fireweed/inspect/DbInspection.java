@@ -1,5 +1,10 @@
 package io.fireweed.cli.fireweed.inspect;
 
+import io.fireweed.format.schema.KeyValueView;
+import io.fireweed.format.schema.KeyValue;
+import io.fireweed.kubernetes.value.StoredValue;
+import java.lang.foreign.MemorySegment;
+import io.fireweed.cli.fireweed.output.RawValues;
 import io.fireweed.cli.command.CommandFailure;
 import io.fireweed.cli.command.ExitCode;
 import io.fireweed.cli.command.Invocation;
@@ -294,14 +299,21 @@ final class DbInspection {
                             .formatted(path, name, tx.bucketNames())));
     RowText decoded = new RowText(path.toString(), EtcdBucket.find(wanted));
     RowText quoted = new RowText(path.toString(), Optional.empty());
+    boolean hasKeys = wanted.equals(EtcdBucket.KEY.bytes());
     Cursor cursor = bucket.cursor();
     boolean sound = true;
     for (long shown = 0; (limit == 0 || shown < limit) && cursor.next(); shown++) {
+      MemorySegment value = hasKeys ? withoutSecret(cursor.value()) : cursor.value();
       String text;
       try {
-        text = decoded.of(cursor.key(), cursor.value());
+        text = decoded.of(cursor.key(), value);
       } catch (CorruptException damaged) {
-        text = quoted.of(cursor.key(), cursor.value()) + " (damaged: " + damaged.getMessage() + ")";
+        // Nothing tells whether a damaged row is that of a Secret.
+        MemorySegment rest =
+            hasKeys && RawValues.of(call).secrets() == StoredValue.Secrets.HIDDEN
+                ? Bytes.ofUtf8(StoredValue.standIn(cursor.value().byteSize())).segment()
+                : cursor.value();
+        text = quoted.of(cursor.key(), rest) + " (damaged: " + damaged.getMessage() + ")";
         sound = false;
       }
       switch (format) {
@@ -310,5 +322,19 @@ final class DbInspection {
       }
     }
     return sound;
+  }
+
+  /// {@return a row of the bucket `key`, with words in place of a value that is hidden}
+  private MemorySegment withoutSecret(MemorySegment encoded) {
+    KeyValueView view = new KeyValueView();
+    if (!view.parse(encoded, 0, encoded.byteSize())) {
+      return encoded;
+    }
+    Bytes key = Bytes.of(view.key());
+    Bytes value = RawValues.of(call).shown(key, Bytes.of(view.value()));
+    return new KeyValue(
+            key, view.createRevision(), view.modRevision(), view.version(), value, view.lease())
+        .encode()
+        .segment();
   }
 }

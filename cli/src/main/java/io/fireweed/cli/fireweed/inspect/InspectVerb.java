@@ -1,5 +1,6 @@
 package io.fireweed.cli.fireweed.inspect;
 
+import io.fireweed.cli.fireweed.output.RawValues;
 import io.fireweed.cli.command.Action;
 import io.fireweed.cli.command.ArgumentCount;
 import io.fireweed.cli.command.Command;
@@ -31,7 +32,8 @@ public final class InspectVerb implements Action {
       A db: its metas, buckets and findings; --pages lists every page, --page N shows one with its
       elements and its bytes, --bucket NAME the rows of one bucket, decoded. A WAL: its segments,
       entries and findings; --records lists every record, log entries with what they ask for.
-      Values and passwords are not shown, except by --page and --bucket.
+      Values and passwords are not shown, except by --page and --bucket. --bucket hides the Secrets
+      of Kubernetes unless --show-secrets is given; --page shows every byte.
 
       JSON, stable: one object: file, kind (db, wal-segment, wal-directory, raft-snapshot),
       findings[]. A db: size, page_size, free_pages, digest, metas[] {slot, valid, txid, root, hwm,
@@ -60,6 +62,7 @@ public final class InspectVerb implements Action {
             Flag.onOff("pages", "a db: list every page"),
             Flag.integer("page", -1, "a db: show one page"),
             Flag.string("bucket", "", "a db: show the rows of a bucket"),
+            RawValues.flag(),
             Flag.onOff("records", "a WAL: list every record"),
             Flag.uint("limit", 0, "stop after that many lines of a list, 0 for all")),
         new Command.Body.Leaf(ArgumentCount.exactly(1), PointFlags.unpacking(InspectVerb::new)));

@@ -1,5 +1,6 @@
 package io.fireweed.cli.fireweed.output;
 
+import io.fireweed.kubernetes.value.StoredValue.Secrets;
 import io.fireweed.format.schema.KeyValue;
 import io.fireweed.format.text.Json;
 import io.fireweed.format.text.Printable;
@@ -13,20 +14,19 @@ public final class KeyPrinter {
 
   private KeyPrinter() {}
 
-  /// Adds the members of a row to an open object, the value too.
+  /// Adds the members of a row to an open object. [ObjectPrinter#describe] adds the value.
   public static void describe(Json json, KeyValue row) {
     describe(json, "key", row.key());
     describeState(json, row);
   }
 
-  /// Adds the members of a row to an open object, without the key.
+  /// Adds the members of a row to an open object, without the key and the value.
   public static void describeState(Json json, KeyValue row) {
     json.name("create_revision").value(row.createRevision());
     json.name("mod_revision").value(row.modRevision());
     json.name("version").value(row.version());
     json.name("lease").value(lease(row.lease()));
     json.name("value_bytes").value(row.value().length());
-    describe(json, "value", row.value());
   }
 
   /// Adds the members `name` (text; left out if the bytes are not UTF-8) and `name_base64`.
@@ -40,8 +40,10 @@ public final class KeyPrinter {
     return Long.toHexString(id);
   }
 
+  /// {@return a few words for a value, with nothing of a Secret's data}
   public static String shortValue(KeyValue row) {
+    RawValues raw = new RawValues(Secrets.HIDDEN);
     return ObjectPrinter.findShort(row)
-        .orElseGet(() -> Printable.text(row.value(), SHOWN_VALUE_BYTES));
+        .orElseGet(() -> Printable.text(raw.shown(row.key(), row.value()), SHOWN_VALUE_BYTES));
   }
 }

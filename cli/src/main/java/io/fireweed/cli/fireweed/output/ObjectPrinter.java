@@ -20,29 +20,28 @@ import java.util.function.Consumer;
 
 /// How a value of Kubernetes looks, the same in every verb.
 public final class ObjectPrinter {
-  private static final String SECRETS = "show-secrets";
   private static final String MANAGED_FIELDS = "show-managed-fields";
   private static final int SHOWN_NAME_BYTES = 80;
 
   public static final String DETAILS =
       """
-      Values of Kubernetes are decoded. The data of Secrets is hidden unless --show-secrets is given;
-      --value-only and the JSON members value and value_base64 are always raw. Beside those, JSON has
-      one of: object, as kubectl get -o json --show-managed-fields has it; encrypted (provider,
-      key_name); undecodable (the reason).
+      Values of Kubernetes are decoded. The data of Secrets is hidden unless --show-secrets is given:
+      JSON then has value_hidden in place of value and value_base64. Only --value-only is always raw.
+      Beside those, JSON has one of: object, as kubectl get -o json --show-managed-fields has it;
+      encrypted (provider, key_name); undecodable (the reason).
       """;
 
-  private final Secrets secrets;
+  private final RawValues raw;
   private final boolean showsManagedFields;
 
   private ObjectPrinter(Invocation call) {
-    this.secrets = call.isOn(SECRETS) ? Secrets.SHOWN : Secrets.HIDDEN;
+    this.raw = RawValues.of(call);
     this.showsManagedFields = call.isOn(MANAGED_FIELDS);
   }
 
   public static List<Flag> flags() {
     return List.of(
-        Flag.onOff(SECRETS, "show the data of Kubernetes' Secrets"),
+        RawValues.flag(),
         Flag.onOff(MANAGED_FIELDS, "show metadata.managedFields in YAML and among changed fields"));
   }
 
@@ -69,15 +68,16 @@ public final class ObjectPrinter {
     Optional<StoredValue> found = find(row);
     line.accept(
         lead
-            + found.map(value -> summary(value, row)).orElseGet(() -> Printable.text(row.value())));
+            + found.map(value -> summary(value, row)).orElseGet(() -> Printable.text(raw.shown(row.key(), row.value()))));
     if (found.orElse(null) instanceof Decoded decoded) {
       yaml.accept("---");
       Yaml.write(trimmed(decoded).at(row.modRevision()).object(), yaml);
     }
   }
 
-  /// Adds to an open object what a value of Kubernetes is.
+  /// Adds to an open object the value, and what it is if Kubernetes wrote it.
   public void describe(Json json, KeyValue row) {
+    raw.describe(json, row.key(), row.value());
     find(row)
         .ifPresent(
             value -> {
@@ -118,7 +118,7 @@ public final class ObjectPrinter {
   }
 
   private Optional<StoredValue> find(KeyValue row) {
-    return StoredValue.find(row.key(), row.value(), secrets);
+    return StoredValue.find(row.key(), row.value(), raw.secrets());
   }
 
   private Decoded trimmed(Decoded decoded) {
@@ -135,7 +135,7 @@ public final class ObjectPrinter {
               + reason
               + "): "
               + (bytes == Secrets.HIDDEN
-                  ? size(row) + " of a Secret, which --" + SECRETS + " shows"
+                  ? size(row) + " of a Secret, which --" + RawValues.FLAG + " shows"
                   : Printable.text(row.value()));
     };
   }

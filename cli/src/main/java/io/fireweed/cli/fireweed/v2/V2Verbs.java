@@ -1,5 +1,7 @@
 package io.fireweed.cli.fireweed.v2;
 
+import io.fireweed.kubernetes.value.StoredValue.Secrets;
+import io.fireweed.cli.fireweed.output.RawValues;
 import io.fireweed.cli.command.ArgumentCount;
 import io.fireweed.cli.command.Command;
 import io.fireweed.cli.command.ExitCode;
@@ -37,6 +39,11 @@ public final class V2Verbs {
       runs on a directory, or you have to decide; 5 no such directory or key.
       """;
 
+  private static final Bytes KEYS_FOLDER = Bytes.ofUtf8("/1/");
+
+  /// An export is a way to recover the data, so it leaves nothing out.
+  private static final RawValues EVERY_VALUE = new RawValues(Secrets.SHOWN);
+
   private final Invocation call;
   private final V2Source source;
   private final StoreNode top;
@@ -59,29 +66,28 @@ public final class V2Verbs {
                 "ls",
                 0,
                 "Lists the tree, with hidden keys",
-                path,
-                verb -> verb.list(WriteOut.of(verb.call))),
+                List.of(path, RawValues.flag()),
+                verb -> verb.list(WriteOut.of(verb.call), RawValues.of(verb.call))),
             verb(
                 "get",
                 1,
                 "Shows one key",
-                Flag.onOff("value-only", "write the bytes of the value only"),
+                List.of(Flag.onOff("value-only", "write the bytes of the value only"), RawValues.flag()),
                 V2Verbs::get),
-            verb("export", 0, "Prints the tree as JSON", path, verb -> verb.list(WriteOut.JSON)),
+            verb("export", 0, "Prints the tree as JSON", List.of(path), verb -> verb.list(WriteOut.JSON, EVERY_VALUE)),
             V2MigrateVerb.command()));
   }
 
   private static Command verb(
-      String name, int keys, String summary, Flag own, Consumer<V2Verbs> work) {
+      String name, int keys, String summary, List<Flag> own, Consumer<V2Verbs> work) {
+    Flag system =
+        Flag.onOff("system", "the whole store: /0 members, /1 keys, /2 users with password hashes");
     return new Command(
         name,
         "DIR...|FILE" + " KEY".repeat(keys),
         summary,
         SOURCES,
-        V2Source.flags(
-            own,
-            Flag.onOff(
-                "system", "the whole store: /0 members, /1 keys, /2 users with password hashes")),
+        V2Source.flags(Stream.concat(own.stream(), Stream.of(system)).toArray(Flag[]::new)),
         new Command.Body.Leaf(
             new ArgumentCount.Between(1 + keys, SalvageVerb.MAX_DIRECTORIES + keys),
             PointFlags.unpacking(
@@ -114,22 +120,22 @@ public final class V2Verbs {
                     Advice.of("see what is there: ").run("fireweed v2 ls " + source.words())));
   }
 
-  private void list(WriteOut format) {
+  private void list(WriteOut format, RawValues values) {
     Stream<StoreNode> nodes = require(call.text("path")).walk().filter(node -> !node.equals(top));
     switch (format) {
       case TABLE -> {
         row("created", "modified", "ttl", "key");
-        nodes.forEach(this::row);
+        nodes.forEach(node -> row(node, values));
       }
-      case JSON -> export(nodes.iterator());
+      case JSON -> export(nodes.iterator(), values);
     }
   }
 
-  private void row(StoreNode node) {
+  private void row(StoreNode node, RawValues values) {
     String rest =
         node.isDirectory()
             ? "/"
-            : " = " + Printable.text(node.value(), KeyPrinter.SHOWN_VALUE_BYTES);
+            : " = " + Printable.text(values.shown(keyOf(node), node.value()), KeyPrinter.SHOWN_VALUE_BYTES);
     row(
         "" + node.createdIndex(),
         "" + node.modifiedIndex(),
@@ -148,18 +154,18 @@ public final class V2Verbs {
   }
 
   /// A node a line, so that the text is never in memory as a whole.
-  private void export(Iterator<StoreNode> nodes) {
+  private void export(Iterator<StoreNode> nodes, RawValues values) {
     Json head = new Json().beginObject();
     source.describe(head, source.tree().notes(), source.tree().losses());
     String closed = head.end().toString();
     out.println(closed.substring(0, closed.length() - 1) + ",\"nodes\":[");
     while (nodes.hasNext()) {
-      out.println(describe(nodes.next()).end() + (nodes.hasNext() ? "," : ""));
+      out.println(describe(nodes.next(), values).end() + (nodes.hasNext() ? "," : ""));
     }
     out.println("]}");
   }
 
-  private Json describe(StoreNode node) {
+  private Json describe(StoreNode node, RawValues values) {
     Json json = new Json().beginObject();
     KeyPrinter.describe(json, "key", node.pathFrom(top));
     json.name("dir").value(node.isDirectory()).name("hidden").value(node.isHidden());
@@ -172,12 +178,21 @@ public final class V2Verbs {
               source.time().ifPresent(time -> json.name("ttl").value(time.secondsUntil(expiry)));
             });
     if (!node.isDirectory()) {
-      KeyPrinter.describe(json, "value", node.value());
+      values.describe(json, keyOf(node), node.value());
     }
     return json;
   }
 
+  /// {@return the key by which clients know a node, also where `--system` shows a longer one}
+  private Bytes keyOf(StoreNode node) {
+    Bytes path = node.pathFrom(top);
+    return call.isOn("system") && path.startsWith(KEYS_FOLDER)
+        ? path.slice(KEYS_FOLDER.length() - 1, path.length())
+        : path;
+  }
+
   private void get() {
+    RawValues values = RawValues.of(call);
     StoreNode node = require(call.arguments().getLast());
     String key = Printable.text(node.pathFrom(top));
     if (call.isOn("value-only")) {
@@ -189,7 +204,7 @@ public final class V2Verbs {
       }
       out.writeBytes(node.value().toArray());
     } else if (WriteOut.of(call) == WriteOut.JSON) {
-      out.println(describe(node).name("proven").value(source.tree().losses().isEmpty()).end());
+      out.println(describe(node, values).name("proven").value(source.tree().losses().isEmpty()).end());
     } else {
       out.println((node.isDirectory() ? "directory " : "key       ") + key);
       out.println("created   index " + node.createdIndex());
@@ -206,7 +221,7 @@ public final class V2Verbs {
                               ? ""
                               : ", with " + Printable.text(owner.pathFrom(top)))));
       if (!node.isDirectory()) {
-        out.println("value     " + Printable.text(node.value()));
+        out.println("value     " + Printable.text(values.shown(keyOf(node), node.value())));
       }
     }
   }

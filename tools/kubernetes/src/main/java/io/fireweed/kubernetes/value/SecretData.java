@@ -56,7 +56,7 @@ final class SecretData {
     }
     int padding = base64.endsWith("==") ? 2 : base64.endsWith("=") ? 1 : 0;
     int bytes = Math.max(0, base64.length() / 4 * 3 - padding);
-    return new Node.Hidden(datum, "(hidden, " + bytes + (bytes == 1 ? " byte)" : " bytes)"));
+    return new Node.Hidden(datum, StoredValue.standIn(bytes));
   }
 
   private static Node hidden(Node value) {

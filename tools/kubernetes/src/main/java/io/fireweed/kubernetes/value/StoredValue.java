@@ -53,13 +53,38 @@ public sealed interface StoredValue {
   /// @param bytes whether the raw value may be shown
   record Undecodable(String reason, Secrets bytes) implements StoredValue {}
 
+  /// {@return whether no listing may show the bytes of a value unasked} That holds for a Secret
+  /// under any key, also a damaged one, and for whatever stands under the usual key of a Secret.
+  static boolean isSecret(Bytes key, Bytes value) {
+    return ObjectKey.find(key).filter(ObjectKey::isSecret).isPresent()
+        || find(key, value, Secrets.HIDDEN)
+            .filter(
+                found ->
+                    switch (found) {
+                      case Decoded(_, Node.Mapping object) ->
+                          isSecretKey(key) || SecretData.isSecret(object);
+                      case Undecodable(_, Secrets bytes) -> bytes == Secrets.HIDDEN;
+                      case Encrypted _ -> false;
+                    })
+            .isPresent();
+  }
+
+  /// {@return what is shown in place of hidden bytes}
+  static String standIn(long sizeBytes) {
+    return "(hidden, " + sizeBytes + (sizeBytes == 1 ? " byte)" : " bytes)");
+  }
+
+  private static boolean isSecretKey(Bytes key) {
+    return ObjectKey.findUnderAnyRoot(key).filter(ObjectKey::isSecret).isPresent();
+  }
+
   /// {@return what a value is; nothing if it is not Kubernetes'}
   static Optional<StoredValue> find(Bytes key, Bytes value, Secrets secrets) {
     Optional<Encoding> encoding = Encoding.find(key, value);
     if (encoding.isEmpty()) {
       return Optional.empty();
     }
-    boolean isSecretKey = ObjectKey.findUnderAnyRoot(key).filter(ObjectKey::isSecret).isPresent();
+    boolean isSecretKey = isSecretKey(key);
     try {
       return encoding
           .get()

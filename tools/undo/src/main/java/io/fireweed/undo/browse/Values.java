@@ -86,12 +86,8 @@ public record Values(StoredValue.Secrets secrets) {
         notes);
   }
 
-  /// Whatever stands under the key of a Secret counts as one, and so does a Secret under any key.
   private boolean isHidden(KeyValue row) {
-    return secrets == StoredValue.Secrets.HIDDEN
-        && (ObjectKey.find(row.key()).filter(ObjectKey::isSecret).isPresent()
-            || !StoredValue.find(row.key(), row.value(), secrets)
-                .equals(StoredValue.find(row.key(), row.value(), StoredValue.Secrets.SHOWN)));
+    return secrets == StoredValue.Secrets.HIDDEN && StoredValue.isSecret(row.key(), row.value());
   }
 
   private static Form yaml(Node tree) {
