@@ -6,6 +6,7 @@
 /// | [Retry] | the pace of a loop that polls or tries again |
 /// | [Progress] | hears how far a long step has come |
 /// | [Room], [TemporaryFolders] | where a file fits |
+/// | [PrivateFolder] | a temporary folder that no killed command leaves for good |
 /// | [Prefetch], [ReadAheadInput] | read a large file on another thread |
 /// | [WriteBehind], [EarlySync] | write and sync a large file on other threads |
 /// | [Defragmentation] | when a changed db is written anew |

@@ -48,7 +48,7 @@ public final class DrillVerb implements Action {
 
       With POINT that is brought back instead: a snapshot file, a copied db, or the data directory
       of a member that is not running; it is only read. Everything happens in a new directory that
-      is removed at the end, with members that listen on 127.0.0.1 only; nothing that runs on this
+      is removed at the end, with members that no other user can reach; nothing that runs on this
       machine is touched.
 
       The members are our own etcd; with POINT the one on the PATH, if there is one, since a program

@@ -1,6 +1,5 @@
 package io.fireweed.cli.fireweed.inspect;
 
-import io.fireweed.cli.fireweed.output.RawValues;
 import io.fireweed.cli.command.Action;
 import io.fireweed.cli.command.ArgumentCount;
 import io.fireweed.cli.command.Command;
@@ -9,6 +8,7 @@ import io.fireweed.cli.command.ExitCode;
 import io.fireweed.cli.command.Flag;
 import io.fireweed.cli.command.Invocation;
 import io.fireweed.cli.fireweed.flags.PointFlags;
+import io.fireweed.cli.fireweed.output.RawValues;
 import io.fireweed.cli.fireweed.output.WriteOut;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.raftlog.RaftSnapshot;

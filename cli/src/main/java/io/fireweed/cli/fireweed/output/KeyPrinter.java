@@ -1,10 +1,10 @@
 package io.fireweed.cli.fireweed.output;
 
-import io.fireweed.kubernetes.value.StoredValue.Secrets;
 import io.fireweed.format.schema.KeyValue;
 import io.fireweed.format.text.Json;
 import io.fireweed.format.text.Printable;
 import io.fireweed.format.wire.Bytes;
+import io.fireweed.kubernetes.value.StoredValue.Secrets;
 import java.util.Base64;
 
 /// How a row of the history looks, the same in every verb.

@@ -68,7 +68,9 @@ public final class ObjectPrinter {
     Optional<StoredValue> found = find(row);
     line.accept(
         lead
-            + found.map(value -> summary(value, row)).orElseGet(() -> Printable.text(raw.shown(row.key(), row.value()))));
+            + found
+                .map(value -> summary(value, row))
+                .orElseGet(() -> Printable.text(raw.shown(row.key(), row.value()))));
     if (found.orElse(null) instanceof Decoded decoded) {
       yaml.accept("---");
       Yaml.write(trimmed(decoded).at(row.modRevision()).object(), yaml);

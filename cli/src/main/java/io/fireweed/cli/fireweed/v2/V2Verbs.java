@@ -1,7 +1,5 @@
 package io.fireweed.cli.fireweed.v2;
 
-import io.fireweed.kubernetes.value.StoredValue.Secrets;
-import io.fireweed.cli.fireweed.output.RawValues;
 import io.fireweed.cli.command.ArgumentCount;
 import io.fireweed.cli.command.Command;
 import io.fireweed.cli.command.ExitCode;
@@ -9,6 +7,7 @@ import io.fireweed.cli.command.Flag;
 import io.fireweed.cli.command.Invocation;
 import io.fireweed.cli.fireweed.flags.PointFlags;
 import io.fireweed.cli.fireweed.output.KeyPrinter;
+import io.fireweed.cli.fireweed.output.RawValues;
 import io.fireweed.cli.fireweed.output.WriteOut;
 import io.fireweed.cli.fireweed.salvage.SalvageVerb;
 import io.fireweed.format.disk.Disk;
@@ -20,6 +19,7 @@ import io.fireweed.format.text.ShellWord;
 import io.fireweed.format.v2.StoreNode;
 import io.fireweed.format.v2.StorePath;
 import io.fireweed.format.wire.Bytes;
+import io.fireweed.kubernetes.value.StoredValue.Secrets;
 import io.fireweed.restore.v2.RecoveredTree;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -72,9 +72,16 @@ public final class V2Verbs {
                 "get",
                 1,
                 "Shows one key",
-                List.of(Flag.onOff("value-only", "write the bytes of the value only"), RawValues.flag()),
+                List.of(
+                    Flag.onOff("value-only", "write the bytes of the value only"),
+                    RawValues.flag()),
                 V2Verbs::get),
-            verb("export", 0, "Prints the tree as JSON", List.of(path), verb -> verb.list(WriteOut.JSON, EVERY_VALUE)),
+            verb(
+                "export",
+                0,
+                "Prints the tree as JSON",
+                List.of(path),
+                verb -> verb.list(WriteOut.JSON, EVERY_VALUE)),
             V2MigrateVerb.command()));
   }
 
@@ -135,7 +142,9 @@ public final class V2Verbs {
     String rest =
         node.isDirectory()
             ? "/"
-            : " = " + Printable.text(values.shown(keyOf(node), node.value()), KeyPrinter.SHOWN_VALUE_BYTES);
+            : " = "
+                + Printable.text(
+                    values.shown(keyOf(node), node.value()), KeyPrinter.SHOWN_VALUE_BYTES);
     row(
         "" + node.createdIndex(),
         "" + node.modifiedIndex(),
@@ -204,7 +213,8 @@ public final class V2Verbs {
       }
       out.writeBytes(node.value().toArray());
     } else if (WriteOut.of(call) == WriteOut.JSON) {
-      out.println(describe(node, values).name("proven").value(source.tree().losses().isEmpty()).end());
+      out.println(
+          describe(node, values).name("proven").value(source.tree().losses().isEmpty()).end());
     } else {
       out.println((node.isDirectory() ? "directory " : "key       ") + key);
       out.println("created   index " + node.createdIndex());

@@ -1,13 +1,13 @@
 package io.fireweed.server.auth;
 
-import io.fireweed.storage.watch.WatcherGroup;
-import io.fireweed.storage.watch.WatchSpec;
 import io.fireweed.api.error.EtcdError;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.server.member.Member;
 import io.fireweed.server.state.Permit;
 import io.fireweed.server.state.RefusedCall;
 import io.fireweed.storage.auth.AuthStore.Caller;
+import io.fireweed.storage.watch.WatchSpec;
+import io.fireweed.storage.watch.WatcherGroup;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;

@@ -1,9 +1,9 @@
 package io.fireweed.server.auth;
 
-import io.fireweed.storage.watch.WatcherGroup;
-import io.fireweed.storage.watch.WatchSpec;
 import io.fireweed.server.state.Permit;
 import io.fireweed.storage.auth.AuthStore.Caller;
+import io.fireweed.storage.watch.WatchSpec;
+import io.fireweed.storage.watch.WatcherGroup;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;

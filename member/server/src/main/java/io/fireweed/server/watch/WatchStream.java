@@ -1,11 +1,11 @@
 package io.fireweed.server.watch;
 
-import io.fireweed.server.auth.Rights;
 import io.fireweed.api.error.EtcdError;
 import io.fireweed.api.rpc.WatchCreateRequest;
 import io.fireweed.api.rpc.WatchRequest;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.server.auth.Need;
+import io.fireweed.server.auth.Rights;
 import io.fireweed.server.state.RefusedCall;
 import io.fireweed.storage.mvcc.KeyRange;
 import io.fireweed.storage.watch.Notice;
@@ -242,7 +242,11 @@ final class WatchStream extends ServerCall.Listener<WatchRequest> implements Rec
         service.metrics().event().observe(seconds / Math.max(1, batch.events().size()));
       }
       case Notice.Progress _ -> service.metrics().progress().observe(seconds);
-      case Notice.Created _, Notice.Canceled _, Notice.Forbidden _, Notice.Compacted _, Notice.Refused _ ->
+      case Notice.Created _,
+          Notice.Canceled _,
+          Notice.Forbidden _,
+          Notice.Compacted _,
+          Notice.Refused _ ->
           service.metrics().control().observe(seconds);
     }
   }

@@ -1,7 +1,5 @@
 package io.fireweed.server.watch;
 
-import io.fireweed.storage.watch.WatcherGroup;
-import io.fireweed.storage.watch.WatchSpec;
 import io.fireweed.api.error.EtcdError;
 import io.fireweed.server.auth.Asker;
 import io.fireweed.server.auth.Rights;
@@ -10,6 +8,8 @@ import io.fireweed.server.state.Permit;
 import io.fireweed.server.state.RefusedCall;
 import io.fireweed.storage.auth.AuthStore.Caller;
 import io.fireweed.storage.watch.WatchHub;
+import io.fireweed.storage.watch.WatchSpec;
+import io.fireweed.storage.watch.WatcherGroup;
 import io.grpc.ManagedChannel;
 import io.grpc.Server;
 import io.grpc.netty.NettyChannelBuilder;

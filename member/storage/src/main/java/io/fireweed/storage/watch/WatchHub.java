@@ -1,15 +1,15 @@
 package io.fireweed.storage.watch;
 
-import java.util.LinkedHashSet;
-import java.util.Set;
 import io.fireweed.api.error.EtcdError;
 import io.fireweed.storage.auth.AuthStore;
 import io.fireweed.storage.mvcc.KeyRange;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.locks.ReentrantLock;
 
 /// All watchers of a member.

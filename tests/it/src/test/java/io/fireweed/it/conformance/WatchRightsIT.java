@@ -1,20 +1,18 @@
 package io.fireweed.it.conformance;
 
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.params.ParameterizedTest;
-import com.google.protobuf.ByteString;
-import static org.junit.jupiter.api.Assumptions.assumeFalse;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
-import static io.fireweed.it.conformance.Accounts.forbid;
-import static io.fireweed.it.conformance.Accounts.disable;
-import static io.fireweed.it.conformance.Accounts.deleteRole;
-import static io.fireweed.it.conformance.Accounts.changePassword;
 import static io.fireweed.it.conformance.Accounts.addRole;
 import static io.fireweed.it.conformance.Accounts.allow;
+import static io.fireweed.it.conformance.Accounts.changePassword;
+import static io.fireweed.it.conformance.Accounts.deleteRole;
 import static io.fireweed.it.conformance.Accounts.deleteUser;
+import static io.fireweed.it.conformance.Accounts.disable;
+import static io.fireweed.it.conformance.Accounts.forbid;
 import static io.fireweed.it.conformance.Accounts.revoke;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.google.protobuf.ByteString;
 import io.fireweed.api.rpc.WatchCreateRequest;
 import io.fireweed.api.rpc.WatchResponse;
 import io.fireweed.api.rpc.auth.Permission;
@@ -25,8 +23,11 @@ import io.fireweed.it.served.Subject;
 import io.fireweed.it.served.WatchStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/// Who may watch which keys. etcd asks once, when the watch is made; we ask at each change of rights.
+/// Who may watch which keys. etcd asks once, when the watch is made; we ask at each change of
+/// rights.
 @EverySubject
 class WatchRightsIT extends GuardedServer {
   private static final String DENIED =

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// `fireweed drill` as a process: what it prints, how it ends, what it leaves.
@@ -127,6 +128,7 @@ class DrillCommandIT {
     Path db = kept.resolve("members/m2/member/snap/db");
     ProgramRun again = drill(db.toString(), "--etcd=none");
     assertThat(again.exitCode()).as("%s", again).isZero();
+    assertThat(db).exists();
   }
 
   @Test
@@ -206,7 +208,7 @@ class DrillCommandIT {
   }
 
   @Test
-  void aKilledDrillLeavesNoProcess() throws Exception {
+  void aKilledDrillLeavesNoProcessAndTheNextRemovesItsFiles() throws Exception {
     EtcdPrograms programs = EtcdPrograms.assumeAny().getFirst();
     Process process =
         new ProcessBuilder(command("--etcd=" + programs.etcd()))
@@ -222,6 +224,45 @@ class DrillCommandIT {
     } finally {
       members().forEach(pid -> ProcessHandle.of(pid).ifPresent(ProcessHandle::destroyForcibly));
     }
+    assertThat(names(work)).hasSize(1);
+    assertThat(drill("--etcd=none").exitCode()).isZero();
+    assertThat(names(work)).isEmpty();
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"OURS", "ETCD_3_4", "ETCD_3_5", "ETCD_3_6", "ETCD_3_7"})
+  void theMembersListenOnlyInAFolderThatNobodyElseCanEnter(Subject subject) throws Exception {
+    Process process =
+        new ProcessBuilder(command("--etcd=" + subject.programs().etcd(), "--load=10m"))
+            .redirectErrorStream(true)
+            .redirectOutput(temporary.resolve("output").toFile())
+            .start();
+    List<Path> folders = new ArrayList<>();
+    try {
+      Eventually.within(RUN_LIMIT, () -> "six listeners", () -> listeners().size() >= 6);
+      assertThat(listeners()).allMatch(line -> line.matches("u_str .* m\\d:23(79|80) .*"));
+      for (long pid : members()) {
+        Path folder = Path.of("/proc/" + pid + "/cwd").toRealPath();
+        assertThat(names(folder)).contains("m1:2379", "m3:2380");
+        assertThat(Files.getAttribute(folder, "unix:mode")).isEqualTo(040700);
+        folders.add(folder);
+      }
+    } finally {
+      process.destroy();
+      assertThat(process.waitFor(RUN_LIMIT)).isTrue();
+    }
+    assertThat(folders).isNotEmpty().noneMatch(Files::exists);
+  }
+
+  /// {@return a line of `ss` for each port and socket on which a member listens}
+  private List<String> listeners() {
+    List<Long> members = members();
+    return ProgramRun.of(List.of("ss", "-Hlptx"), Map.of(), RUN_LIMIT)
+        .out()
+        .lines()
+        .filter(line -> line.contains(" LISTEN "))
+        .filter(line -> members.stream().anyMatch(pid -> line.contains("pid=" + pid + ",")))
+        .toList();
   }
 
   private void requireNoProcess() {

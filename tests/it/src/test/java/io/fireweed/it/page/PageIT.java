@@ -32,7 +32,7 @@ class PageIT {
   private static final Path UI = Checkout.root().resolve("tools/ui");
   private static final Pattern ADDRESS = Pattern.compile("http://\\S+token=\\S+(?=\n)");
   private static final Pattern ENDPOINTS =
-      Pattern.compile("(?:http://)?127\\.0\\.0\\.1:\\d+(?:,(?:http://)?127\\.0\\.0\\.1:\\d+)+");
+      Pattern.compile("(?<=members answer at )unix://\\S+(?=\n)");
 
   @TempDir Path folder;
 

@@ -66,7 +66,8 @@ final class WholeWatcher implements Receiver {
         stream = Optional.empty();
       }
       case Notice.Created _ -> {}
-      case Notice.Refused _, Notice.Canceled _, Notice.Forbidden _ -> cluster.found(new AssertionError(notice));
+      case Notice.Refused _, Notice.Canceled _, Notice.Forbidden _ ->
+          cluster.found(new AssertionError(notice));
     }
   }
 

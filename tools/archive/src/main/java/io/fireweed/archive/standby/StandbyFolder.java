@@ -27,6 +27,7 @@ import io.fireweed.format.schema.EtcdBucket;
 import io.fireweed.format.schema.KeyValue;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.format.wire.Origin;
+import io.fireweed.host.PrivateFolder;
 import io.fireweed.host.Retry;
 import io.fireweed.host.Waiting;
 import io.fireweed.host.WorkDiskErrors;
@@ -138,7 +139,7 @@ public final class StandbyFolder {
     open("agent.lock").close();
     // Root removes only its own scratch folders, so they must go before the files change their
     // owner.
-    Scratch.removeLeftovers(path);
+    PrivateFolder.removeLeftovers(path);
     FileOwner.inherit(path);
     DiskFile file = open("agent.lock");
     try {

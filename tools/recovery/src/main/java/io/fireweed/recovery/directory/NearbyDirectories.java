@@ -1,8 +1,8 @@
 package io.fireweed.recovery.directory;
 
 import io.fireweed.archive.compare.Budget;
-import io.fireweed.archive.point.replay.Scratch;
 import io.fireweed.format.datadir.MemberDir;
+import io.fireweed.host.PrivateFolder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -171,7 +171,9 @@ public final class NearbyDirectories {
   }
 
   static boolean isOurs(Path folder) {
-    return findTag(MemberDir.of(folder)).isPresent() || isStage(folder) || Scratch.isOne(folder);
+    return findTag(MemberDir.of(folder)).isPresent()
+        || isStage(folder)
+        || PrivateFolder.isOne(folder);
   }
 
   /// {@return the paths one level deeper, such as `etcd/old/default` and `old/etcd/default` for

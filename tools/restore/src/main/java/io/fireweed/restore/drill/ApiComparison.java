@@ -63,7 +63,7 @@ final class ApiComparison {
   }
 
   /// {@return how a member compares}
-  StepResult compare(TrialPorts.Member member) {
+  StepResult compare(TrialSockets.Member member) {
     Endpoint endpoint = Endpoint.parse(member.clientUrl());
     ClientOptions options = ClientOptions.of(List.of(endpoint)).withCallLimit(CALL_LIMIT);
     try (EtcdClient client = EtcdClient.open(login.map(options::withLogin).orElse(options))) {

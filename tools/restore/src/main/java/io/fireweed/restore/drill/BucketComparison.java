@@ -3,8 +3,11 @@ package io.fireweed.restore.drill;
 import io.fireweed.format.bbolt.Bucket;
 import io.fireweed.format.bbolt.Cursor;
 import io.fireweed.format.bbolt.ReadTx;
+import io.fireweed.format.schema.EtcdBucket;
+import io.fireweed.format.schema.KeyValueView;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.host.Progress;
+import io.fireweed.kubernetes.value.StoredValue;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.util.Map;
@@ -68,11 +71,11 @@ final class BucketComparison {
     while (hasExpected || hasFound) {
       int order = !hasExpected ? 1 : !hasFound ? -1 : compareKeys(expected.key(), found.key());
       if (order < 0) {
-        add(name, expected.key(), shown(expected.value()), Difference.NONE);
+        add(name, expected.key(), shown(name, expected.value()), Difference.NONE);
       } else if (order > 0) {
-        add(name, found.key(), Difference.NONE, shown(found.value()));
+        add(name, found.key(), Difference.NONE, shown(name, found.value()));
       } else if (expected.value().mismatch(found.value()) >= 0) {
-        add(name, found.key(), shown(expected.value()), shown(found.value()));
+        add(name, found.key(), shown(name, expected.value()), shown(name, found.value()));
       }
       if (order >= 0) {
         tell();
@@ -95,8 +98,29 @@ final class BucketComparison {
     differences.add(new Difference.Row(bucket, Bytes.of(key), expected, found));
   }
 
+  private static String shown(Bytes bucket, MemorySegment row) {
+    if (!bucket.equals(EtcdBucket.KEY.bytes())) {
+      return shortened(row);
+    }
+    KeyValueView kv = new KeyValueView();
+    return kv.parse(row, 0, row.byteSize()) && !isSecret(kv) ? shortened(row) : hidden(row);
+  }
+
+  /// {@return the first bytes of a key's value, unless it is a Secret} Reports go into logs.
+  static String shown(KeyValueView kv) {
+    return isSecret(kv) ? hidden(kv.value()) : shortened(kv.value());
+  }
+
+  private static boolean isSecret(KeyValueView kv) {
+    return StoredValue.isSecret(Bytes.of(kv.key()), Bytes.of(kv.value()));
+  }
+
+  private static String hidden(MemorySegment value) {
+    return StoredValue.standIn(value.byteSize());
+  }
+
   /// {@return the first bytes of a value, and how long it is}
-  static String shown(MemorySegment value) {
+  private static String shortened(MemorySegment value) {
     long size = value.byteSize();
     if (size <= SHOWN_BYTES) {
       return "'" + Bytes.of(value) + "'";

@@ -38,7 +38,6 @@ import java.util.Set;
 
 /// One drill, from the source to the report.
 final class DrillRun {
-  private static final int ATTEMPTS_MAX = 3;
   private static final int FINDINGS_TOLD = 10;
 
   private final Disk disk;
@@ -92,7 +91,7 @@ final class DrillRun {
       Proof proof = told.digestProven() ? Proof.DIGEST : Proof.STRUCTURE;
       switch (search) {
         case EtcdProgram.Search.Unusable(String reason) -> {
-          RestorePlan restore = planFor(source, proof, TrialPorts.onPaper(), 1);
+          RestorePlan restore = planFor(source, proof, TrialSockets.onPaper());
           restoreAndCompare(restore, tx, told);
           add(DrillStep.Kind.START, "", new StepResult.Skipped(reason), System.nanoTime());
         }
@@ -214,9 +213,9 @@ final class DrillRun {
     return differences.result(vouched);
   }
 
-  private RestorePlan planFor(Path source, Proof proof, TrialPorts ports, int attempt) {
-    MembersFile members = MembersFile.ofPairs(ports.pairs(), Drill.TOKEN);
-    Path directory = area.directory().resolve(attempt == 1 ? "members" : "members-" + attempt);
+  private RestorePlan planFor(Path source, Proof proof, TrialSockets sockets) {
+    MembersFile members = MembersFile.ofPairs(sockets.pairs(), Drill.TOKEN);
+    Path directory = area.directory().resolve("members");
     RestorePlan restore = RestorePlan.ofAll(source, members, directory, proof);
     return etcd.isPresent()
         ? restore.fitting(etcd.get().release())
@@ -276,43 +275,25 @@ final class DrillRun {
 
   private void tryWith(EtcdProgram program, Path source, Proof proof, ReadTx tx, SourceFacts told)
       throws IOException {
-    int before = steps.size();
-    for (int attempt = 1; ; attempt++) {
-      TrialPorts ports =
-          plan.trial() instanceof DrillPlan.Trial.OneMember
-              ? TrialPorts.free().first()
-              : TrialPorts.free();
-      RestorePlan restore = planFor(source, proof, ports, attempt);
-      if (!restoreAndCompare(restore, tx, told)) {
-        skipStart();
-        return;
-      }
-      watch.begin("waiting for members of " + program.describe() + " to be healthy");
-      long start = System.nanoTime();
-      Path directory = membersDirectory(restore);
-      TrialCluster cluster = TrialCluster.launch(program, ports, directory, area);
-      boolean again = false;
-      switch (cluster.awaitHealthy(plan.healthLimit())) {
-        case TrialCluster.Start.Healthy() -> {
-          StepResult healthy = new StepResult.Passed("healthy: " + program.describe());
-          add(DrillStep.Kind.START, "", healthy, start);
-          readBack(cluster, ports, restore, tx, told, start);
-          return;
-        }
-        case TrialCluster.Start.Failed(StepResult.Unhealthy result) ->
-            add(DrillStep.Kind.START, "", result, start);
-        case TrialCluster.Start.PortTaken() -> again = attempt < ATTEMPTS_MAX;
-      }
-      StepResult stopped = cluster.stop();
-      if (!again) {
-        if (steps.getLast().kind() != DrillStep.Kind.START) {
-          add(DrillStep.Kind.START, "", TrialCluster.noPortLeft(ATTEMPTS_MAX), start);
-        }
-        add(DrillStep.Kind.STOP, "", stopped, System.nanoTime());
-        return;
-      }
-      steps.subList(before, steps.size()).clear();
+    TrialSockets three = area.newSockets();
+    TrialSockets sockets =
+        plan.trial() instanceof DrillPlan.Trial.OneMember ? three.first() : three;
+    RestorePlan restore = planFor(source, proof, sockets);
+    if (!restoreAndCompare(restore, tx, told)) {
+      skipStart();
+      return;
     }
+    watch.begin("waiting for members of " + program.describe() + " to be healthy");
+    long start = System.nanoTime();
+    TrialCluster cluster = TrialCluster.launch(program, sockets, membersDirectory(restore), area);
+    Optional<StepResult.Unhealthy> trouble = cluster.awaitHealthy(plan.healthLimit());
+    if (trouble.isPresent()) {
+      add(DrillStep.Kind.START, "", trouble.get(), start);
+      add(DrillStep.Kind.STOP, "", cluster.stop(), System.nanoTime());
+      return;
+    }
+    add(DrillStep.Kind.START, "", new StepResult.Passed("healthy: " + program.describe()), start);
+    readBack(cluster, sockets, restore, tx, told, start);
   }
 
   private void skipStart() {
@@ -322,7 +303,7 @@ final class DrillRun {
 
   private void readBack(
       TrialCluster cluster,
-      TrialPorts ports,
+      TrialSockets sockets,
       RestorePlan restore,
       ReadTx tx,
       SourceFacts told,
@@ -330,7 +311,7 @@ final class DrillRun {
       throws IOException {
     try {
       ApiComparison api = new ApiComparison(tx, told, restore, watch, plan.login(), startedNanos);
-      for (TrialPorts.Member member : ports.members()) {
+      for (TrialSockets.Member member : sockets.members()) {
         watch.begin("reading " + member.name() + " back through the API");
         long start = System.nanoTime();
         add(DrillStep.Kind.READ_API, member.name(), readBack(api, member), start);
@@ -342,7 +323,7 @@ final class DrillRun {
             DrillStep.Kind.COMMAND,
             "",
             OperatorsCommand.run(
-                command.get(), variables, ports.members().getFirst(), area, plan.healthLimit()),
+                command.get(), variables, sockets.members().getFirst(), area, plan.healthLimit()),
             start);
         // It may have written.
         return;
@@ -361,7 +342,7 @@ final class DrillRun {
     }
   }
 
-  private static StepResult readBack(ApiComparison api, TrialPorts.Member member) {
+  private static StepResult readBack(ApiComparison api, TrialSockets.Member member) {
     try {
       return api.compare(member);
     } catch (UnavailableException e) {

@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /// One member of the trial cluster: a process of ours, and the file it writes its log to.
 final class EtcdProcess {
@@ -39,10 +40,14 @@ final class EtcdProcess {
 
   /// Starts a program, which ends at the latest when this JVM does, even by SIGKILL. Nothing is on
   /// its standard input, and all it prints goes to `log`.
-  static EtcdProcess start(String name, List<String> command, Path log) throws IOException {
+  ///
+  /// @param folder its working directory, if that is not ours
+  static EtcdProcess start(String name, List<String> command, Optional<Path> folder, Path log)
+      throws IOException {
     List<String> bound = new ArrayList<>(List.of("/bin/sh", "-c", BOUND_TO_US, "sh"));
     bound.addAll(command);
     ProcessBuilder builder = new ProcessBuilder(bound);
+    folder.map(Path::toFile).ifPresent(builder::directory);
     clearEtcdVariables(builder);
     shareMemory(builder.environment());
     builder.redirectErrorStream(true).redirectOutput(log.toFile());

@@ -129,7 +129,7 @@ final class LiveKeys implements AutoCloseable {
   private static String described(KeyValueView kv) {
     return "value %s of revision %d, created at %d, version %d, lease %x"
         .formatted(
-            BucketComparison.shown(kv.value()),
+            BucketComparison.shown(kv),
             kv.modRevision(),
             kv.createRevision(),
             kv.version(),

@@ -14,6 +14,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 
 /// One member on data that is thrown away, for callers outside a drill. As the members of a drill,
 /// it takes nothing from etcd's variables, and ends at the latest when this JVM does.
@@ -39,7 +40,7 @@ public final class LoneMember implements AutoCloseable {
   ///
   /// @param log takes all that it prints
   public static LoneMember start(List<String> command, Path log) throws IOException {
-    return new LoneMember(EtcdProcess.start("etcd", command, log));
+    return new LoneMember(EtcdProcess.start("etcd", command, Optional.empty(), log));
   }
 
   /// Waits until it answers clients.

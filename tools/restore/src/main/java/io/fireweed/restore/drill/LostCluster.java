@@ -25,7 +25,6 @@ import java.util.Optional;
 /// Three members that serve, take load, are saved, and are destroyed: what a drill brings back if
 /// it is given nothing.
 final class LostCluster {
-  private static final int ATTEMPTS_MAX = 3;
   private static final Duration CALL_LIMIT = Duration.ofSeconds(30);
   private static final Duration SAVE_LIMIT = Duration.ofMinutes(2);
   private static final Duration PAUSE = Duration.ofMillis(20);
@@ -77,41 +76,27 @@ final class LostCluster {
   Optional<Remains> live(Duration loadTime) throws IOException {
     watch.begin("starting three members of " + program.describe());
     long start = System.nanoTime();
-    for (int attempt = 1; ; attempt++) {
-      Path directory = area.directory().resolve("lost-" + attempt);
-      disk.createDirectories(directory);
-      TrialPorts ports = TrialPorts.free();
-      TrialCluster cluster = TrialCluster.launch(program, ports, directory, area);
-      switch (cluster.awaitHealthy(plan.healthLimit())) {
-        case TrialCluster.Start.Healthy() -> {
-          steps.add(
-              DrillStep.Kind.START_NEW,
-              new StepResult.Passed("healthy: " + program.describe()),
-              start);
-          return liveOn(cluster, ports, directory, loadTime);
-        }
-        case TrialCluster.Start.Failed(StepResult.Unhealthy result) -> {
-          steps.add(DrillStep.Kind.START_NEW, result, start);
-          cluster.stop();
-          return Optional.empty();
-        }
-        case TrialCluster.Start.PortTaken() -> {
-          cluster.stop();
-          if (attempt == ATTEMPTS_MAX) {
-            steps.add(DrillStep.Kind.START_NEW, TrialCluster.noPortLeft(attempt), start);
-            return Optional.empty();
-          }
-        }
-      }
+    Path directory = area.directory().resolve("lost");
+    disk.createDirectories(directory);
+    TrialSockets sockets = area.newSockets();
+    TrialCluster cluster = TrialCluster.launch(program, sockets, directory, area);
+    Optional<StepResult.Unhealthy> trouble = cluster.awaitHealthy(plan.healthLimit());
+    if (trouble.isPresent()) {
+      steps.add(DrillStep.Kind.START_NEW, trouble.get(), start);
+      cluster.stop();
+      return Optional.empty();
     }
+    steps.add(
+        DrillStep.Kind.START_NEW, new StepResult.Passed("healthy: " + program.describe()), start);
+    return liveOn(cluster, sockets, directory, loadTime);
   }
 
   private Optional<Remains> liveOn(
-      TrialCluster cluster, TrialPorts ports, Path directory, Duration loadTime)
+      TrialCluster cluster, TrialSockets sockets, Path directory, Duration loadTime)
       throws IOException {
     List<EtcdClient> clients = new ArrayList<>();
     try {
-      for (TrialPorts.Member member : ports.members()) {
+      for (TrialSockets.Member member : sockets.members()) {
         clients.add(
             EtcdClient.open(
                 ClientOptions.of(List.of(Endpoint.parse(member.clientUrl())))

@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /// Runs an operator's own check against a restored member.
 final class OperatorsCommand {
@@ -17,7 +18,7 @@ final class OperatorsCommand {
   static StepResult run(
       String command,
       Map<String, String> variables,
-      TrialPorts.Member member,
+      TrialSockets.Member member,
       WorkArea area,
       Duration limit)
       throws IOException {
@@ -25,7 +26,8 @@ final class OperatorsCommand {
         new ArrayList<>(List.of("env", "ETCDCTL_API=3", "ETCDCTL_ENDPOINTS=" + member.clientUrl()));
     variables.forEach((name, value) -> words.add(name + "=" + value));
     words.addAll(List.of("/bin/sh", "-c", command));
-    EtcdProcess process = area.start("command", words, area.directory().resolve("command.log"));
+    EtcdProcess process =
+        area.start("command", words, Optional.empty(), area.directory().resolve("command.log"));
     for (Retry retry = Retry.every(PAUSE).within(limit);
         process.isAlive();
         TrialCluster.pause(retry.nextPause())) {

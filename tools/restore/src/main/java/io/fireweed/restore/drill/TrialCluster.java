@@ -24,67 +24,70 @@ final class TrialCluster {
   private static final Duration CALL_LIMIT = Duration.ofSeconds(2);
   private static final Duration OBEY_LIMIT = Duration.ofSeconds(15);
   private static final Duration PAUSE = Duration.ofMillis(50);
-  private static final String PORT_TAKEN = "address already in use";
 
   /// Asked for as etcd's own health check does; it need not exist.
   private static final RangeQuery HEALTH = RangeQuery.key(Bytes.ofUtf8("health"));
 
-  private final TrialPorts ports;
+  private final TrialSockets sockets;
   private final List<EtcdProcess> processes;
 
-  private TrialCluster(TrialPorts ports, List<EtcdProcess> processes) {
-    this.ports = ports;
+  private TrialCluster(TrialSockets sockets, List<EtcdProcess> processes) {
+    this.sockets = sockets;
     this.processes = List.copyOf(processes);
-  }
-
-  /// What waiting for health has come to.
-  sealed interface Start {
-    /// Every member answers, with a quorum behind it.
-    record Healthy() implements Start {}
-
-    /// Another program took one of the ports meanwhile.
-    record PortTaken() implements Start {}
-
-    record Failed(StepResult.Unhealthy result) implements Start {}
   }
 
   /// Starts all members and returns at once.
   ///
   /// @param directory holds a data directory for each, under its name
-  static TrialCluster launch(EtcdProgram program, TrialPorts ports, Path directory, WorkArea area)
-      throws IOException {
+  static TrialCluster launch(
+      EtcdProgram program, TrialSockets sockets, Path directory, WorkArea area) throws IOException {
     List<EtcdProcess> processes = new ArrayList<>();
-    for (TrialPorts.Member member : ports.members()) {
+    for (TrialSockets.Member member : sockets.members()) {
       List<String> command =
           List.of(
               program.path().toString(),
               "--name=" + member.name(),
               "--data-dir=" + directory.resolve(member.name()),
-              "--listen-client-urls=" + member.clientUrl(),
-              "--advertise-client-urls=" + member.clientUrl(),
+              "--listen-client-urls=" + member.relativeClientUrl(),
+              "--advertise-client-urls=" + advertised(program, member),
               "--listen-peer-urls=" + member.peerUrl(),
               "--initial-advertise-peer-urls=" + member.peerUrl(),
-              "--initial-cluster=" + ports.pairs(),
+              "--initial-cluster=" + sockets.pairs(),
               "--initial-cluster-token=" + Drill.TOKEN,
               "--initial-cluster-state=new",
               "--quota-backend-bytes=-1");
-      processes.add(area.start(member.name(), command, directory.resolve(member.name() + ".log")));
+      processes.add(
+          area.start(
+              member.name(),
+              command,
+              Optional.of(sockets.folder()),
+              directory.resolve(member.name() + ".log")));
     }
-    return new TrialCluster(ports, processes);
+    return new TrialCluster(sockets, processes);
   }
 
-  /// Waits until every member is healthy.
-  Start awaitHealthy(Duration limit) throws IOException {
+  /// Clients that follow the list of members need the whole path, which etcd 3.4 and 3.5 refuse.
+  private static String advertised(EtcdProgram program, TrialSockets.Member member) {
+    return switch (program.maker()) {
+      case FIREWEED -> member.clientUrl();
+      case ETCD -> member.relativeClientUrl();
+    };
+  }
+
+  /// Waits until every member answers, with a quorum behind it.
+  ///
+  /// @return what went wrong instead
+  Optional<StepResult.Unhealthy> awaitHealthy(Duration limit) throws IOException {
     Retry retry = Retry.every(PAUSE).within(limit);
-    for (TrialPorts.Member member : ports.members()) {
+    for (TrialSockets.Member member : sockets.members()) {
       Endpoint endpoint = Endpoint.parse(member.clientUrl());
       String last = "nothing";
       try (EtcdClient client =
           EtcdClient.open(ClientOptions.of(List.of(endpoint)).withCallLimit(CALL_LIMIT))) {
         while (true) {
-          Optional<Start> ended = findEnded();
+          Optional<StepResult.Unhealthy> ended = findEnded();
           if (ended.isPresent()) {
-            return ended.get();
+            return ended;
           }
           Optional<String> trouble = findTrouble(client, endpoint);
           if (trouble.isEmpty()) {
@@ -92,7 +95,7 @@ final class TrialCluster {
           }
           last = trouble.get();
           if (retry.isOver()) {
-            return new Start.Failed(
+            return Optional.of(
                 new StepResult.Unhealthy(
                     member.name() + " not healthy after " + limit.toSeconds() + " s: " + last,
                     process(member.name()).logEnd()));
@@ -101,7 +104,7 @@ final class TrialCluster {
         }
       }
     }
-    return new Start.Healthy();
+    return Optional.empty();
   }
 
   private static Optional<String> findTrouble(EtcdClient client, Endpoint endpoint) {
@@ -122,21 +125,15 @@ final class TrialCluster {
     }
   }
 
-  private Optional<Start> findEnded() {
-    for (EtcdProcess process : processes) {
-      if (!process.isAlive()) {
-        List<String> log = process.logEnd();
-        boolean portTaken = log.stream().anyMatch(line -> line.contains(PORT_TAKEN));
-        return Optional.of(
-            portTaken
-                ? new Start.PortTaken()
-                : new Start.Failed(
-                    new StepResult.Unhealthy(
-                        process.name() + " ended by itself with exit code " + process.exitCode(),
-                        log)));
-      }
-    }
-    return Optional.empty();
+  private Optional<StepResult.Unhealthy> findEnded() {
+    return processes.stream()
+        .filter(process -> !process.isAlive())
+        .findFirst()
+        .map(
+            process ->
+                new StepResult.Unhealthy(
+                    process.name() + " ended by itself with exit code " + process.exitCode(),
+                    process.logEnd()));
   }
 
   /// Ends the members one after the other, by SIGTERM, and by SIGKILL if one does not obey: a
@@ -163,11 +160,6 @@ final class TrialCluster {
   /// {@return the end of the log of the first member}
   List<String> lastWords() {
     return processes.getFirst().logEnd();
-  }
-
-  static StepResult.Unhealthy noPortLeft(int attempts) {
-    return new StepResult.Unhealthy(
-        "no free port was left to it in " + attempts + " attempts", List.of());
   }
 
   private EtcdProcess process(String name) {

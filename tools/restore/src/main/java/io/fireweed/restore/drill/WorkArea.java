@@ -1,26 +1,29 @@
 package io.fireweed.restore.drill;
 
-import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.fault.NotFoundException;
+import io.fireweed.host.PrivateFolder;
 import io.fireweed.host.Retry;
+import io.fireweed.host.TemporaryFolders;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
-/// The private directory of one drill, the processes that work in it, and their end.
+/// The private directory of one drill, the processes that work in it, their sockets, and their end.
 ///
 /// The end comes once: when the drill closes this, or when the program is told to end meanwhile
 /// (SIGINT, SIGTERM). In the second case the thread of the drill is interrupted and waited for, so
 /// that it makes nothing new while everything goes.
 ///
-/// Lock: `this` guards `processes` and `closed`.
+/// Lock: `this` guards `processes`, `folders` and `closed`.
 final class WorkArea implements AutoCloseable {
-  private static final String PREFIX = "fireweed-drill-";
+  private static final String KEPT_PREFIX = "fireweed-drill-";
+
   /// Short: these members served their purpose, or failed.
   private static final Duration OBEY_LIMIT = Duration.ofSeconds(2);
 
@@ -29,17 +32,23 @@ final class WorkArea implements AutoCloseable {
   private static final Duration DELETE_PAUSE = Duration.ofMillis(50);
 
   private final Path directory;
-  private final DrillPlan.Remains remains;
   private final Thread worker = Thread.currentThread();
   private final CountDownLatch workerDone = new CountDownLatch(1);
   private final Thread hook = new Thread(this::endAtExit, "drill-end");
   private final List<EtcdProcess> processes = new ArrayList<>();
+
+  /// Those that go at the end.
+  private final List<PrivateFolder> folders = new ArrayList<>();
+
   private volatile boolean interrupted;
   private boolean closed;
 
-  private WorkArea(Path directory, DrillPlan.Remains remains) {
-    this.directory = directory;
-    this.remains = remains;
+  private WorkArea(Path parent, DrillPlan.Remains remains) throws IOException {
+    this.directory =
+        switch (remains) {
+          case REMOVED -> newFolder(parent);
+          case KEPT -> Files.createTempDirectory(parent, KEPT_PREFIX);
+        };
   }
 
   /// Creates a directory of its own, for this user only, inside `parent`.
@@ -51,12 +60,7 @@ final class WorkArea implements AutoCloseable {
           "open " + parent + ": no such directory",
           "--work-dir names an existing directory; a new one is made inside it");
     }
-    return in(Files.createTempDirectory(parent.toAbsolutePath(), PREFIX), remains);
-  }
-
-  /// @param directory new, and for this user only
-  static WorkArea in(Path directory, DrillPlan.Remains remains) {
-    WorkArea area = new WorkArea(directory, remains);
+    WorkArea area = new WorkArea(parent.toAbsolutePath(), remains);
     Runtime.getRuntime().addShutdownHook(area.hook);
     return area;
   }
@@ -70,12 +74,31 @@ final class WorkArea implements AutoCloseable {
     return interrupted;
   }
 
-  /// Starts a process that ends with this.
-  synchronized EtcdProcess start(String name, List<String> command, Path log) throws IOException {
+  /// {@return sockets for three members, in a new folder that goes with this} That is not the
+  /// directory of the data, whose path may be one that no socket can have.
+  synchronized TrialSockets newSockets() throws IOException {
+    requireOpen("a member");
+    return TrialSockets.in(newFolder(TemporaryFolders.forSockets()));
+  }
+
+  private Path newFolder(Path parent) throws IOException {
+    folders.add(PrivateFolder.createIn(parent));
+    return folders.getLast().path();
+  }
+
+  private void requireOpen(String name) throws IOException {
     if (closed || interrupted) {
       throw new IOException("interrupted before " + name + " was started");
     }
-    EtcdProcess process = EtcdProcess.start(name, command, log);
+  }
+
+  /// Starts a process that ends with this.
+  ///
+  /// @param folder its working directory, if that is not ours
+  synchronized EtcdProcess start(String name, List<String> command, Optional<Path> folder, Path log)
+      throws IOException {
+    requireOpen(name);
+    EtcdProcess process = EtcdProcess.start(name, command, folder, log);
     processes.add(process);
     return process;
   }
@@ -103,8 +126,8 @@ final class WorkArea implements AutoCloseable {
     closed = true;
     processes.forEach(EtcdProcess::terminate);
     processes.forEach(process -> process.stop(OBEY_LIMIT));
-    if (remains == DrillPlan.Remains.REMOVED) {
-      remove();
+    for (PrivateFolder folder : folders) {
+      remove(folder);
     }
   }
 
@@ -121,11 +144,11 @@ final class WorkArea implements AutoCloseable {
   }
 
   /// Tries again for a while: a thread that is being interrupted may still create a file.
-  private void remove() throws IOException {
+  private static void remove(PrivateFolder folder) throws IOException {
     Retry retry = Retry.every(DELETE_PAUSE).atMost(DELETE_ATTEMPTS_MAX);
     while (true) {
       try {
-        new LocalDisk().deleteTree(directory);
+        folder.close();
         return;
       } catch (IOException e) {
         if (!retry.again()) {

@@ -10,7 +10,7 @@
 ///    said of itself; or what the user names.
 /// 3. Files: [FileComparison] holds every row of a restored db against the source
 ///    ([BucketComparison]), [LogComparison] every record of its log.
-/// 4. An etcd, ours or another: [EtcdProgram], [TrialPorts], [TrialCluster] of [EtcdProcess]es,
+/// 4. An etcd, ours or another: [EtcdProgram], [TrialSockets], [TrialCluster] of [EtcdProcess]es,
 ///    [ApiComparison] with [LiveKeys].
 /// 5. [WorkArea]: the private directory, and the end of everything in it.
 ///
@@ -20,10 +20,10 @@
 /// one into a cluster of its own would change the directory that is to be checked. The load runs
 /// for a fixed time, because a fixed number of writes would take minutes on a slow disk.
 ///
-/// Callers: the command `drill`. Invariants: the source is only read; nothing listens outside
-/// 127.0.0.1; only processes started here are ended; whatever happens, also when the program is
-/// interrupted, no process and, unless asked for, no file is left behind; a step that could not be
-/// done is never called equal.
+/// Callers: the command `drill`. Invariants: the source is only read; nobody but this user can
+/// reach a member; only processes started here are ended; whatever happens, also when the program
+/// is interrupted, no process and, unless asked for, no file is left behind; what a killed JVM
+/// leaves on the disk, the next one removes; a step that could not be done is never called equal.
 @NullMarked
 package io.fireweed.restore.drill;
 

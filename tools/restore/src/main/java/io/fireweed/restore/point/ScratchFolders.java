@@ -2,6 +2,7 @@ package io.fireweed.restore.point;
 
 import io.fireweed.archive.point.replay.Scratch;
 import io.fireweed.format.text.RawWords;
+import io.fireweed.host.PrivateFolder;
 import io.fireweed.host.Room;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -10,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// Where files of the size of a db may stand for a while: where the user said, beside what is
 /// written, or where temporary files go, unless that is memory.
@@ -73,6 +75,10 @@ public final class ScratchFolders {
         best = Room.freeBytes(folder) > Room.freeBytes(best) ? folder : best;
       }
     }
+    // A killed command may have chosen another folder, since their room changes.
+    Stream.concat(folders.stream(), Stream.of(Path.of(System.getProperty("java.io.tmpdir"))))
+        .distinct()
+        .forEach(PrivateFolder::removeLeftovers);
     Scratch scratch = new Scratch(best);
     destination.ifPresent(scratch::buildDbsAt);
     return scratch;

@@ -74,7 +74,7 @@ class DrillIT {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"3.4", "3.5"})
+  @ValueSource(strings = {"3.4", "3.5", "3.6", "3.7"})
   @GateCases(1)
   void theBuiltInSnapshotIsServedByEtcd(String release) throws IOException {
     DrillReport report = drill(BUILT_IN, EtcdPrograms.assume(release).etcd(), Optional.empty());
@@ -83,7 +83,7 @@ class DrillIT {
         .anyMatch(step -> step.kind() == DrillStep.Kind.READ_API)
         .anyMatch(step -> step.kind() == DrillStep.Kind.READ_AGAIN);
     assertThat(report.verdict()).isEqualTo(Verdict.PROVEN);
-    assertThat(report.adjusted().isEmpty()).isEqualTo(release.equals("3.5"));
+    assertThat(report.adjusted().isEmpty()).isEqualTo(!release.equals("3.4"));
   }
 
   @ParameterizedTest
@@ -164,17 +164,6 @@ class DrillIT {
                     && log.contains("bye"));
   }
 
-  @Test
-  @Slow
-  void aProgramWhosePortsAreAlwaysTakenIsGivenUp() throws IOException {
-    Path fake =
-        program(
-            "case $1 in --version) echo 'etcd Version: 3.5.30';;"
-                + " *) echo 'listen tcp: bind: address already in use'; exit 1;; esac");
-    DrillReport report = drill(BUILT_IN, fake, Optional.empty());
-    assertThat(report.verdict()).isEqualTo(Verdict.UNHEALTHY);
-  }
-
   @ParameterizedTest
   @ValueSource(strings = {"exit 1", "echo 'etcd Version: 3.3.27'", "echo hello"})
   void aProgramThatIsNoUsableEtcdIsNotStarted(String body) throws IOException {
@@ -194,13 +183,13 @@ class DrillIT {
   void aClusterThatServesSomethingElseIsFoundOut(String release) throws IOException {
     EtcdProgram etcd = found(EtcdPrograms.assume(release).etcd());
     long started = System.nanoTime();
-    try (Rehearsal rehearsal = new Rehearsal(temporary, TrialPorts.free());
-        WorkArea area = WorkArea.open(temporary, DrillPlan.Remains.REMOVED)) {
+    try (WorkArea area = WorkArea.open(temporary, DrillPlan.Remains.REMOVED);
+        Rehearsal rehearsal = new Rehearsal(temporary, area.newSockets())) {
       rehearsal.restore();
       Bytes lease = plant(rehearsal);
       Path members = temporary.resolve("members");
-      TrialCluster cluster = TrialCluster.launch(etcd, rehearsal.ports, members, area);
-      assertThat(cluster.awaitHealthy(HEALTH_LIMIT)).isInstanceOf(TrialCluster.Start.Healthy.class);
+      TrialCluster cluster = TrialCluster.launch(etcd, rehearsal.sockets, members, area);
+      assertThat(cluster.awaitHealthy(HEALTH_LIMIT)).isEmpty();
       ApiComparison api =
           new ApiComparison(
               rehearsal.source,
@@ -209,7 +198,7 @@ class DrillIT {
               Progress.NONE,
               Optional.empty(),
               started);
-      StepResult result = api.compare(rehearsal.ports.members().getFirst());
+      StepResult result = api.compare(rehearsal.sockets.members().getFirst());
       assertThat(result).isInstanceOf(StepResult.Different.class);
       if (result instanceof StepResult.Different(List<Difference> differences, _)) {
         assertThat(differences.stream().map(Difference::message))

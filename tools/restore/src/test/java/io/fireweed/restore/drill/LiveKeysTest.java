@@ -26,7 +26,7 @@ class LiveKeysTest {
 
   @BeforeEach
   void readTheSourceAnotherWay() throws IOException {
-    rehearsal = new Rehearsal(temporary, TrialPorts.onPaper());
+    rehearsal = new Rehearsal(temporary, TrialSockets.onPaper());
     live = new TreeMap<>();
     Origin where = new Origin("test", 0);
     Cursor rows = rehearsal.source.requireBucket(EtcdBucket.KEY.bytes()).cursor();
@@ -58,6 +58,14 @@ class LiveKeysTest {
   void theKeysOfTheSourceAreEqual() {
     assertThat(live).hasSize(64);
     assertThat(found()).isEmpty();
+  }
+
+  @Test
+  void aDifferenceShowsNothingOfASecret() {
+    Bytes key = Bytes.ofUtf8("counter");
+    Bytes secret = Bytes.ofUtf8("{\"kind\":\"Secret\",\"apiVersion\":\"v1\",\"data\":{}}");
+    live.put(key, new KeyValue(key, 60, 69, 10, secret, 0));
+    assertThat(found()).singleElement().asString().contains("found value (hidden, 45 bytes)");
   }
 
   @Test

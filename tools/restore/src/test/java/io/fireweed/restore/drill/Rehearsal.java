@@ -24,14 +24,14 @@ import java.util.function.Consumer;
 final class Rehearsal implements AutoCloseable {
   final Disk disk = new LocalDisk();
   final Path sourceFile;
-  final TrialPorts ports;
+  final TrialSockets sockets;
   final SourceFacts facts;
   final DbFile db;
   final ReadTx source;
   final RestorePlan plan;
 
-  Rehearsal(Path directory, TrialPorts ports) throws IOException {
-    this.ports = ports;
+  Rehearsal(Path directory, TrialSockets sockets) throws IOException {
+    this.sockets = sockets;
     sourceFile = directory.resolve("snapshot.db");
     BuiltInSnapshot.load().writeTo(sourceFile);
     VerifyReport report = Verification.of(disk, sourceFile);
@@ -42,7 +42,7 @@ final class Rehearsal implements AutoCloseable {
     plan =
         RestorePlan.ofAll(
             sourceFile,
-            MembersFile.ofPairs(ports.pairs(), Drill.TOKEN),
+            MembersFile.ofPairs(sockets.pairs(), Drill.TOKEN),
             Files.createDirectories(directory.resolve("members")),
             Proof.DIGEST);
   }

@@ -13,7 +13,7 @@ abstract class RehearsedTest {
 
   @BeforeEach
   void restore() throws IOException {
-    rehearsal = new Rehearsal(temporary, TrialPorts.onPaper());
+    rehearsal = new Rehearsal(temporary, TrialSockets.onPaper());
     rehearsal.restore();
   }
 

@@ -1,7 +1,7 @@
 package io.fireweed.setup.kit;
 
-import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.fault.NotFoundException;
+import io.fireweed.host.PrivateFolder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -66,8 +66,9 @@ public record Installation(Path root, Path lib) {
 
   private void addNewRuntime(TarWriter tar, String name) throws IOException {
     String jdk = System.getProperty("java.home");
-    Path work = Files.createTempDirectory("fireweed-kit");
-    try {
+    try (PrivateFolder folder =
+        PrivateFolder.createIn(Path.of(System.getProperty("java.io.tmpdir")))) {
+      Path work = folder.path();
       Path log = work.resolve("log");
       Path runtime = work.resolve("runtime");
       Process link =
@@ -80,8 +81,6 @@ public record Installation(Path root, Path lib) {
             "the jlink of " + jdk + " could not build a runtime: " + Files.readString(log).strip());
       }
       tar.addTree(name, runtime);
-    } finally {
-      new LocalDisk().deleteTree(work);
     }
   }
 

@@ -5,7 +5,6 @@ import io.fireweed.format.text.Excerpt;
 import io.fireweed.format.text.Humanize;
 import io.fireweed.format.text.Printable;
 import io.fireweed.format.wire.Bytes;
-import io.fireweed.kubernetes.key.ObjectKey;
 import io.fireweed.kubernetes.value.FieldChange;
 import io.fireweed.kubernetes.value.FieldChanges;
 import io.fireweed.kubernetes.value.JsonText;

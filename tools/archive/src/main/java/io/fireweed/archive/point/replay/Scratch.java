@@ -1,39 +1,32 @@
 package io.fireweed.archive.point.replay;
 
-import io.fireweed.format.disk.AtomicFile;
 import io.fireweed.format.disk.Disk;
-import io.fireweed.format.disk.DiskFile;
 import io.fireweed.format.disk.LocalDisk;
-import io.fireweed.format.disk.LockMode;
 import io.fireweed.format.fault.Advice;
-import io.fireweed.format.fault.Fault;
 import io.fireweed.host.EarlySync;
+import io.fireweed.host.PrivateFolder;
 import io.fireweed.host.Room;
 import java.io.Closeable;
 import java.io.IOException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// A hidden directory for one command. The next command removes what a killed one left.
+/// The [PrivateFolder] of one command, which goes with the command or with the JVM.
 ///
 /// A command that makes members has a second such directory on their disk. A db that is built there
 /// becomes a member's db by a rename.
 public final class Scratch implements AutoCloseable {
   public static final Advice ROOM_HINT =
       Advice.of("name a folder with room: ").runAgainWith("TMPDIR=DIR");
-  private static final String PREFIX = ".fireweed-point-";
-  private static final String LOCK = "lock";
 
   private final Disk disk = LocalDisk.allowingShares();
   private final Advice roomHint;
   private final Path root;
   private final long device;
-  private final DiskFile lock;
+  private final PrivateFolder folder;
   private final Thread atExit = new Thread(this::removeQuietly);
 
   private final List<EarlySync> syncs = new ArrayList<>();
@@ -66,11 +59,6 @@ public final class Scratch implements AutoCloseable {
     Optional<Long> findBytes() throws IOException;
   }
 
-  /// {@return whether a folder has the name of a scratch}
-  public static boolean isOne(Path folder) {
-    return String.valueOf(folder.getFileName()).startsWith(PREFIX);
-  }
-
   public Scratch(Path parent) throws IOException {
     this(parent, ROOM_HINT);
   }
@@ -78,49 +66,10 @@ public final class Scratch implements AutoCloseable {
   /// @param roomHint the advice for the operator if the disk is too small
   public Scratch(Path parent, Advice roomHint) throws IOException {
     this.roomHint = roomHint;
-    removeLeftovers(parent);
     this.device = Room.device(parent);
-    this.root = Files.createTempDirectory(parent, PREFIX);
-    // The file is locked before it gets its name, so that no other command takes this directory for
-    // a leftover.
-    this.lock = disk.create(root.resolve(LOCK + AtomicFile.PART));
-    lock.lock(LockMode.EXCLUSIVE);
-    disk.replace(lock.path(), root.resolve(LOCK));
+    this.folder = PrivateFolder.createIn(parent);
+    this.root = folder.path();
     Runtime.getRuntime().addShutdownHook(atExit);
-  }
-
-  /// Removes the scratch directories that killed commands of this user have left in a directory.
-  public static void removeLeftovers(Path parent) throws IOException {
-    try (DirectoryStream<Path> others = Files.newDirectoryStream(parent, PREFIX + "*")) {
-      others.forEach(other -> removeIfLeft(LocalDisk.allowingShares(), other));
-    }
-  }
-
-  private static void removeIfLeft(Disk disk, Path other) {
-    try (DiskFile held = disk.openRead(other.resolve(LOCK))) {
-      // Another user could swap its folders for links while they are deleted.
-      if (Files.getOwner(other, LinkOption.NOFOLLOW_LINKS)
-          .getName()
-          .equals(System.getProperty("user.name"))) {
-        held.lock(LockMode.EXCLUSIVE);
-        remove(disk, other);
-      }
-    } catch (IOException | Fault inUse) {
-      // A command still runs there, or it is not ours.
-    }
-  }
-
-  /// The lock goes last, because the next command recognizes a leftover by that file.
-  private static void remove(Disk disk, Path folder) throws IOException {
-    for (Path entry :
-        Files.isDirectory(folder, LinkOption.NOFOLLOW_LINKS)
-            ? disk.list(folder)
-            : List.<Path>of()) {
-      if (!entry.endsWith(LOCK)) {
-        disk.deleteTree(entry);
-      }
-    }
-    disk.deleteTree(folder);
   }
 
   public Disk disk() {
@@ -145,12 +94,8 @@ public final class Scratch implements AutoCloseable {
 
   /// Builds later dbs at a destination, as far as it can be written to and has room.
   public void buildDbsAt(Destination chosen) {
-    try {
-      removeLeftovers(chosen.folder());
-      destination = Optional.of(chosen);
-    } catch (IOException unreadable) {
-      destination = Optional.empty();
-    }
+    PrivateFolder.removeLeftovers(chosen.folder());
+    destination = Optional.of(chosen).filter(at -> Files.isReadable(at.folder()));
   }
 
   /// Gives up the destination and its dbs after a failure, if it is on a disk of its own.
@@ -254,7 +199,7 @@ public final class Scratch implements AutoCloseable {
 
   private void removeQuietly() {
     try {
-      remove(disk, root);
+      folder.close();
     } catch (IOException stillWritten) {
       // The next command removes the rest.
     }
@@ -262,10 +207,9 @@ public final class Scratch implements AutoCloseable {
 
   @Override
   public void close() throws IOException {
-    try (lock;
-        Scratch _ = atDestination.orElse(null)) {
+    try (Scratch _ = atDestination.orElse(null)) {
       Runtime.getRuntime().removeShutdownHook(atExit);
-      remove(disk, root);
+      folder.close();
     } catch (IllegalStateException exiting) {
       // The shutdown hook is already removing the directory.
     }
