@@ -22,6 +22,7 @@ import io.fireweed.format.fault.FailureText;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.fault.RefusedException;
+import io.fireweed.format.fault.UnavailableException;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.store.ObjectStore;
 import java.io.IOException;
@@ -29,10 +30,12 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -93,6 +96,10 @@ public final class Expiry {
       waiting = List.copyOf(waiting);
       deleted = List.copyOf(deleted);
       relied = List.copyOf(relied);
+    }
+
+    private boolean deletesWhatItMarks() {
+      return !marks.isEmpty() && marked.isEmpty();
     }
 
     /// {@return the same without the day between}
@@ -372,14 +379,58 @@ public final class Expiry {
     if (!change.deleted().isEmpty() || !change.marks().isEmpty()) {
       requireOpens(change);
     }
-    // Deletions first: a store that is full takes no mark.
-    try {
-      delete(change);
-    } finally {
-      for (Label mark : change.marks()) {
-        ObjectName _ = repository.put(change.folder().path(), mark);
+    Deque<Label> unwritten = new ArrayDeque<>(change.marks());
+    // A record comes before the deletions that it explains. Without it they look like a loss.
+    tryToRecord(change, unwritten);
+    if (!change.deleted().isEmpty()) {
+      requireWhole(change.folder(), change.relied());
+    }
+    List<ObjectName> order = unwritten.isEmpty() ? change.deleted() : orderToMakeRoom(change);
+    for (int done = 0; done < order.size(); done++) {
+      // The same command finds its work again only while an object is left, so all else goes first.
+      if (done == order.size() - 1) {
+        deleteBesideObjects(change);
+      }
+      delete(change.folder(), order, done);
+      if (change.deletesWhatItMarks()) {
+        tryToRecord(change, unwritten);
       }
     }
+    if (order.isEmpty() && change.scope() == Scope.HISTORY) {
+      forget(change.folder());
+    }
+    record(change.folder(), unwritten);
+  }
+
+  /// Writes records, and removes them from the queue.
+  private void record(Folder folder, Deque<Label> unwritten) throws IOException {
+    for (; !unwritten.isEmpty(); unwritten.remove()) {
+      ObjectName _ = repository.put(folder.path(), unwritten.element());
+    }
+  }
+
+  /// Lets the deletions go on after a failure if they have earlier records, or if the store may be
+  /// full. Not every full store says so: some only fail for the moment.
+  private void tryToRecord(Change change, Deque<Label> unwritten) throws IOException {
+    try {
+      record(change.folder(), unwritten);
+    } catch (Fault | IOException failure) {
+      boolean mayBeFull =
+          failure instanceof UnavailableException
+              || (failure instanceof Fault fault
+                  && fault.code().equals(Optional.of(Code.NOT_ENOUGH_SPACE)));
+      if (change.deletesWhatItMarks() && !mayBeFull) {
+        throw failure;
+      }
+    }
+  }
+
+  /// A full store takes the records only after some deletions. The bases go last then, because the
+  /// same command plans the same records again for as long as they are there.
+  private static List<ObjectName> orderToMakeRoom(Change change) {
+    return change.deleted().stream()
+        .sorted(Comparator.comparing(name -> name.kind() == ObjectKind.BASE))
+        .toList();
   }
 
   /// After a wrong recipient, the old chains are all that the operator's kit can restore. A folder
@@ -418,31 +469,21 @@ public final class Expiry {
     }
   }
 
-  private void delete(Change change) throws IOException {
-    Folder folder = change.folder();
-    if (!change.deleted().isEmpty()) {
-      requireWhole(folder, change.relied());
-    }
-    int done = 0;
+  private void delete(Folder folder, List<ObjectName> order, int done) throws IOException {
     try {
-      for (; done < change.deleted().size(); done++) {
-        repository.store().delete(folder.path() + change.deleted().get(done));
-      }
+      repository.store().delete(folder.path() + order.get(done));
     } catch (Fault | IOException failure) {
       throw new IOException(
-          "deleted "
-              + done
-              + " of "
-              + change.deleted().size()
-              + " expired objects, then: "
-              + FailureText.of(failure),
+          "deleted %d of %d expired objects, then: %s"
+              .formatted(done, order.size(), FailureText.of(failure)),
           failure);
     }
+  }
+
+  private void deleteBesideObjects(Change change) throws IOException {
+    deleteFiles(change);
     if (change.scope() == Scope.HISTORY) {
-      forget(folder);
-    }
-    if (!change.deleted().isEmpty()) {
-      deleteFiles(change);
+      forget(change.folder());
     }
   }
 

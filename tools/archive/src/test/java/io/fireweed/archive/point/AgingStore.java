@@ -36,6 +36,11 @@ final class AgingStore implements ObjectStore {
   int changeCount;
   boolean isReadOnly;
 
+  /// Runs before each write and each deletion, and may fail it.
+  Runnable beforeChange = () -> {};
+
+  Runnable beforeWrite = () -> {};
+
   AgingStore(InstantSource clock) {
     this.clock = clock;
   }
@@ -117,6 +122,8 @@ final class AgingStore implements ObjectStore {
   @Override
   public void put(String name, Bytes content) {
     requestCount++;
+    beforeChange.run();
+    beforeWrite.run();
     if (isReadOnly) {
       throw new RefusedException("the store is full");
     }
@@ -135,6 +142,7 @@ final class AgingStore implements ObjectStore {
   @Override
   public void delete(String name) {
     requestCount++;
+    beforeChange.run();
     changeCount++;
     objects.remove(name);
   }
