@@ -1,7 +1,6 @@
 package io.fireweed.store;
 
 import io.fireweed.format.fault.RefusedException;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
@@ -87,7 +86,8 @@ public final class Locations {
 
   private static boolean exists(String path) {
     try {
-      return Files.exists(Path.of(path));
+      Path file = Path.of(path);
+      return FileCalls.glance(file, () -> Files.exists(file)).orElse(false);
     } catch (InvalidPathException odd) {
       return false;
     }
@@ -95,7 +95,7 @@ public final class Locations {
 
   /// {@return whether two locations are spellings of one}
   public static boolean isSame(String location, String other) {
-    return usual(location).equals(usual(other));
+    return location.equals(other) || usual(location).equals(usual(other));
   }
 
   /// {@return whether a location is a folder below another, whichever servers they name}
@@ -112,8 +112,8 @@ public final class Locations {
     }
     try {
       Path path = Path.of(scheme.isEmpty() ? rest : pathOfUrl(rest)).toAbsolutePath();
-      return "file:" + (Files.exists(path) ? path.toRealPath() : path.normalize());
-    } catch (IOException | InvalidPathException | RefusedException unusable) {
+      return "file:" + FileCalls.glance(path, path::toRealPath).orElseGet(path::normalize);
+    } catch (InvalidPathException | RefusedException unusable) {
       return location;
     }
   }

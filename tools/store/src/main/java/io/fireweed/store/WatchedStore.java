@@ -40,7 +40,7 @@ public final class WatchedStore implements ObjectStore {
     return hasFailed;
   }
 
-  /// Makes all calls fail from now on. One that waits in the kernel, as for NFS, may go on waiting.
+  /// Makes all calls fail from now on.
   public synchronized void abandon() {
     isAbandoned = true;
     waiting.forEach(Thread::interrupt);

@@ -3,7 +3,8 @@
 ///
 /// This package has what all kinds share. An [ObjectStore] keeps objects under valid [Names], and
 /// [Locations] parses what a user has typed. [Persistence] says how long a failing store is waited
-/// for, and [WatchedStore] tells the agent that a store hangs.
+/// for, and [WatchedStore] tells the agent that a store hangs. [FileCalls] gives up on a file
+/// system that hangs.
 ///
 /// Each package uses only those above it in this table:
 ///

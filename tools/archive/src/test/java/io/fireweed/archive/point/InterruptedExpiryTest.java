@@ -81,9 +81,7 @@ class InterruptedExpiryTest {
     boolean wasKilled = true;
     for (int changes = 0; wasKilled; changes++) {
       try (ModelSite site = withThreeChains()) {
-        site.store.put(
-            site.catalog().folders().getFirst().path() + Catalog.SPLIT,
-            Bytes.EMPTY);
+        site.store.put(site.catalog().folders().getFirst().path() + Catalog.SPLIT, Bytes.EMPTY);
         Command removal =
             () -> {
               Expiry expiry = new Expiry(site.catalog(), site.now);

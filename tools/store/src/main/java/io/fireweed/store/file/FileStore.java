@@ -13,10 +13,11 @@ import io.fireweed.format.fault.UnavailableException;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.host.NamedOutput;
 import io.fireweed.host.WorkDiskErrors;
+import io.fireweed.store.FileCalls;
 import io.fireweed.store.Names;
 import io.fireweed.store.ObjectStore;
+import io.fireweed.store.Persistence;
 import io.fireweed.store.Skipping;
-import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -31,6 +32,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -43,36 +45,54 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /// Objects as files below a directory, which several processes may share.
+///
+/// The directory may be on a share that hangs, so it is touched only through [FileCalls].
 public final class FileStore implements ObjectStore {
   /// How often a writer starts again because its empty folder was removed under it.
   private static final int RACES_MAX = 100;
 
   private static final int BUFFER_BYTES = 1 << 17;
+  private static final long LARGE_BYTES = 16 << 20;
   private static final int NAMES_BEFORE_SIFTING = 4096;
 
   private final Disk disk = LocalDisk.allowingShares();
   private final Set<Path> swept = ConcurrentHashMap.newKeySet();
   private final Path root;
   private final Optional<MountWatch> mount;
+  private final FileCalls calls;
+  private final Persistence.Scope scope;
 
-  private FileStore(Path root, Optional<MountWatch> mount) {
+  private FileStore(
+      Path root, Optional<MountWatch> mount, FileCalls calls, Persistence.Scope scope) {
     this.root = root;
     this.mount = mount;
+    this.calls = calls;
+    this.scope = scope;
   }
 
   public static ObjectStore disposable(Path root) {
-    return new FileStore(root.toAbsolutePath(), Optional.empty());
+    return new FileStore(
+        root.toAbsolutePath(),
+        Optional.empty(),
+        new FileCalls(FileCalls.USUAL_LIMIT, Duration.ZERO, _ -> {}),
+        Persistence.Scope.NOTHING);
   }
 
-  public static ObjectStore at(String path) {
+  /// @param longestWait how long the persistence lasts
+  public static ObjectStore at(String path, Persistence persistence, Duration longestWait) {
     if (path.isEmpty() || path.indexOf(0) >= 0) {
       throw new RefusedException("the location lacks the path of a directory", "write file:/PATH");
     }
     Path root = Path.of(path).toAbsolutePath();
-    if (Files.exists(root) && !Files.isDirectory(root)) {
+    if (FileCalls.glance(root, () -> Files.exists(root) && !Files.isDirectory(root))
+        .orElse(false)) {
       throw new RefusedException(root + " is a file, not a directory");
     }
-    return new FileStore(root, Optional.of(new MountWatch(root)));
+    return new FileStore(
+        root,
+        Optional.of(new MountWatch(root)),
+        new FileCalls(FileCalls.USUAL_LIMIT, longestWait, persistence.say()),
+        persistence.scope());
   }
 
   @Override
@@ -110,13 +130,7 @@ public final class FileStore implements ObjectStore {
 
   @Override
   public Optional<Dated> findDated(String name) throws IOException {
-    try {
-      return find(path(name))
-          .filter(BasicFileAttributes::isRegularFile)
-          .map(file -> dated(name, file));
-    } catch (IOException e) {
-      throw failed(path(name), e);
-    }
+    return call("find", path(name), _ -> findObject(path(name))).map(file -> dated(name, file));
   }
 
   private static Dated dated(String name, BasicFileAttributes file) {
@@ -132,13 +146,16 @@ public final class FileStore implements ObjectStore {
       BiConsumer<String, BasicFileAttributes> files)
       throws IOException {
     Path path = root.resolve(Names.requireFolder(folder));
-    try {
-      if (find(path).filter(BasicFileAttributes::isDirectory).isPresent()) {
-        walk(path, folder, skipping, new HashSet<>(), dangling, files);
-      }
-    } catch (IOException e) {
-      throw failed(path, e);
-    }
+    boolean _ =
+        call(
+            "list",
+            path,
+            pulse -> {
+              if (find(path).filter(BasicFileAttributes::isDirectory).isPresent()) {
+                walk(path, folder, skipping, new HashSet<>(), dangling, files, pulse);
+              }
+              return true;
+            });
   }
 
   /// @param above the directories that lead here; a link back to one of them is not followed
@@ -148,14 +165,16 @@ public final class FileStore implements ObjectStore {
       Skipping skipping,
       Set<Path> above,
       Optional<Consumer<String>> dangling,
-      BiConsumer<String, BasicFileAttributes> files)
+      BiConsumer<String, BasicFileAttributes> files,
+      FileCalls.Pulse pulse)
       throws IOException {
     try (DirectoryStream<Path> children = Files.newDirectoryStream(directory)) {
       Path real = directory.toRealPath();
       if (!above.add(real)) {
         return;
       }
-      for (Path child : needed(children, folder, skipping)) {
+      for (Path child : needed(children, folder, skipping, pulse)) {
+        pulse.beat(0);
         String name = lastName(child);
         if (name.startsWith(Names.PART)
             || (Names.isOfTheSystem(name) && !Files.isRegularFile(child))) {
@@ -167,7 +186,7 @@ public final class FileStore implements ObjectStore {
         }
         Optional<BasicFileAttributes> found = find(child);
         if (found.isPresent() && found.get().isDirectory()) {
-          walk(child, folder + name + "/", skipping, above, dangling, files);
+          walk(child, folder + name + "/", skipping, above, dangling, files, pulse);
         } else if (found.isPresent() && found.get().isRegularFile()) {
           files.accept(folder + name, found.get());
         }
@@ -181,11 +200,14 @@ public final class FileStore implements ObjectStore {
   }
 
   /// A directory has no order, so a name may turn out to be needless only after later ones.
-  private static List<Path> needed(Iterable<Path> children, String folder, Skipping skipping) {
+  private static List<Path> needed(
+      Iterable<Path> children, String folder, Skipping skipping, FileCalls.Pulse pulse)
+      throws IOException {
     Predicate<Path> isSkipped = child -> skipping.findEnd(folder, lastName(child)).isPresent();
     List<Path> needed = new ArrayList<>();
     int limit = NAMES_BEFORE_SIFTING;
     for (Path child : children) {
+      pulse.beat(0);
       if (!isSkipped.test(child)) {
         needed.add(child);
       }
@@ -220,60 +242,71 @@ public final class FileStore implements ObjectStore {
     }
   }
 
+  private Optional<BasicFileAttributes> findObject(Path path) throws IOException {
+    Optional<BasicFileAttributes> file = find(path).filter(BasicFileAttributes::isRegularFile);
+    if (file.isPresent() && mount.isPresent()) {
+      mount.get().sawObject();
+    }
+    return file;
+  }
+
   @Override
   public boolean exists(String name) throws IOException {
-    try {
-      boolean isThere = find(path(name)).filter(BasicFileAttributes::isRegularFile).isPresent();
-      if (isThere && mount.isPresent()) {
-        mount.get().sawObject();
-      }
-      return isThere;
-    } catch (IOException e) {
-      throw failed(path(name), e);
-    }
+    return findDated(name).isPresent();
   }
 
   @Override
   public InputStream open(String name) throws IOException {
-    try {
-      if (exists(name)) {
-        return Files.newInputStream(path(name));
-      }
-    } catch (NoSuchFileException vanished) {
-      // The same as if it had gone a moment earlier.
-    } catch (IOException e) {
-      throw failed(path(name), e);
-    }
-    throw new NotFoundException("file:" + path(name) + ": no such object");
+    Path path = path(name);
+    FileCalls.Patience patience = patienceFrom(Persistence.Scope.DOWNLOADS);
+    return call(
+        "open",
+        path,
+        patience,
+        _ -> {
+          try {
+            Optional<BasicFileAttributes> file = findObject(path);
+            if (file.isPresent()) {
+              return new TimedInput(
+                  Files.newInputStream(path), file.get().size(), path, calls, patience);
+            }
+          } catch (NoSuchFileException vanished) {
+            // The same as if it had gone a moment earlier.
+          }
+          throw new NotFoundException("file:" + path + ": no such object");
+        });
   }
 
   @Override
   public void put(String name, Path file) throws IOException {
     try (FileChannel source = FileChannel.open(file)) {
-      write(name, out -> copy(source, out), this::replace);
+      write(name, source.size(), (out, pulse) -> copy(source, out, pulse), this::replace);
     }
   }
 
   @Override
   public void put(String name, Bytes content) throws IOException {
-    write(name, out -> out.write(content.toArray()), this::replace);
+    write(name, content.length(), (out, _) -> out.write(content.toArray()), this::replace);
   }
 
   @Override
   public boolean putIfAbsent(String name, Bytes content) throws IOException {
-    return write(name, out -> out.write(content.toArray()), this::link);
+    return write(name, content.length(), (out, _) -> out.write(content.toArray()), this::link);
   }
 
   /// Writes an object from its first byte on, as often as it is asked to.
   private interface Content {
-    void writeTo(OutputStream out) throws IOException;
+    void writeTo(OutputStream out, FileCalls.Pulse pulse) throws IOException;
   }
 
-  private static void copy(FileChannel source, OutputStream out) throws IOException {
-    OutputStream buffered =
-        new BufferedOutputStream(out, Math.clamp(source.size(), 1, BUFFER_BYTES));
-    Channels.newInputStream(source.position(0)).transferTo(buffered);
-    buffered.flush();
+  private static void copy(FileChannel source, OutputStream out, FileCalls.Pulse pulse)
+      throws IOException {
+    byte[] piece = new byte[Math.clamp(source.size(), 1, BUFFER_BYTES)];
+    InputStream in = Channels.newInputStream(source.position(0));
+    for (int count = in.read(piece); count >= 0; count = in.read(piece)) {
+      pulse.beat(count);
+      out.write(piece, 0, count);
+    }
   }
 
   /// Gives a finished file its name, and says whether that name now has its content.
@@ -290,8 +323,20 @@ public final class FileStore implements ObjectStore {
     return part.publishIfAbsent(disk, target) || Files.mismatch(part.path(), target) < 0;
   }
 
-  private boolean write(String name, Content content, Naming naming) throws IOException {
-    Path target = path(name);
+  private boolean write(String name, long sizeBytes, Content content, Naming naming)
+      throws IOException {
+    return call(
+        "write",
+        path(name),
+        patienceFrom(
+            sizeBytes > LARGE_BYTES
+                ? Persistence.Scope.LARGE_OBJECTS
+                : Persistence.Scope.EVERYTHING),
+        pulse -> write(path(name), content, naming, pulse));
+  }
+
+  private boolean write(Path target, Content content, Naming naming, FileCalls.Pulse pulse)
+      throws IOException {
     Path folder = requireNonNull(target.getParent());
     sweepOnce(folder);
     for (int race = 0; ; race++) {
@@ -302,15 +347,19 @@ public final class FileStore implements ObjectStore {
         makeFolder(folder);
         try (PartFile part = PartFile.create(folder)) {
           handOver(part.path(), folder);
-          content.writeTo(Channels.newOutputStream(part.channel()));
+          content.writeTo(Channels.newOutputStream(part.channel()), pulse);
+          // The kernel may have kept all of the content in memory until now.
+          pulse.beat(part.channel().position());
           part.channel().force(true);
+          // A write that was given up must not replace a later one.
+          pulse.beat(0);
           boolean ours = naming.give(part, target);
           disk.forceDirectory(folder);
           return ours;
         }
-      } catch (IOException e) {
-        if (!(e instanceof NoSuchFileException) || race == RACES_MAX) {
-          throw failed(target, e);
+      } catch (NoSuchFileException folderIsGone) {
+        if (race == RACES_MAX) {
+          throw folderIsGone;
         }
       }
     }
@@ -347,13 +396,15 @@ public final class FileStore implements ObjectStore {
 
   @Override
   public void delete(String name) throws IOException {
-    Path target = path(name);
-    try {
-      if (exists(name)) {
-        disk.delete(target);
-      }
-    } catch (IOException e) {
-      throw failed(target, e);
+    boolean _ = call("delete", path(name), pulse -> delete(path(name), pulse));
+  }
+
+  /// {@return whether the object was there}
+  private boolean delete(Path target, FileCalls.Pulse pulse) throws IOException {
+    Optional<BasicFileAttributes> file = findObject(target);
+    if (file.isPresent()) {
+      pulse.beat(0);
+      disk.delete(target);
     }
     Path folder = requireNonNull(target.getParent());
     sweepOnce(folder);
@@ -363,6 +414,7 @@ public final class FileStore implements ObjectStore {
         && folder.toFile().delete()) {
       folder = requireNonNull(folder.getParent());
     }
+    return file.isPresent();
   }
 
   @Override
@@ -376,6 +428,30 @@ public final class FileStore implements ObjectStore {
 
   private Path path(String name) {
     return root.resolve(Names.requireObject(name));
+  }
+
+  private <T> T call(String verb, Path path, FileCalls.Work<T> work) throws IOException {
+    return call(verb, path, patienceFrom(Persistence.Scope.EVERYTHING), work);
+  }
+
+  private <T> T call(String verb, Path path, FileCalls.Patience patience, FileCalls.Work<T> work)
+      throws IOException {
+    return calls.run(
+        verb,
+        path,
+        patience,
+        pulse -> {
+          try {
+            return work.run(pulse);
+          } catch (IOException e) {
+            throw failed(path, e);
+          }
+        });
+  }
+
+  /// {@return the patience for a call that is worth waiting for from the given scope on}
+  private FileCalls.Patience patienceFrom(Persistence.Scope least) {
+    return scope.compareTo(least) >= 0 ? FileCalls.Patience.PERSISTENT : FileCalls.Patience.BRIEF;
   }
 
   private IOException failed(Path path, IOException failure) {

@@ -17,6 +17,7 @@ import io.fireweed.store.remote.Variables;
 import io.fireweed.store.s3.S3Remote;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 
@@ -43,8 +44,11 @@ public final class Stores {
     String rest = scheme.isEmpty() ? location : location.substring(scheme.length() + 1);
     ObjectStore store =
         switch (scheme) {
-          case "" -> FileStore.at(rest);
-          case "file" -> FileStore.at(Locations.pathOfUrl(rest));
+          case "", "file" ->
+              FileStore.at(
+                  scheme.isEmpty() ? rest : Locations.pathOfUrl(rest),
+                  persistence,
+                  Duration.ofMinutes(5));
           case "s3" -> S3Remote.open(location, new Variables(environment), persistence);
           case "azblob" -> AzureRemote.open(location, new Variables(environment), persistence);
           case "rclone" -> RcloneRemote.open(rest, new Variables(environment), persistence);
