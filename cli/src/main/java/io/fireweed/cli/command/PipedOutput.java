@@ -40,11 +40,18 @@ final class PipedOutput extends OutputStream {
     }
   }
 
+  boolean isDiscarded() {
+    return leadsTo("/dev/null");
+  }
+
   /// The message of the failure depends on the language; a pipe fails for no other reason.
   private boolean isPipe() {
+    return leadsTo("(pipe|socket):.*");
+  }
+
+  private boolean leadsTo(String pattern) {
     try {
-      String target = Files.readSymbolicLink(link).toString();
-      return target.startsWith("pipe:") || target.startsWith("socket:");
+      return Files.readSymbolicLink(link).toString().matches(pattern);
     } catch (IOException | UnsupportedOperationException unknown) {
       return false;
     }

@@ -15,6 +15,7 @@ import java.util.Map;
 /// @param in what is piped or typed into the program
 /// @param err the stream for progress, warnings and errors
 /// @param interactive whether a person watches `err`
+/// @param isOutDiscarded whether `out` is known to lead to `/dev/null`
 /// @param clock the time of day by which commands date what they store and judge its age; limits
 ///     on waiting do not follow it
 /// @param pipes what has been read from `in` and from other pipes
@@ -23,6 +24,7 @@ public record Terminal(
     PrintStream out,
     PrintStream err,
     boolean interactive,
+    boolean isOutDiscarded,
     Map<String, String> environment,
     InstantSource clock,
     PipedInputs pipes) {
@@ -39,7 +41,7 @@ public record Terminal(
       PrintStream err,
       boolean interactive,
       Map<String, String> environment) {
-    this(in, out, err, interactive, environment, InstantSource.system(), new PipedInputs());
+    this(in, out, err, interactive, false, environment, InstantSource.system(), new PipedInputs());
   }
 
   /// An outside that says nothing, with the system's clock.
@@ -49,23 +51,26 @@ public record Terminal(
   }
 
   public Terminal withClock(InstantSource other) {
-    return new Terminal(in, out, err, interactive, environment, other, pipes);
+    return new Terminal(in, out, err, interactive, isOutDiscarded, environment, other, pipes);
   }
 
   /// {@return the streams, the environment and the clock of this process}
   public static Terminal system() {
-    FileOutputStream out = new FileOutputStream(FileDescriptor.out);
+    PipedOutput out = new PipedOutput(new FileOutputStream(FileDescriptor.out));
     FileOutputStream err = new FileOutputStream(FileDescriptor.err);
     Map<String, String> environment = ProcessWords.environment();
     boolean interactive = System.getenv("TERM") != null && ErrorStream.isTerminal();
     return new Terminal(
         new FileInputStream(FileDescriptor.in),
         new PrintStream(
-            new BufferedOutputStream(new PipedOutput(out), OUT_BUFFER_BYTES),
+            new BufferedOutputStream(out, OUT_BUFFER_BYTES),
             false,
             StandardCharsets.UTF_8),
         new PrintStream(err, true, StandardCharsets.UTF_8),
         interactive,
-        environment);
+        out.isDiscarded(),
+        environment,
+        InstantSource.system(),
+        new PipedInputs());
   }
 }

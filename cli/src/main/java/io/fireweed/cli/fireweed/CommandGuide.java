@@ -81,7 +81,7 @@ final class CommandGuide {
       # Set up backups and recovery of the etcd that runs on this machine
       fireweed init s3://backups/etcd --discover --enable --output recovery-kit.txt
       # Create an encrypted repository at the configured place
-      fireweed init --encrypt --write-config --output recovery-kit.txt
+      fireweed init --output recovery-kit.txt
       # Set up the first machine of a kubeadm control plane
       fireweed init s3://backups/etcd --kubeadm --guard --output recovery-kit.txt
       # Keep a protected copy on this machine, and drill it every day

@@ -39,7 +39,7 @@ class InitVerbTest {
 
   @Test
   void aPlainRepositoryIsMadeOnceAndNeverGetsKeys() throws IOException {
-    assertThat(FireweedRun.of("init", repository, "-o", kit, "-w", "json").requireExit(0).out())
+    assertThat(FireweedRun.of("init", repository, "--encrypt=false", "-o", kit, "-w", "json").requireExit(0).out())
         .contains("\"created\":true");
     String mark = Files.readString(repository.resolve("repository"));
     assertThat(FireweedRun.of("init", repository, "-o", kit, "-w", "json").requireExit(0).out())
@@ -183,7 +183,7 @@ class InitVerbTest {
   @Test
   void aSecondRepositoryThatIsUnfitLeavesNothingBehind() throws IOException {
     Path file = withTwoRepositories();
-    FireweedRun.of("init", folder.resolve("far"), "-c", file).requireExit(0);
+    FireweedRun.of("init", folder.resolve("far"), "-c", file, "--encrypt=false").requireExit(0);
     FireweedRun.of("init", "-c", file, "--encrypt", "--write-config", "-o", kit).requireExit(4);
     assertThat(file).content().doesNotContain("encryption");
 
@@ -197,7 +197,7 @@ class InitVerbTest {
 
   @Test
   void theKitOfAReleaseWithoutTheAgentIsStillItsOwn() throws IOException {
-    FireweedRun.of("init", repository, "-o", kit).requireExit(0);
+    FireweedRun.of("init", repository, "--encrypt=false", "-o", kit).requireExit(0);
     String older = Files.readString(kit).replaceFirst("# Then back up.*\n.*\n#\n", "");
     assertThat(older).doesNotContain("agent");
     Files.writeString(kit, older);
@@ -233,8 +233,7 @@ class InitVerbTest {
     Files.setPosixFilePermissions(real, PosixFilePermissions.fromString("rw-r-----"));
     Path file = Files.createSymbolicLink(folder.resolve("f.yaml"), real);
 
-    FireweedRun.of("init", "-c", file, "--write-config").requireExit(2);
-    FireweedRun.of("init", "-c", file, "--encrypt", "--write-config", "-o", kit).requireExit(0);
+    FireweedRun.of("init", "-c", file, "-o", kit).requireExit(0);
     FireweedRun.of("init", "-c", file, "--encrypt", "--write-config").requireExit(0);
 
     WritingKeys keys = WritingKeys.find(file, Map.of()).orElseThrow();
@@ -258,7 +257,7 @@ class InitVerbTest {
   @Test
   void theKitsOwnCommandWorksOnAFileWithoutALastLineEnd() throws IOException {
     Path file = Files.writeString(folder.resolve("f.yaml"), least());
-    FireweedRun.of("init", "-c", file, "--encrypt", "-o", kit).requireExit(0);
+    FireweedRun.of("init", "-c", file, "--write-config=false", "-o", kit).requireExit(0);
     ProgramRun.of(
             List.of("sh", "-c", "sed -n 's/^#> //p' $0 >>$1", kit.toString(), file.toString()),
             Map.of(),

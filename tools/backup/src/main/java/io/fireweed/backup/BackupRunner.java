@@ -279,6 +279,7 @@ final class BackupRunner implements SlowStoreWork {
               Advice.of("mount its disk, or start a new repository there: ")
                   .runAnywhere("fireweed init REPO"));
     }
+    run.job().machineCheck().requireMayMakeRepository();
     if (repository.initialize(run.clock().instant())) {
       run.note("a new repository was made at " + place);
     }

@@ -31,6 +31,9 @@ public final class KeysAddition {
   /// @throws RefusedException if the file cannot take them
   public static KeysAddition of(Path named, Map<String, String> environment, WritingKeys keys)
       throws IOException {
+    if (!Files.isRegularFile(named)) {
+      throw refusal(named, "it is not a regular file");
+    }
     Path file = named.toRealPath();
     String text = SettingsText.read(file);
     byte[] old = Files.readAllBytes(file);
@@ -38,11 +41,9 @@ public final class KeysAddition {
     if (!Files.isWritable(file)
         || !Files.isWritable(file.resolveSibling("."))
         || !readsBack(file, text + addition, environment, keys)) {
-      throw new RefusedException(
-          "cannot add the keys to "
-              + named
-              + ": the file and its folder must be writable, each setting must start a line, and encryption: must not be set yet",
-          "leave out --write-config, and copy the lines that begin with #> from the recovery kit");
+      throw refusal(
+          named,
+          "the file and its folder must be writable, each setting must start a line, and encryption: must not be set yet");
     }
     String lineEnd = HumanText.decode(old, named.toString()).contains("\r\n") ? "\r\n" : "\n";
     return new KeysAddition(
@@ -50,6 +51,12 @@ public final class KeysAddition {
         Bytes.of(old)
             .plus(Bytes.of(addition.replace("\n", lineEnd).getBytes(HumanText.charset(old))))
             .toArray());
+  }
+
+  private static RefusedException refusal(Path file, String why) {
+    return new RefusedException(
+        "cannot add the keys to " + file + ": " + why,
+        "leave out --write-config, and copy the lines that begin with #> from the recovery kit");
   }
 
   private static boolean readsBack(

@@ -88,12 +88,22 @@ record Section(Setting whole, Map<String, Setting> values) {
     for (NodeTuple pair : mapping.getValue()) {
       String name = naming.apply(pair);
       String full = whole.name().isEmpty() ? name : whole.name() + "." + name;
-      if (values.put(name, whole.at(full, pair.getValueNode())) != null) {
+      Setting value = whole.at(full, pair.getValueNode());
+      Setting earlier = values.putIfAbsent(name, value);
+      if (earlier != null && !repeatsKeys(earlier, value)) {
         throw whole.at(full, pair.getKeyNode()).invalid("it is set twice");
       }
     }
     values.values().removeIf(value -> value.isAbsent() && !NEVER_EMPTY.contains(value.name()));
     return new Section(whole, values);
+  }
+
+  /// The recovery kit has a command that appends the keys on each machine. It must do no harm on
+  /// the machine where `init` has already written them.
+  private static boolean repeatsKeys(Setting earlier, Setting later) {
+    return later.name().equals("encryption")
+        && earlier.texts().map(Setting::literal).toList()
+            .equals(later.texts().map(Setting::literal).toList());
   }
 
   private static RefusedException unknown(

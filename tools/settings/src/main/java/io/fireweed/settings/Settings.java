@@ -9,6 +9,7 @@ import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.schema.EtcdRelease;
 import io.fireweed.format.wire.Bytes;
+import io.fireweed.store.Locations;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashSet;
@@ -61,6 +62,16 @@ public record Settings(
   /// {@return the one or two locations; plans are in the first}
   public List<String> repositories() {
     return Stream.concat(Stream.of(repository), second.stream()).toList();
+  }
+
+  /// {@return whether a location, in whatever spelling, is one of the repositories}
+  public boolean hasRepository(String location) {
+    return repositories().stream().anyMatch(place -> Locations.isSame(place, location));
+  }
+
+  /// {@return the repositories if the location is one of them, and otherwise only that location}
+  public List<String> sharingKeysWith(String location) {
+    return hasRepository(location) ? repositories() : List.of(location);
   }
 
   /// {@return these settings with the second repository first, if there is one}

@@ -177,7 +177,12 @@ public final class SettingsEdit {
     if (whole instanceof MappingNode mapping
         && mapping.getFlowStyle() == FlowStyle.BLOCK
         && entries.getFirst().getKeyNode().getStartMark().orElseThrow().getColumn() == 0) {
+      // The section encryption may stand twice, and the two must not come to differ.
+      int repeated = index + 1 + indexOf(entries.stream().skip(index + 1L).toList(), spellings);
       try {
+        if (repeated < entries.size()) {
+          return new SettingsEdit(file, spliced(entries, repeated, "")).with(spellings, value);
+        }
         String lines = value.isEmpty() ? "" : yaml(changed(List.of(), spellings, value));
         return new SettingsEdit(file, spliced(entries, index, lines));
       } catch (RefusedException broken) {

@@ -52,7 +52,7 @@ public final class BackupVerb {
 
       Exit codes: 0 saved up to the cluster's present revision; 2 a mistake in the configuration;
       3 saved, but members disagree, the cluster is not the one saved before, or something is damaged;
-      4 rights or room are lacking, or the endpoint is a gRPC proxy; 5 the repository is gone;
+      4 rights or room are lacking, or the endpoint is a gRPC proxy; 5 there is no repository;
       6 cluster or store did not answer.
       """;
 

@@ -47,10 +47,12 @@ public final class SaveVerb {
       REPO it becomes part of this machine's history, compared with another member's HashKV.
 
       The cluster is that of --endpoints, else of the configuration. ETCDCTL_ENDPOINTS, _CACERT, _CERT,
-      _KEY, _USER and _PASSWORD are read as etcdctl reads them. A REPO needs the cluster's name.
+      _KEY, _USER and _PASSWORD are read as etcdctl reads them. A REPO needs the cluster's name, and
+      an encrypted one the configuration with its keys. Make a new REPO with fireweed init.
 
       Exit codes: 0 saved; 3 the member's db is damaged, or members differ; 4 FILE exists, rights
-      or room are lacking, or the endpoint is a gRPC proxy; 6 cluster or store did not answer.
+      or room are lacking, or the endpoint is a gRPC proxy; 5 REPO is no repository; 6 cluster or store
+      did not answer.
       """;
 
   private record Outcome(StatusHash saved, boolean isProven, List<Finding> problems) {

@@ -125,6 +125,7 @@ final class BugReport {
             alsoToPage(typed.out()),
             alsoToPage(typed.err()),
             false,
+            typed.isOutDiscarded(),
             typed.environment(),
             typed.clock(),
             typed.pipes());

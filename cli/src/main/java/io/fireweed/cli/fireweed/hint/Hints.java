@@ -122,6 +122,7 @@ public record Hints(Action verb) implements Action {
         showsData ? plain.out() : new AdviceStream(plain.out(), advice),
         new AdviceStream(plain.err(), advice),
         plain.interactive(),
+        plain.isOutDiscarded(),
         plain.environment(),
         plain.clock(),
         plain.pipes());

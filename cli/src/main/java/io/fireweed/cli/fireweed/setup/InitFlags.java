@@ -17,6 +17,7 @@ import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.setup.discover.ServiceUnit;
 import io.fireweed.setup.init.ConfigurationFile;
 import io.fireweed.setup.init.KeyChoice;
+import io.fireweed.setup.init.RepositorySetup;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -35,6 +36,7 @@ final class InitFlags {
   static final String RECIPIENT = "recipient";
   static final String KEYS_ELSEWHERE = KeysFlag.NAME;
   static final String ENCRYPT = "encrypt";
+  static final String WRITE_CONFIG = "write-config";
 
   private InitFlags() {}
 
@@ -69,6 +71,23 @@ final class InitFlags {
       throw usage("init accepts one REPO, but got " + call.arguments().size() + " arguments");
     }
     requireEnableFits(call);
+    requireDecliningFits(call);
+  }
+
+  private static void requireDecliningFits(Invocation call) {
+    Optional<String> needingKeys =
+        Stream.of(DISCOVER, KUBEADM, WRITE_CONFIG)
+            .filter(call::isOn)
+            .findFirst()
+            .or(() -> Optional.of(RECIPIENT).filter(call::isGiven));
+    if (call.isGiven(ENCRYPT) && !call.isOn(ENCRYPT) && needingKeys.isPresent()) {
+      throw usage(
+          "--encrypt=false cannot be used with --"
+              + needingKeys.get()
+              + (isForMember(call)
+                  ? ", whose backups hold this machine's private keys\nhint: leave it out, or write the configuration as docs/backup/by-hand.md describes"
+                  : ""));
+    }
   }
 
   /// Refuses all flags except a variant's own flag, the fitting flags, and those of every `init`.
@@ -123,13 +142,24 @@ final class InitFlags {
     return configuration(call).path();
   }
 
-  static KeyChoice keys(Invocation call) {
+  /// {@return the keys that the flags ask for, if they say anything}
+  static Optional<KeyChoice> findKeys(Invocation call) {
     if (call.isGiven(RECIPIENT)) {
-      return new KeyChoice.Recipients(call.list(RECIPIENT));
+      return Optional.of(new KeyChoice.Recipients(call.list(RECIPIENT)));
     }
-    return call.isOn(ENCRYPT) || isForMember(call)
-        ? new KeyChoice.NewPair()
-        : new KeyChoice.Unencrypted();
+    if (!call.isGiven(ENCRYPT)) {
+      return Optional.empty();
+    }
+    return Optional.of(call.isOn(ENCRYPT) ? new KeyChoice.NewPair() : new KeyChoice.Unencrypted());
+  }
+
+  static RepositorySetup.KeyWriting keyWriting(Invocation call) {
+    if (!call.isGiven(WRITE_CONFIG)) {
+      return RepositorySetup.KeyWriting.IF_POSSIBLE;
+    }
+    return call.isOn(WRITE_CONFIG)
+        ? RepositorySetup.KeyWriting.REQUIRED
+        : RepositorySetup.KeyWriting.DECLINED;
   }
 
   static CommandFailure usage(String message) {

@@ -28,8 +28,10 @@ public final class InitVerb {
       or with -c, the configuration gives place, credentials and keys. Without REPO, both of its
       repositories: are tried and made, with one kit.
 
-      With --encrypt the kit holds the only copy of a new secret key, and is an identity file for
-      age. A repository that exists stays as it is; if it has other keys, the exit code is 4.
+      A new repository is encrypted, unless you give --encrypt=false. The kit holds the only copy of
+      the secret key, and is an identity file for age. The keys for writing are added to the
+      configuration that names REPO. A repository that exists stays as it is, and the second of two
+      follows it; if it has other keys, the exit code is 4.
 
       With --discover it finds the etcd that runs on this machine, writes the whole configuration,
       encrypts, takes the first backup and runs the checks of doctor. The keys and certificates of a
@@ -56,7 +58,6 @@ public final class InitVerb {
       saved in REPO; different files are kept beside them as .NAME.before-1. The configuration then
       names REPO and this shell's credentials. Use it before node recover, if the repository has moved.
       """;
-  private static final String WRITE_CONFIG = "write-config";
 
   private InitVerb() {}
 
@@ -101,11 +102,11 @@ public final class InitVerb {
             DryRunFlag.NAME,
             "with --discover, --kubeadm, --copy-from or --watch: print the configuration, and write nothing"),
         Flag.onOff(
-            InitFlags.ENCRYPT, "encrypt the backups, to a new key unless --recipient names yours"),
+            InitFlags.ENCRYPT, "encrypt the backups, as is the default; --encrypt=false stores every Secret in the clear"),
         Flag.strings(
             InitFlags.RECIPIENT, "", "encrypt to this public `key` of age; may be repeated"),
         Flag.onOff(
-            WRITE_CONFIG, "add the new keys for writing to the configuration, with --encrypt"),
+            InitFlags.WRITE_CONFIG, "fail if the new keys cannot be added to the configuration; --write-config=false leaves the file alone"),
         Flag.onOff(
             InitFlags.KUBEADM,
             "write the configuration for this machine of a kubeadm control plane"),
@@ -154,22 +155,14 @@ public final class InitVerb {
 
   private static ExitCode makeRepository(Invocation call, WriteOut format) throws IOException {
     Optional<Settings> settings =
-        call.arguments().isEmpty() || call.isGiven(Configuration.FLAG) || call.isOn(WRITE_CONFIG)
+        call.arguments().isEmpty() || call.isGiven(Configuration.FLAG) || call.isOn(InitFlags.WRITE_CONFIG)
             ? Optional.of(Configuration.read(call))
             : RepositoryFlags.usualSettings(call, call.arguments().getFirst());
-    String location =
-        call.arguments().isEmpty()
-            ? settings.orElseThrow().repository()
-            : call.arguments().getFirst();
-    // The keys of a configuration are those of both its repositories.
-    Optional<String> second =
-        settings
-            .filter(given -> given.repository().equals(location))
-            .filter(_ -> call.arguments().isEmpty() || call.isOn(WRITE_CONFIG))
-            .flatMap(Settings::second);
+    List<String> locations =
+        call.arguments().isEmpty() ? settings.orElseThrow().repositories() : call.arguments();
     RepositorySetup.Request request =
         new RepositorySetup.Request(
-            location, second, settings, InitFlags.keys(call), call.isOn(WRITE_CONFIG));
+            locations, settings, InitFlags.findKeys(call), InitFlags.keyWriting(call));
     RepositorySetup.Result result =
         new RepositorySetup(InitTerminal.context(call), request).run(new KitOutput(call, format));
     if (call.arguments().isEmpty() && result.isNew()) {
@@ -186,6 +179,8 @@ public final class InitVerb {
     return switch (reason) {
       case RECIPIENTS_BESIDE_EXISTING_KEYS ->
           "--recipient cannot be used, because the configuration already has public keys";
+      case DECLINED_BESIDE_EXISTING_KEYS ->
+          "--encrypt=false cannot be used, because the configuration has keys";
       case NO_RECIPIENT -> "--recipient requires a public key";
       case NO_KEYS_TO_ADD -> "--write-config requires --encrypt or --recipient";
       case NOT_THE_CONFIGURED_REPOSITORY ->

@@ -17,6 +17,11 @@ record KitOutput(Invocation call, WriteOut format) implements KitReceiver {
   @Override
   public void receive(RecoveryKit kit, List<RepositoryPlace> places) throws IOException {
     boolean toFile = call.isGiven(InitFlags.OUTPUT);
+    if (!toFile && kit.identity().isPresent() && call.terminal().isOutDiscarded()) {
+      throw InitFlags.usage(
+          "the recovery kit would go to /dev/null, with the only key that decrypts the backups; no repository was made\nhint: add --output "
+              + USUAL_KIT);
+    }
     String text =
         kit.text(
             toFile ? String.valueOf(call.pathFlag(InitFlags.OUTPUT).getFileName()) : USUAL_KIT);

@@ -16,6 +16,7 @@ import io.fireweed.setup.discover.ConfigurationDraft;
 import io.fireweed.setup.discover.Discovery;
 import io.fireweed.setup.init.InitContext;
 import io.fireweed.setup.init.InitRemark;
+import io.fireweed.setup.init.KeyChoice;
 import io.fireweed.setup.init.MachineSetup;
 import io.fireweed.setup.init.RepeatedSetup;
 import java.io.IOException;
@@ -36,8 +37,8 @@ record MachineInit(Invocation call, WriteOut format) {
     Optional<String> identity = Optional.empty();
     if (setup.isPresent()) {
       List<KitText> kits = Kits.read(call, call.all(RepositoryFlags.IDENTITY));
-      identity =
-          setup.get().run(kits, InitFlags.keys(call), new KitOutput(call, format)).identity();
+      KeyChoice keys = InitFlags.findKeys(call).orElse(new KeyChoice.NewPair());
+      identity = setup.get().run(kits, keys, new KitOutput(call, format)).identity();
     } else {
       context.caller().hear(new InitRemark.ConfigurationKept());
     }

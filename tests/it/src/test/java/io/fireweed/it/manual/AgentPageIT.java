@@ -44,7 +44,7 @@ class AgentPageIT {
 
   @Test
   void statusAndPinsWorkOnAnEncryptedRepository() throws Exception {
-    start(1, "", "--encrypt --write-config");
+    start(1, "", "");
     assertThat(operator.follow(page, "Check the status"))
         .contains("covered, says this machine's agent", "stored    revision 2,", "never drilled");
     assertThat(operator.follow(page, "Pins")).contains("before-upgrade", "greeting");
@@ -60,7 +60,7 @@ class AgentPageIT {
             + "drill: {every: 10m, etcd: "
             + Kind.GO_3_4.programs().etcd()
             + "}\npins: {deletes: 3}\nstandby: {dir: standby}\n",
-        "");
+        "--encrypt=false");
     Files.writeString(
         folder.resolve("prometheus.yml"),
         "global: {scrape_interval: 2s, evaluation_interval: 2s}\n"

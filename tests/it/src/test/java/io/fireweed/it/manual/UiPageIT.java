@@ -181,7 +181,7 @@ class UiPageIT {
             """)
             + settings);
     operator.type(
-        "fireweed init -c fireweed.yaml --output recovery-kit.txt --encrypt --write-config");
+        "fireweed init -c fireweed.yaml --output recovery-kit.txt");
     operator.type("fireweed backup -c fireweed.yaml");
   }
 

@@ -30,13 +30,28 @@ public record Repository(ObjectStore store, Keys keys) {
       return false;
     }
     // The mark may have been left behind by a copy: what is there must not get other keys.
+    boolean _ = hasHeads();
+    store.put(MARK, Label.of(MARK).with("time", now).encode(keys));
+    return true;
+  }
+
+  /// {@return whether the mark is there, or backups that have lost it}
+  ///
+  /// @throws RefusedException if these keys cannot write to it
+  public boolean exists() throws IOException {
+    return isInitialized() || hasHeads();
+  }
+
+  /// @throws RefusedException if a head has other keys
+  private boolean hasHeads() throws IOException {
+    boolean isFound = false;
     for (ObjectStore.Entry entry : store.list("")) {
       if (entry.name().matches("[^/]+/[^/]+/" + Head.NAME)) {
         findLabel(entry.name(), Head.NAME).ifPresent(this::requireKeysOf);
+        isFound = true;
       }
     }
-    store.put(MARK, Label.of(MARK).with("time", now).encode(keys));
-    return true;
+    return isFound;
   }
 
   /// {@return whether the mark is there}

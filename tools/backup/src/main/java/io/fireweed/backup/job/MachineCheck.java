@@ -7,8 +7,8 @@ import io.fireweed.backup.connect.StoppedMember;
 import java.io.IOException;
 import java.util.Optional;
 
-/// Checks the settings of the machine that makes the backup, after a run has saved the cluster. The
-/// results go only into the head, as alarms and notes.
+/// Checks the settings of the machine that makes the backup. The results for a run that has saved
+/// the cluster go only into the head, as alarms and notes.
 @FunctionalInterface
 public interface MachineCheck {
   MachineCheck NONE = (head, _) -> head;
@@ -16,6 +16,9 @@ public interface MachineCheck {
   /// Compares this machine's settings with the running cluster, and returns the head with the
   /// resulting alarms and notes.
   Head inspect(Head head, MemberListing cluster) throws IOException;
+
+  /// Throws if the settings do not let the run make its repository, whose mark is missing.
+  default void requireMayMakeRepository() throws IOException {}
 
   /// {@return the files to save now, if this machine may need more than the job lists}
   default Optional<FileSelection> findFiles(Head head) throws IOException {

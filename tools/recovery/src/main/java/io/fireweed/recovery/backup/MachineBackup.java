@@ -19,6 +19,7 @@ import io.fireweed.recovery.machine.DiskNote;
 import io.fireweed.recovery.machine.LocalQuota;
 import io.fireweed.recovery.machine.Machine;
 import io.fireweed.recovery.probe.V2KeysNote;
+import io.fireweed.recovery.saved.PlainConsent;
 import io.fireweed.recovery.settings.SameDiskCheck;
 import io.fireweed.recovery.settings.SettingAlarms;
 import io.fireweed.recovery.settings.SettingsCheck;
@@ -98,11 +99,12 @@ public record MachineBackup(
         settings.keep().filter(_ -> isConfigured),
         settings.files(),
         scope,
-        inspection(repository, others, settings.second().equals(Optional.of(location))),
+        inspection(location, repository, others),
         others);
   }
 
-  private MachineCheck inspection(Repository repository, OtherPlaces others, boolean isSecond) {
+  private MachineCheck inspection(String location, Repository repository, OtherPlaces others) {
+    boolean isSecond = settings.second().equals(Optional.of(location));
     SettingsCheck settingsCheck =
         new SettingsCheck(
             cluster, settings.member().map(this::machine), repository, others::unjoined);
@@ -132,6 +134,12 @@ public record MachineBackup(
         // The second repository may be on this machine's own disk. Only the first repository, where
         // plans are normally written, must be shared by all machines.
         return isSecond ? head.withAlarms(Alarm.Kind.UNSHARED, List.of()) : head;
+      }
+
+      @Override
+      public void requireMayMakeRepository() throws IOException {
+        new PlainConsent(settings.environment(), settings.sharingKeysWith(location))
+            .requireFor(repository);
       }
 
       @Override

@@ -11,6 +11,7 @@
 /// | which machines still make backups? | [RecentHeads] |
 /// | is the cluster saved under another name? | [OtherClusterNames], [SavedName] |
 /// | which recoveries have there been? | [SavedPlans] |
+/// | may a repository be made without encryption? | [PlainConsent] |
 @NullMarked
 package io.fireweed.recovery.saved;
 

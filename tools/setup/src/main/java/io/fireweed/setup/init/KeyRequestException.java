@@ -7,6 +7,7 @@ public final class KeyRequestException extends RuntimeException {
   /// What is wrong with the request. The caller puts it into words.
   public enum Reason {
     RECIPIENTS_BESIDE_EXISTING_KEYS,
+    DECLINED_BESIDE_EXISTING_KEYS,
     NO_RECIPIENT,
     NO_KEYS_TO_ADD,
     NOT_THE_CONFIGURED_REPOSITORY

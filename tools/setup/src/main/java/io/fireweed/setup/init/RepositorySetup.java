@@ -2,6 +2,8 @@ package io.fireweed.setup.init;
 
 import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.object.Repository;
+import io.fireweed.format.fault.RefusedException;
+import io.fireweed.recovery.saved.PlainConsent;
 import io.fireweed.settings.KeysAddition;
 import io.fireweed.settings.Settings;
 import io.fireweed.settings.WritingKeys;
@@ -21,15 +23,26 @@ import java.util.Optional;
 public final class RepositorySetup {
   /// The repository to make.
   ///
-  /// @param second the location of a second repository, which gets the same keys
+  /// @param locations one place, or the two repositories of the configuration
   /// @param settings the configuration that gives credentials and keys
-  /// @param addsKeys whether new keys for writing are added to the configuration
+  /// @param keys absent for a new pair, unless there are keys already or a [PlainConsent]
   public record Request(
-      String location,
-      Optional<String> second,
+      List<String> locations,
       Optional<Settings> settings,
-      KeyChoice keys,
-      boolean addsKeys) {}
+      Optional<KeyChoice> keys,
+      KeyWriting writing) {
+    public Request {
+      locations = List.copyOf(locations);
+    }
+  }
+
+  /// Whether new keys for writing are added to the configuration.
+  public enum KeyWriting {
+    /// If the configuration names the repository, and its file can take them.
+    IF_POSSIBLE,
+    REQUIRED,
+    DECLINED
+  }
 
   /// What was made.
   ///
@@ -52,24 +65,39 @@ public final class RepositorySetup {
         request.settings().filter(given -> given.keys().hasLinkKey()).isPresent()
             ? context.caller().readConfiguration(WritingKeys::find)
             : Optional.empty();
-    Optional<String> second = request.second();
     Map<String, String> environment =
         request.settings().map(Settings::environment).orElse(context.shell());
-    try (ObjectStore store = Stores.open(request.location(), environment);
-        ObjectStore other = second.isPresent() ? Stores.open(second.get(), environment) : null) {
-      return make(other == null ? List.of(store) : List.of(store, other), configured, receiver);
+    List<String> sharingKeys =
+        request
+            .settings()
+            .map(settings -> settings.sharingKeysWith(request.locations().getFirst()))
+            .orElse(request.locations());
+    boolean staysPlain =
+        request.keys().isEmpty()
+            && configured.isEmpty()
+            && new PlainConsent(environment, sharingKeys).isGiven();
+    KeyChoice choice =
+        request.keys().orElse(staysPlain ? new KeyChoice.Unencrypted() : new KeyChoice.NewPair());
+    // New keys must fit both repositories of the configuration, whichever of them was named.
+    boolean makesKeys = configured.isEmpty() && !(choice instanceof KeyChoice.Unencrypted);
+    List<String> locations = makesKeys ? sharingKeys : request.locations();
+    try (ObjectStore store = Stores.open(locations.getFirst(), environment);
+        ObjectStore other =
+            locations.size() > 1 ? Stores.open(locations.getLast(), environment) : null) {
+      return make(
+          other == null ? List.of(store) : List.of(store, other), configured, choice, receiver);
     }
   }
 
   private Result make(
-      List<ObjectStore> stores, Optional<WritingKeys> configured, KitReceiver receiver)
+      List<ObjectStore> stores,
+      Optional<WritingKeys> configured,
+      KeyChoice choice,
+      KitReceiver receiver)
       throws IOException {
     RecoveryKit kit =
         RepositorySteps.kit(
-            stores.stream().map(ObjectStore::location).toList(),
-            configured,
-            request.keys(),
-            kitSetup());
+            stores.stream().map(ObjectStore::location).toList(), configured, choice, kitSetup());
     Keys keys = steps.keys(kit);
     boolean hasNewKeys = configured.isEmpty() && kit.keys().isPresent();
     if (hasNewKeys) {
@@ -78,7 +106,7 @@ public final class RepositorySetup {
       }
     }
     Optional<KeysAddition> addition =
-        request.addsKeys() && configured.isEmpty() ? Optional.of(addition(kit)) : Optional.empty();
+        configured.isEmpty() ? findAddition(kit) : Optional.empty();
     List<RepositoryPlace> places = new ArrayList<>();
     for (ObjectStore store : stores) {
       places.add(RepositoryPlace.of(new Repository(store, keys)));
@@ -102,16 +130,36 @@ public final class RepositorySetup {
         : RecoveryKit.Setup.ANY_ETCD;
   }
 
-  private KeysAddition addition(RecoveryKit kit) throws IOException {
-    if (kit.keys().isEmpty()) {
+  private Optional<KeysAddition> findAddition(RecoveryKit kit) throws IOException {
+    boolean isRequired = request.writing() == KeyWriting.REQUIRED;
+    if (isRequired && kit.keys().isEmpty()) {
       throw new KeyRequestException(KeyRequestException.Reason.NO_KEYS_TO_ADD);
     }
-    if (!request.settings().orElseThrow().repository().equals(request.location())) {
+    if (isRequired && !isConfigured()) {
       throw new KeyRequestException(KeyRequestException.Reason.NOT_THE_CONFIGURED_REPOSITORY);
+    }
+    if (request.writing() == KeyWriting.DECLINED || kit.keys().isEmpty() || !isConfigured()) {
+      return Optional.empty();
     }
     return context
         .caller()
         .readConfiguration(
-            (file, environment) -> KeysAddition.of(file, environment, kit.keys().orElseThrow()));
+            (file, environment) -> {
+              try {
+                return Optional.of(KeysAddition.of(file, environment, kit.keys().orElseThrow()));
+              } catch (RefusedException unfit) {
+                if (isRequired) {
+                  throw unfit;
+                }
+                // Nothing leaks: a backup without keys refuses the encrypted repository.
+                context.note(unfit.statement().text());
+                return Optional.empty();
+              }
+            });
+  }
+
+  private boolean isConfigured() {
+    return request.settings().stream()
+        .anyMatch(settings -> settings.hasRepository(request.locations().getFirst()));
   }
 }

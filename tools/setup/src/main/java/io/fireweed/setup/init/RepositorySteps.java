@@ -28,6 +28,9 @@ record RepositorySteps(InitContext context) {
       if (choice instanceof KeyChoice.Recipients) {
         throw new KeyRequestException(KeyRequestException.Reason.RECIPIENTS_BESIDE_EXISTING_KEYS);
       }
+      if (choice instanceof KeyChoice.Unencrypted) {
+        throw new KeyRequestException(KeyRequestException.Reason.DECLINED_BESIDE_EXISTING_KEYS);
+      }
       return new RecoveryKit(locations, existing, Optional.empty(), setup);
     }
     return switch (choice) {

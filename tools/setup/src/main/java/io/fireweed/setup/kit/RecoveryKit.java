@@ -78,10 +78,19 @@ public record RecoveryKit(
         atomic.file().write(Bytes.ofUtf8(text).buffer(), 0);
         atomic.publish();
       }
-    } else if (!isIn(file)) {
+    } else if (!isIn(file) && !withSecretsOf(file).isIn(file)) {
       throw new RefusedException(
           file + " already exists, and may hold other keys", "name another with --output");
     }
+  }
+
+  /// A repeated `init` makes its kit from the configuration, which lacks the secret keys.
+  private RecoveryKit withSecretsOf(Path file) throws IOException {
+    if (!identities.isEmpty() || keys.isEmpty()) {
+      return this;
+    }
+    KitKeys found = KitKeys.in(KitText.read(file).text());
+    return new RecoveryKit(locations, keys, found.identities(), found.retired(), setup);
   }
 
   /// {@return whether a file holds this kit, as this release or one without the agent wrote it}
