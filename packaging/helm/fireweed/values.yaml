@@ -9,12 +9,14 @@ clusterName: etcd
 storageSecret: ""
 
 encryption:
-  # The public keys from the recovery kit. Without them, the backups are not encrypted.
+  # The public keys from the recovery kit. Required, unless allowUnencryptedBackups is true.
   recipients: []
   # A Secret with the entry link-key, from the recovery kit. Required with recipients.
   linkKeySecret: ""
   # A Secret with the entry recovery-kit.txt. It needs to exist only while you read backups.
   kitSecret: recovery-kit
+# Whether to run without recipients. Whoever can read the repository can then read every key and value.
+allowUnencryptedBackups: false
 
 # More sections of fireweed.yaml: backup, keep, pins, notify, drill, maintenance, ui, environment and rclone-conf.
 # Without keep, such as {within: 7d, weekly: 4}, no backup is ever deleted.
@@ -42,6 +44,9 @@ auth:
   passwordEntry: password
   # For an external etcd, this may be any user with the role root.
   user: root
+
+# Whether to run a cluster that requires neither a client certificate nor a login. Any pod can then read and change it.
+allowAnonymousAccess: false
 
 # Fireweed's image. Each architecture has its own, so set nodeSelector if your nodes differ.
 image:

@@ -32,6 +32,7 @@
       {{- fail (printf "etcd.flags.%s cannot be set, because the chart manages the members' names, directories, addresses and certificates" .) }}
     {{- end }}
   {{- end }}
+  {{- include "fireweed.checkExposure" . }}
 {{- end }}
 
 {{/* Claims outlive their release, and other charts give theirs the same names. A claim has the labels of its pods. */}}

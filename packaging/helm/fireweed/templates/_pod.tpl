@@ -184,6 +184,9 @@ spec:
     {{- if .Values.encryption.recipients }}
     - {name: FIREWEED_IDENTITY, value: /secrets/kit/recovery-kit.txt}
     - {name: FIREWEED_KIT_SECRET, value: {{ quote .Values.encryption.kitSecret }}}
+    {{- else }}
+    {{- /* Without keys, the chart renders only with allowUnencryptedBackups. */}}
+    - {name: FIREWEED_ENCRYPT, value: "false"}
     {{- end }}
     {{- include "fireweed.etcdctlVariables" (dict "Values" .Values "url" (printf "%s:2379" (include "fireweed.ownUrl" .))) | nindent 4 }}
     {{- range .Values.fireweed.env }}

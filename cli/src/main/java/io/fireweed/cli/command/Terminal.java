@@ -63,9 +63,7 @@ public record Terminal(
     return new Terminal(
         new FileInputStream(FileDescriptor.in),
         new PrintStream(
-            new BufferedOutputStream(out, OUT_BUFFER_BYTES),
-            false,
-            StandardCharsets.UTF_8),
+            new BufferedOutputStream(out, OUT_BUFFER_BYTES), false, StandardCharsets.UTF_8),
         new PrintStream(err, true, StandardCharsets.UTF_8),
         interactive,
         out.isDiscarded(),

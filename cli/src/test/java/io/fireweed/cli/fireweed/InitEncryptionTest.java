@@ -25,7 +25,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Whether `fireweed init` encrypts, and where the keys for writing go.
 class InitEncryptionTest {
-  private static final String ONE = "repository: near\ncluster: {name: c, endpoints: '127.0.0.1:1'}\n";
+  private static final String ONE =
+      "repository: near\ncluster: {name: c, endpoints: '127.0.0.1:1'}\n";
   private static final String TWO = ONE.replace("repository: near", "repositories: [near, far]");
 
   @TempDir Path folder;
@@ -40,7 +41,8 @@ class InitEncryptionTest {
 
   @Test
   void thePackagedConfigurationsOwnCommandEncryptsAndWritesTheKeys() throws IOException {
-    String packaged = Files.readString(
+    String packaged =
+        Files.readString(
             Path.of(System.getProperty("fireweed.root"), "packaging/systemd/fireweed.yaml"));
     assertThat(packaged).contains("#     fireweed init --output recovery-kit.txt\n");
     Files.writeString(

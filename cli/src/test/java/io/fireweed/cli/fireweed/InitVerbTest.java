@@ -39,7 +39,10 @@ class InitVerbTest {
 
   @Test
   void aPlainRepositoryIsMadeOnceAndNeverGetsKeys() throws IOException {
-    assertThat(FireweedRun.of("init", repository, "--encrypt=false", "-o", kit, "-w", "json").requireExit(0).out())
+    assertThat(
+            FireweedRun.of("init", repository, "--encrypt=false", "-o", kit, "-w", "json")
+                .requireExit(0)
+                .out())
         .contains("\"created\":true");
     String mark = Files.readString(repository.resolve("repository"));
     assertThat(FireweedRun.of("init", repository, "-o", kit, "-w", "json").requireExit(0).out())

@@ -102,7 +102,10 @@ record Section(Setting whole, Map<String, Setting> values) {
   /// the machine where `init` has already written them.
   private static boolean repeatsKeys(Setting earlier, Setting later) {
     return later.name().equals("encryption")
-        && earlier.texts().map(Setting::literal).toList()
+        && earlier
+            .texts()
+            .map(Setting::literal)
+            .toList()
             .equals(later.texts().map(Setting::literal).toList());
   }
 

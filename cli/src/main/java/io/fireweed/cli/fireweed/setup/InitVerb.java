@@ -102,11 +102,13 @@ public final class InitVerb {
             DryRunFlag.NAME,
             "with --discover, --kubeadm, --copy-from or --watch: print the configuration, and write nothing"),
         Flag.onOff(
-            InitFlags.ENCRYPT, "encrypt the backups, as is the default; --encrypt=false stores every Secret in the clear"),
+            InitFlags.ENCRYPT,
+            "encrypt the backups, as is the default; --encrypt=false stores every Secret in the clear"),
         Flag.strings(
             InitFlags.RECIPIENT, "", "encrypt to this public `key` of age; may be repeated"),
         Flag.onOff(
-            InitFlags.WRITE_CONFIG, "fail if the new keys cannot be added to the configuration; --write-config=false leaves the file alone"),
+            InitFlags.WRITE_CONFIG,
+            "fail if the new keys cannot be added to the configuration; --write-config=false leaves the file alone"),
         Flag.onOff(
             InitFlags.KUBEADM,
             "write the configuration for this machine of a kubeadm control plane"),
@@ -155,7 +157,9 @@ public final class InitVerb {
 
   private static ExitCode makeRepository(Invocation call, WriteOut format) throws IOException {
     Optional<Settings> settings =
-        call.arguments().isEmpty() || call.isGiven(Configuration.FLAG) || call.isOn(InitFlags.WRITE_CONFIG)
+        call.arguments().isEmpty()
+                || call.isGiven(Configuration.FLAG)
+                || call.isOn(InitFlags.WRITE_CONFIG)
             ? Optional.of(Configuration.read(call))
             : RepositoryFlags.usualSettings(call, call.arguments().getFirst());
     List<String> locations =

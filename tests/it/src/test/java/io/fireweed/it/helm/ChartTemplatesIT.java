@@ -3,6 +3,7 @@ package io.fireweed.it.helm;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.fireweed.archive.object.Keys;
 import io.fireweed.fixtures.ProgramRun;
 import io.fireweed.fixtures.Slow;
 import io.fireweed.it.Checkout;
@@ -15,6 +16,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,6 +28,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Slow
 class ChartTemplatesIT {
   private static final Path HELM = Checkout.root().resolve(".fireweed/kubernetes/bin/helm");
+
+  private static final String UNENCRYPTED = "allowUnencryptedBackups";
+  private static final String ANONYMOUS = "allowAnonymousAccess";
+  private static final String KEYS =
+      "encryption.linkKeySecret=a,encryption.recipients={" + Keys.newPair().recipient() + "}";
 
   @TempDir static Path folder;
 
@@ -83,6 +90,53 @@ class ChartTemplatesIT {
   })
   void badValueIsRefusedByName(String values, String named) {
     assertThat(helm("template", values).requireExit(1).err()).contains(named);
+  }
+
+  /// `null` stands for `helm upgrade --reuse-values`, which lacks the chart's new defaults.
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          replicas=3                                            | true  | true
+          allowUnencryptedBackups=null,allowAnonymousAccess=null | true  | true
+          KEYS                                                  | false | true
+          KEYS,tls.secret=a,tls.clientCertificates=false        | false | true
+          allowUnencryptedBackups=true                          | false | true
+          allowAnonymousAccess=true                             | true  | false
+          auth.secret=a                                         | true  | false
+          tls.secret=a                                          | true  | false
+          externalEndpoints={http://a:2379}                     | true  | false
+          """)
+  void whatIsNeitherSetNorDeclinedIsAskedForWithValuesToPaste(
+      String given, boolean asksForKeys, boolean asksForAccess, @TempDir Path home)
+      throws IOException {
+    String values = given.replace("KEYS", KEYS);
+    String message = helmWithOnly("template", values).requireExit(1).err();
+    assertThat(message.contains(UNENCRYPTED)).isEqualTo(asksForKeys);
+    assertThat(message.contains("linkKeySecret")).isEqualTo(asksForKeys);
+    assertThat(message.contains(ANONYMOUS)).isEqualTo(asksForAccess);
+    assertThat(message.contains("auth:")).isEqualTo(asksForAccess);
+
+    List<String> offers =
+        Stream.of(message.split("\n\n")).filter(part -> part.matches("(?s)\\w+: [{t].*")).toList();
+    String declining = offers.getFirst();
+    String protecting =
+        String.join("\n", offers.subList(1, offers.size()))
+            .replace("PUBLIC_KEY_OF_THE_RECOVERY_KIT", Keys.newPair().recipient());
+    assertThat(declining).startsWith("allow");
+    for (String pasted : List.of(declining, protecting)) {
+      // --set would override the file.
+      String kept = values.replaceAll("[\\w.]+=(null|false)", "replicas=3");
+      helmWithOnly("template", kept, "--values=" + Files.writeString(home.resolve("v"), pasted))
+          .requireSuccess();
+    }
+  }
+
+  @Test
+  void onlyPodsWithoutKeysMayMakeAPlainRepository() {
+    assertThat(render("replicas=3")).contains("{name: FIREWEED_ENCRYPT, value: \"false\"}");
+    assertThat(render(KEYS)).contains("link-key-file").doesNotContain("FIREWEED_ENCRYPT");
   }
 
   @Test
@@ -180,12 +234,18 @@ class ChartTemplatesIT {
   }
 
   private static ProgramRun helm(String verb, String values) {
-    return run(
-        HELM.toString(),
-        verb,
-        folder + "/fireweed-1.2.3.tgz",
-        "--kube-version=1.34.3",
-        "--set=repository=s3://backups/etcd," + values);
+    return helmWithOnly(verb, "%s=true,%s=true,%s".formatted(UNENCRYPTED, ANONYMOUS, values));
+  }
+
+  private static ProgramRun helmWithOnly(String verb, String values, String... flags) {
+    Stream<String> words =
+        Stream.of(
+            HELM.toString(),
+            verb,
+            folder + "/fireweed-1.2.3.tgz",
+            "--kube-version=1.34.3",
+            "--set=repository=s3://backups/etcd," + values);
+    return run(Stream.concat(words, Stream.of(flags)).toArray(String[]::new));
   }
 
   private static ProgramRun run(String... words) {

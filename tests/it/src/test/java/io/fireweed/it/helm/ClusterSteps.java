@@ -174,8 +174,8 @@ final class ClusterSteps {
   void installWithWrongCertificate() {
     namespace.run(
         """
-        (set -a; . ./storage.env; fireweed init s3://backups/other)
-        helm install other fireweed-*.tgz --set replicas=1,repository=s3://backups/other,storageSecret=storage,tls.secret=etcd-tls
+        (set -a; . ./storage.env; fireweed init s3://backups/other --encrypt=false)
+        helm install other fireweed-*.tgz --set replicas=1,repository=s3://backups/other,storageSecret=storage,tls.secret=etcd-tls,allowUnencryptedBackups=true
         """);
     namespace.awaitLog("other-0", "member.*certificate-unusable");
     assertThat(namespace.run("kubectl logs other-0")).doesNotContain("node recover");
@@ -191,7 +191,8 @@ final class ClusterSteps {
   }
 
   void installSecondRelease() {
-    namespace.run("helm install twin fireweed-*.tgz -f values.yaml --set replicas=1");
+    namespace.run(
+        "helm install twin fireweed-*.tgz -f values.yaml --set replicas=1,allowAnonymousAccess=true");
     namespace.awaitLog("twin-0", "repository-in-use");
 
     assertThat(namespace.run("kubectl logs twin-0 -c etcd"))
@@ -236,7 +237,7 @@ final class ClusterSteps {
   /// It then grows to three.
   void runOurServer() {
     namespace.run(
-        "helm install ours fireweed-*.tgz --set replicas=1,repository=s3://backups/ours,storageSecret=storage,etcd.image=$(ctr -n k8s.io images ls -q name~=fireweed:)");
+        "helm install ours fireweed-*.tgz --set replicas=1,repository=s3://backups/ours,storageSecret=storage,allowUnencryptedBackups=true,allowAnonymousAccess=true,etcd.image=$(ctr -n k8s.io images ls -q name~=fireweed:)");
     namespace.awaitLog("ours-0", "backups-not-found");
     namespace.run(
         """

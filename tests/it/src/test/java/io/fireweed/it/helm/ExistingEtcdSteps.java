@@ -66,7 +66,9 @@ final class ExistingEtcdSteps {
           namespace.follow("Move in from another chart");
           namespace.run("kubectl wait --for delete pod -l app=old-etcd --timeout 5m");
           String oldVolumes = namespace.run(SUM_OLD_VOLUMES);
-          assertThat(namespace.refusal("helm install old-etcd fireweed-*.tgz -f values.yaml"))
+          assertThat(
+                  namespace.refusal(
+                      "helm install old-etcd fireweed-*.tgz -f values.yaml -f cluster.yaml"))
               .contains("data-old-etcd-0 belongs to another chart");
           namespace.run(namespace.awaitLog("etcd-0", "kubectl exec .* recover .*--members [^;]*"));
           namespace.run(Namespace.quoted("kubectl exec etcd-0 -- fireweed node recover"));

@@ -37,7 +37,8 @@ record UpkeepSteps(Namespace namespace) {
 
   /// No pod of this release is ever scheduled, so its update cannot get past the last pod.
   void correctValue() {
-    String release = " typo fireweed-*.tgz --set repository=s3://backups/typo,nodeSelector.disk=";
+    String release =
+        " typo fireweed-*.tgz --set repository=s3://backups/typo,allowUnencryptedBackups=true,allowAnonymousAccess=true,nodeSelector.disk=";
     String selectorOf = "kubectl get pod -o jsonpath={.spec.nodeSelector.disk} ";
     namespace.run("helm install" + release + "mistyped");
     namespace.await("kubectl get pods typo-0 typo-1 typo-2");

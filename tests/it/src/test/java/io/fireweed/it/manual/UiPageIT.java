@@ -180,8 +180,7 @@ class UiPageIT {
             backup: {same-disk: accept, work-dir: state}
             """)
             + settings);
-    operator.type(
-        "fireweed init -c fireweed.yaml --output recovery-kit.txt");
+    operator.type("fireweed init -c fireweed.yaml --output recovery-kit.txt");
     operator.type("fireweed backup -c fireweed.yaml");
   }
 

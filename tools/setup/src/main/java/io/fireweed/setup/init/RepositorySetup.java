@@ -105,8 +105,7 @@ public final class RepositorySetup {
         RepositorySteps.requireUnused(store);
       }
     }
-    Optional<KeysAddition> addition =
-        configured.isEmpty() ? findAddition(kit) : Optional.empty();
+    Optional<KeysAddition> addition = configured.isEmpty() ? findAddition(kit) : Optional.empty();
     List<RepositoryPlace> places = new ArrayList<>();
     for (ObjectStore store : stores) {
       places.add(RepositoryPlace.of(new Repository(store, keys)));
