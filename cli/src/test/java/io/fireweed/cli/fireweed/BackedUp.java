@@ -115,11 +115,6 @@ final class BackedUp {
     return FireweedRun.of(words(verb, point, more).toArray());
   }
 
-  FireweedRun runBy(EarlierRelease release, String verb, String point, Object... more) {
-    ProgramRun run = release.run(words(verb, point, more));
-    return new FireweedRun(run.exitCode(), run.out(), run.err());
-  }
-
   List<Object> words(String verb, String point, Object... more) {
     List<Object> words = new ArrayList<>(List.of(verb.split(" ")));
     words.add(root + (point.isEmpty() ? "" : "@" + point));

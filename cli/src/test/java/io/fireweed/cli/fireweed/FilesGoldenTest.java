@@ -38,15 +38,4 @@ class FilesGoldenTest {
     assertThat(top.resolve("manifests/etcd.yaml")).doesNotExist();
   }
 
-  @Test
-  @Slow
-  void theReleaseWithoutThemPassesOverThem() throws IOException {
-    EarlierRelease earlier = EarlierRelease.assume("77eecffe");
-
-    repo.runBy(earlier, "verify", "").requireExit(0);
-    repo.runBy(earlier, "points", "").requireExit(0);
-    repo.runBy(earlier, "expire", "", "--keep-last=1", "--now", "--confirm").requireExit(0);
-    assertThat(repo.runBy(earlier, "ls", "latest").requireExit(0).out()).isNotEmpty();
-    assertThat(repo.files("files-")).hasSize(1);
-  }
 }

@@ -37,13 +37,4 @@ class ProofsGoldenTest extends BackupScene {
     assertThat(repo.ls("rev:42").requireExit(0).err()).doesNotContain("complete and confirmed");
   }
 
-  @Test
-  @Slow
-  void theReleaseBeforeProofsIgnoresThem() throws IOException {
-    EarlierRelease earlier = EarlierRelease.assume("e6e0745a");
-    repo.runBy(earlier, "verify", "").requireExit(0);
-    repo.runBy(earlier, "points", "").requireExit(0);
-    assertThat(repo.runBy(earlier, "ls", "latest", "--values", "-w", "json").requireExit(0).out())
-        .isEqualTo(repo.ls("latest").requireExit(0).out());
-  }
 }

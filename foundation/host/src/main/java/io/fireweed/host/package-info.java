@@ -13,6 +13,7 @@
 /// | [WorkDiskErrors] | says that the work directory is full or cannot be written |
 /// | [RunsIn], [MountTable] | whether this is a container, and what is mounted in it |
 /// | [ListenCheck] | whether a port is free |
+/// | [FireweedRelease] | which release of Fireweed this is |
 /// | [CallLog] | the lines of `--verbose` |
 /// | [ProcessLimit] | recognises a failure that `ulimit` has caused |
 /// | [NamedOutput] | writes a file, and names it in a failure |

@@ -117,16 +117,6 @@ class OutsideProjectsIT {
   }
 
   @Test
-  void aProjectFromBeforeTheFirstReleaseStillBuilds() throws IOException {
-    String version = "<version>.*</version>";
-
-    maven(
-        "JetcdTest",
-        manual("fireweed-bom<").replaceFirst(version, "<version>0.1.0-SNAPSHOT</version>"),
-        ours().replaceFirst(version, "") + xml(JUNIT_5, JETCD));
-  }
-
-  @Test
   void itServesTestNgWithoutJUnitAndLogsToSlf4j1() throws IOException {
     String theirs = xml("org.slf4j:slf4j-simple:1.7.36", "org.testng:testng:7.12.0");
 

@@ -1,5 +1,6 @@
 package io.fireweed.cli.fireweed.page;
 
+import io.fireweed.host.FireweedRelease;
 import io.fireweed.agent.demo.Demo;
 import io.fireweed.agent.page.Page;
 import io.fireweed.cli.command.ArgumentCount;
@@ -180,7 +181,7 @@ public final class UiVerb {
         token,
         call.isOn(SECRETS) ? StoredValue.Secrets.SHOWN : StoredValue.Secrets.HIDDEN,
         PointFlags.folders(call),
-        VersionVerb.VERSION,
+        FireweedRelease.name(),
         call.isOn(DEMO) ? Page.Subject.DEMO : Page.Subject.BACKUPS,
         call.clock());
   }

@@ -1,5 +1,6 @@
 package io.fireweed.cli.fireweed.setup;
 
+import io.fireweed.host.FireweedRelease;
 import io.fireweed.cli.command.ArgumentCount;
 import io.fireweed.cli.command.Command;
 import io.fireweed.cli.command.ExitCode;
@@ -8,11 +9,6 @@ import java.util.Objects;
 
 /// `fireweed version`.
 public final class VersionVerb {
-  /// Maven writes it into the manifest of the jar. Classes in a folder, as in tests, have none.
-  public static final String VERSION =
-      Objects.requireNonNullElse(
-          VersionVerb.class.getPackage().getImplementationVersion(), "development");
-
   private VersionVerb() {}
 
   public static Command command() {
@@ -25,7 +21,7 @@ public final class VersionVerb {
         new Command.Body.Leaf(
             new ArgumentCount.None(),
             call -> {
-              call.terminal().out().println("fireweed version: " + VERSION);
+              call.terminal().out().println("fireweed version: " + FireweedRelease.name());
               call.terminal().out().println("etcd files: 3.4 to 3.7");
               return ExitCode.DONE;
             }));

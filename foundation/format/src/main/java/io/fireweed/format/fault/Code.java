@@ -22,6 +22,7 @@ public enum Code {
   CERTIFICATE_UNUSABLE,
   CHECK_SKIPPED(Remedy.TIME),
   NEWER_ETCD,
+  OTHER_RELEASE,
 
   // The repository
   STORAGE_UNREACHABLE(Remedy.TIME),

@@ -49,7 +49,7 @@ class ReleaseIT {
       rm -r tree/{bin,lib,share/systemd}
       cp -R "$2/bin" "$2/.fireweed/dist/$(cat "$2/.fireweed/dist/current")/lib" tree
       cp -R "$2/packaging/systemd" tree/share
-      "$2/packaging/debian/build" tree 0.1.0-SNAPSHOT earlier
+      "$2/packaging/debian/build" tree "$("$2/packaging/version")" "$("$2/packaging/oldest-glibc" tree)" earlier
       rm -r tree
       """;
 
@@ -132,9 +132,9 @@ class ReleaseIT {
   }
 
   @Test
-  void thePackageOfAnEarlierBuildUpgradesUnderARunningAgent() throws IOException {
+  void thePackageOfTheLastReleaseUpgradesUnderARunningAgent() throws IOException {
     try (MachineRoom room = new MachineRoom(folder)) {
-      Path earlier = EarlierRelease.assume("e6e0745a").launcher().resolveSibling("..");
+      Path earlier = EarlierRelease.assume(EarlierRelease.LAST).launcher().resolveSibling("..");
       SystemdMachine machine = bootWithEtcd(room);
       shell(PACK_EARLIER, room.shared(), earlier);
       machine.run("dpkg -i /mnt/earlier/fireweed_*.deb\n" + START_BACKUPS);
@@ -143,7 +143,8 @@ class ReleaseIT {
       String upgrade = InstallPage.UPGRADE.commands().replace("--allow-downgrades", "");
       assertBackupsGoOnAfter(
           "cd /mnt; exec </dev/null\n" + upgrade.replace("./fireweed-etcd_*.deb", ""), machine);
-      assertThat(machine.run("ls /usr/lib/fireweed/lib")).doesNotContain("0.1.0-SNAPSHOT");
+      assertThat(machine.run("ls /usr/lib/fireweed/lib/fireweed-cli-*").lines())
+.singleElement().asString().contains(Checkout.version());
       machine.run("systemctl is-enabled fireweed-guard");
     }
   }

@@ -21,6 +21,7 @@ class VersionTest {
       Map.of(
           ".mvn/maven.config", "-Drevision=(.*)",
           "CHANGELOG.md", "^# Changelog\\s+## (.*)",
+          "foundation/host/src/main/java/io/fireweed/host/FireweedRelease.java", "return \"(.*)\";",
           "docs/server/embedded.md", "(?:<version>|fireweed-embedded[:-])(.+?)(?:[<\"]|\\.jar)",
           "packaging/kubernetes/agent/kustomization.yaml", "newTag: (.*)");
 

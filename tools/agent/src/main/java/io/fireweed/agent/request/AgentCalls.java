@@ -42,7 +42,7 @@ public record AgentCalls(MachineBackup backup, String location) {
               .ask(
                   scope == BackupJob.Scope.WITH_BASE
                       ? Mailbox.Request.SAVE
-                      : Mailbox.Request.BACKUP);
+                      : Mailbox.Request.BACKUP).map(Answers::requireOwnRelease);
       Optional<BackupReport> report =
           answer.isPresent() ? Answers.report(answer.get()) : Optional.empty();
       if (report.isEmpty()) {
@@ -80,6 +80,7 @@ public record AgentCalls(MachineBackup backup, String location) {
     return new Mailbox(
             BackupJob.workspace(ThisMachine.workDir(settings), cluster, machine, repository))
         .ask(Mailbox.Request.STATUS)
+        .map(Answers::requireOwnRelease)
         .filter(answer -> !Answers.isDeclined(answer))
         .map(Answers::coverage);
   }

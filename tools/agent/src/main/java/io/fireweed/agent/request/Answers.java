@@ -1,5 +1,6 @@
 package io.fireweed.agent.request;
 
+import io.fireweed.host.FireweedRelease;
 import io.fireweed.agent.status.AgentAlarm;
 import io.fireweed.agent.status.Coverage;
 import io.fireweed.agent.status.DrillRecord;
@@ -42,32 +43,48 @@ public final class Answers {
 
   private Answers() {}
 
+  private static Label blank() {
+    return Label.of(KIND).with(FireweedRelease.FIELD, FireweedRelease.name());
+  }
+
+  /// Refuses the answer of another release, whose fields may mean something else.
+  static Label requireOwnRelease(Label answer) {
+    Optional<String> other =
+        FireweedRelease.findDifference(
+            "this machine's agent runs", answer.find(FireweedRelease.FIELD));
+    if (other.isPresent()) {
+      throw new RefusedException(
+          Code.OTHER_RELEASE,
+          other.get() + ", so its answer cannot be read",
+          "restart the agent with this release, or use the command of the agent's release");
+    }
+    return answer;
+  }
+
   /// {@return the answer of an agent that does not back up}
   public static Label declined() {
-    return Label.of(KIND).with("declined", 1);
+    return blank().with("declined", 1);
   }
 
   static boolean isDeclined(Label answer) {
     return answer.find("declined").isPresent();
   }
 
-  /// {@return whether the client has an endpoint that the agent lacks} An agent of an earlier
-  /// release does not send its endpoints, and the result is then false.
+  /// {@return whether the client has an endpoint that the agent lacks}
   static boolean hasOtherEndpoints(Label answer, ClientOptions client) {
-    List<String> told = answer.all("endpoint");
-    return !told.isEmpty() && !told.containsAll(texts(client.endpoints(), Endpoint::toString));
+    return !answer.all("endpoint").containsAll(texts(client.endpoints(), Endpoint::toString));
   }
 
   public static Label of(BackupReport report, ClientOptions client) {
     Label label =
-        Label.of(KIND)
+        blank()
             .withAll("endpoint", texts(client.endpoints(), Endpoint::toString))
             .with("history", report.history())
             .with("revision", report.revision())
-            .withAll("object", texts(withoutNewerKinds(report), object -> object.name().text()))
+            .withAll("object", texts(report.stored(), object -> object.name().text()))
             .withAll(
                 "size",
-                texts(withoutNewerKinds(report), object -> Long.toString(object.sizeBytes())))
+                texts(report.stored(), object -> Long.toString(object.sizeBytes())))
             .withAll("note", report.notes().stream().map(Advice::text).toList())
             .withAll("code", texts(report.problems(), problem -> problem.code().word()))
             .withAll("problem", texts(report.problems(), Finding::message))
@@ -97,7 +114,7 @@ public final class Answers {
           default -> "failed";
         };
     AgentAlarm told = AgentAlarm.of(AgentAlarm.Kind.FAILING, failure, ServiceHints.HERE.readLog());
-    return Label.of(KIND)
+    return blank()
         .with("failure", kind)
         .with("code", told.code().word())
         .with("message", told.text())
@@ -111,7 +128,7 @@ public final class Answers {
     if (answer.find("failure").isPresent()) {
       String message = answer.text("message");
       Advice hint = StoredAdvice.read(answer.text("hint"));
-      Code code = findCode(answer, 0).orElse(Code.BACKUP_FAILING);
+      Code code = code(answer, 0);
       throw switch (answer.text("failure")) {
         case "damaged" -> new CorruptException(code, message, hint);
         case "refused" -> new RefusedException(code, message, hint);
@@ -152,14 +169,14 @@ public final class Answers {
                         "problem",
                         i ->
                             new Finding(
-                                findCode(answer, i).orElse(Code.BACKUP_FAILING),
+                                code(answer, i),
                                 answer.all("problem").get(i),
                                 StoredAdvice.read(answer.all("hint").get(i))))));
   }
 
   public static Label of(Coverage coverage) {
     Label label =
-        Label.of(KIND)
+        blank()
             .with("cluster", coverage.cluster())
             .with("repository", coverage.repository())
             .withAll("stored", numbers(coverage.stored()))
@@ -241,54 +258,27 @@ public final class Answers {
         mark(answer, "standby"),
         answer.find("db").flatMap(DbUsage::parse),
         KeyChange.findIn(answer),
-        warnings(answer),
+        each(answer, "warning", i -> warning(answer, i)),
         each(answer, "trouble", i -> alarm(answer, i)));
   }
 
-  /// An agent of an earlier release sends no warnings, so the quota warning is derived from the
-  /// size of the db. An agent of a later release may send unknown kinds, which are ignored.
-  private static List<EtcdWarning> warnings(Label answer) {
-    if (answer.all("warning").isEmpty()) {
-      return answer.find("db").flatMap(DbUsage::parse).flatMap(EtcdWarning::findNearlyFull).stream()
-          .toList();
-    }
-    return each(answer, "warning", i -> findWarning(answer, i)).stream()
-        .flatMap(Optional::stream)
-        .toList();
-  }
-
-  private static Optional<EtcdWarning> findWarning(Label answer, int index) {
-    return Stream.of(EtcdWarning.Kind.values())
-        .filter(kind -> kind.name().equals(answer.all("warning").get(index)))
-        .findFirst()
-        .map(
-            kind ->
-                new EtcdWarning(
-                    kind,
-                    answer.all("warning-text").get(index),
-                    StoredAdvice.read(answer.all("warning-hint").get(index))));
+  private static EtcdWarning warning(Label answer, int index) {
+    return new EtcdWarning(
+        EtcdWarning.Kind.valueOf(answer.all("warning").get(index)),
+        answer.all("warning-text").get(index),
+        StoredAdvice.read(answer.all("warning-hint").get(index)));
   }
 
   private static AgentAlarm alarm(Label answer, int index) {
-    AgentAlarm.Kind kind = kind(answer.all("trouble").get(index));
     return new AgentAlarm(
-        kind,
-        findCode(answer, index).orElse(kind.code()),
+        AgentAlarm.Kind.valueOf(answer.all("trouble").get(index)),
+        code(answer, index),
         answer.all("text").get(index),
         StoredAdvice.read(answer.all("hint").get(index)));
   }
 
-  /// An agent of an earlier release sends no codes, and one of a later release may send new ones.
-  private static Optional<Code> findCode(Label answer, int index) {
-    return answer.all("code").stream().skip(index).findFirst().flatMap(Code::find);
-  }
-
-  /// An agent of a later release may send an unknown kind, which is shown as `failing`.
-  private static AgentAlarm.Kind kind(String name) {
-    return Stream.of(AgentAlarm.Kind.values())
-        .filter(kind -> kind.name().equals(name))
-        .findFirst()
-        .orElse(AgentAlarm.Kind.FAILING);
+  private static Code code(Label answer, int index) {
+    return Code.find(answer.all("code").get(index)).orElseThrow();
   }
 
   private static List<String> numbers(Optional<Coverage.Mark> mark) {
@@ -317,14 +307,4 @@ public final class Answers {
     return IntStream.range(0, answer.all(field).size()).mapToObj(item).toList();
   }
 
-  /// {@return the stored objects without the newer kinds} The command may be of an earlier release,
-  /// which fails on a name that it cannot parse.
-  private static List<StoredObject> withoutNewerKinds(BackupReport report) {
-    return report.stored().stream()
-        .filter(
-            object ->
-                object.name().kind() != ObjectKind.PROOF
-                    && object.name().kind() != ObjectKind.CHECKSUM)
-        .toList();
-  }
 }

@@ -12,7 +12,7 @@ import io.fireweed.format.fault.RefusedException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// A command and its agent may be of different releases.
+/// What a command reads from the answers of its agent.
 class AnswersTest {
   private final AgentAlarm split =
       new AgentAlarm(AgentAlarm.Kind.CLUSTER, Code.CLUSTER_SPLIT, "text", Advice.of("hint"));
@@ -26,11 +26,15 @@ class AnswersTest {
   }
 
   @Test
-  void aMissingOrUnknownCodeBecomesThatOfTheKind() {
-    for (List<String> codes : List.of(List.<String>of(), List.of("of-a-later-release"))) {
-      assertThat(Answers.coverage(status.withAll("code", codes)).alarms())
-          .containsExactly(new AgentAlarm(AgentAlarm.Kind.CLUSTER, "text", "hint"));
-    }
+  void theAnswerOfAnotherReleaseIsRefused() {
+    assertThat(Answers.requireOwnRelease(status)).isSameAs(status);
+    assertThatThrownBy(() -> Answers.requireOwnRelease(status.with("fireweed", "9.0.0")))
+        .hasMessageContaining("agent runs Fireweed 9.0.0, but this command is of ")
+        .isInstanceOfSatisfying(
+            RefusedException.class,
+            refusal -> assertThat(refusal.code()).contains(Code.OTHER_RELEASE));
+    assertThatThrownBy(() -> Answers.requireOwnRelease(status.withAll("fireweed", List.of())))
+        .hasMessageContaining("Fireweed 0.5.0 or earlier");
   }
 
   @Test

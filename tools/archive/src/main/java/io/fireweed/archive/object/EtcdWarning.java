@@ -87,10 +87,6 @@ public record EtcdWarning(Kind kind, String text, Advice hint) {
     return List.copyOf(all);
   }
 
-  public static Optional<EtcdWarning> findNearlyFull(DbUsage db) {
-    return findNearlyFull(db, List.of());
-  }
-
   private static Optional<EtcdWarning> findNearlyFull(DbUsage db, List<Learner> learners) {
     Advice hint =
         learners.stream()

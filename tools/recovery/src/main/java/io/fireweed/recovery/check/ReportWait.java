@@ -6,7 +6,6 @@ import io.fireweed.format.fault.RefusedException;
 import io.fireweed.recovery.context.CommandContext;
 import io.fireweed.recovery.context.NodeOptions;
 import io.fireweed.recovery.context.OperatorDecisions;
-import io.fireweed.recovery.fence.ClientBarrier;
 import io.fireweed.recovery.settings.SharedStoreCheck;
 import io.fireweed.restore.plan.Plan;
 import java.io.IOException;
@@ -16,9 +15,8 @@ import java.util.List;
 /// chosen. It describes the plan at one moment, so each round of the wait makes a new one.
 ///
 /// @param unreported the machines that have not reported
-/// @param unconfirmed the machines whose reports do not say that their clients are stopped
 public record ReportWait(
-    CommandContext context, Plan plan, List<String> unreported, List<String> unconfirmed) {
+    CommandContext context, Plan plan, List<String> unreported) {
   static final Advice WITHOUT_STORE =
       Advice.of(
               "If no first member reaches the store: name the copy as repository: on one machine, and there run: ")
@@ -30,7 +28,7 @@ public record ReportWait(
 
   public static ReportWait of(CommandContext context, Plan plan) throws IOException {
     return new ReportWait(
-        context, plan, plan.unreported(), new ClientBarrier(context, plan).unconfirmed());
+        context, plan, plan.unreported());
   }
 
   /// Refuses to wait in a copy of the repository, because no other machine writes to the copy.
@@ -63,22 +61,6 @@ public record ReportWait(
                             : ": run this command there too. "))
                 .and(howToGoOn())
                 .and(SharedStoreCheck.adviceIfUnshared(context, plan)));
-    return false;
-  }
-
-  /// Returns true if all clients are stopped. Otherwise it pauses, and returns false.
-  public boolean areAllClientsStopped() throws IOException {
-    if (unconfirmed.isEmpty()) {
-      return true;
-    }
-    context
-        .waiter()
-        .pause(
-            "for "
-                + unconfirmed
-                + " to tell that their clients are stopped: run this command there again, with this release of Fireweed. Or stop their clients yourself, and go on with --without "
-                + String.join(",", unconfirmed)
-                + ", which leaves them out until they join");
     return false;
   }
 

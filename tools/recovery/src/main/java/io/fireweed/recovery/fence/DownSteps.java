@@ -49,11 +49,9 @@ public final class DownSteps {
       plan.renew(
           Step.DOWN,
           role.name(),
-          new ClientBarrier(context, plan)
-              .inRequiredFormat(
-                  Plan.stopping(Plan.blank(), role.voter())
-                      .with("time", context.now())
-                      .with("machine", context.machine().id())));
+          Plan.stopping(Plan.blank(), role.voter())
+              .with("time", context.now())
+              .with("machine", context.machine().id()));
       renewed = Optional.of(now);
       context.updateGuard();
     }

@@ -3,7 +3,6 @@ package io.fireweed.recovery.node;
 import io.fireweed.recovery.check.CurrentPlan;
 import io.fireweed.recovery.context.CommandContext;
 import io.fireweed.recovery.evidence.EarlierReports;
-import io.fireweed.recovery.fence.ClientBarrier;
 import io.fireweed.recovery.safety.ReportingChecks;
 import io.fireweed.restore.plan.Plan;
 import io.fireweed.restore.plan.RecoveryPoint;
@@ -19,7 +18,6 @@ record PointChoice(CommandContext context, CurrentPlan current, ReportingChecks 
 
   void await() throws IOException {
     while (!current.isPointChosen()) {
-      new ClientBarrier(context, current.plan()).upgradeReport(current.role().name());
       if (checks.whileWaitingForReports()) {
         choose(current.plan());
       }

@@ -1,5 +1,6 @@
 package io.fireweed.recovery.node;
 
+import io.fireweed.host.FireweedRelease;
 import io.fireweed.archive.object.Label;
 import io.fireweed.recovery.check.CurrentPlan;
 import io.fireweed.recovery.check.RewindCheck;
@@ -7,7 +8,6 @@ import io.fireweed.recovery.context.CommandContext;
 import io.fireweed.recovery.evidence.DiskReporter;
 import io.fireweed.recovery.evidence.EarlierReports;
 import io.fireweed.recovery.evidence.RestartedMembers;
-import io.fireweed.recovery.fence.ClientBarrier;
 import io.fireweed.recovery.fence.PossibleMembers;
 import io.fireweed.recovery.safety.ReportingChecks;
 import io.fireweed.recovery.safety.ReportingChecks.Clearance;
@@ -129,13 +129,11 @@ final class ReportPhase {
             Step.REPORT,
             role.name(),
             Plan.stopping(
-                    new ClientBarrier(context, plan)
-                        .inRequiredFormat(
-                            new RestartedMembers(context, plan)
-                                .stamped(rewind.noteIn(report.label()))),
+                    new RestartedMembers(context, plan).stamped(rewind.noteIn(report.label())),
                     current.role().voter())
                 .withAll(DiskReporter.BEFORE_TICKS, end.stream().map(String::valueOf).toList())
                 .with(EarlierReports.SAVED, saved.revision())
+                .with(FireweedRelease.FIELD, FireweedRelease.name())
                 .with("machine", context.machine().id())
                 .with("access", context.options().access().name().toLowerCase(Locale.ROOT)));
     context.updateGuard();

@@ -1,5 +1,6 @@
 package io.fireweed.recovery.safety;
 
+import io.fireweed.recovery.check.OtherReleases;
 import io.fireweed.recovery.check.AbsentMachines;
 import io.fireweed.recovery.check.CheckRunner;
 import io.fireweed.recovery.check.CloneBackups;
@@ -75,6 +76,7 @@ public final class ReportingChecks {
   /// {@return this machine's role in the plan}
   public PlanRole onEnteringThePlan() throws IOException {
     PlanFit fit = new PlanFit(context);
+    CHECKS.run("a plan of another release", new OtherReleases(context, plan)::warnOfOpener);
     CHECKS.run("a member that an earlier plan has left out", () -> fit.requireNotLeftOut(plan));
     CHECKS.run("members added since the last backup", fence::awaitOwnName);
     CHECKS.run("a member.name that the plan lacks", () -> fit.requireNameInPlan(PlanView.of(plan)));
@@ -205,7 +207,6 @@ public final class ReportingChecks {
     ReportWait others = ReportWait.of(context, plan);
     PlanDefinition counted = plan.definition();
     return CHECKS.ask("machines that have not reported", others::hasAllReports)
-        && CHECKS.ask("clients that may still run", others::areAllClientsStopped)
         && CHECKS.ask("a possible quorum of unreported members", fence::mayChoosePoint)
         && CHECKS.ask(
             "a plan that has changed meanwhile",
@@ -249,6 +250,7 @@ public final class ReportingChecks {
     AbsentMachines absent = new AbsentMachines(context, plan);
     CHECKS.run("disks and members that were left out", absent::warnOfLeftOut);
     CHECKS.run("clients that nothing has stopped", absent::warnOfClients);
+    CHECKS.run("reports of another release", new OtherReleases(context, plan)::warnOfReports);
     return CHECKS.ask("another machine's name or directories", current::role);
   }
 }

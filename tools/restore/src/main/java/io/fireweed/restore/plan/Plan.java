@@ -1,5 +1,6 @@
 package io.fireweed.restore.plan;
 
+import io.fireweed.host.FireweedRelease;
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.ClusterGeneration;
 import io.fireweed.archive.catalog.ClusterGenerations;
@@ -112,6 +113,11 @@ public final class Plan {
             .flatMap(voter -> Stream.of(voter.clientUrls(), voter.peerUrls()))
             .flatMap(urls -> Address.all(urls).stream())
             .anyMatch(address -> has(Step.LOST, address.toString()));
+  }
+
+  /// {@return the release of Fireweed that has opened the plan; nothing for 0.5.0 and earlier}
+  public Optional<String> findOpeningRelease() throws IOException {
+    return find(Step.OPEN, "").flatMap(label -> label.find(FireweedRelease.FIELD));
   }
 
   public String id() {
@@ -400,6 +406,7 @@ public final class Plan {
             "",
             recoveryPoint
                 .into(definition().label())
+                .withAll(FireweedRelease.FIELD, findOpeningRelease().stream().toList())
                 .withAll("object", objects.stream().map(ObjectName::text).toList()));
   }
 

@@ -115,8 +115,8 @@ public record PlanDefinition(
         .withAll(SeenRestores.FIELD, sawRestores.map(SeenRestores::text).stream().toList());
   }
 
-  /// {@return the fields that go into the digest which machines compare} Fields that earlier
-  /// releases ignore are left out, so that all releases compute the same digest.
+  /// {@return the fields that go into the digest which machines compare} Stored plans have that
+  /// digest in a file name, so no field may be added.
   Label terms() {
     Label start =
         Plan.blank()

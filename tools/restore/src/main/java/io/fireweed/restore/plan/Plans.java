@@ -1,5 +1,6 @@
 package io.fireweed.restore.plan;
 
+import io.fireweed.host.FireweedRelease;
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.ClusterGeneration;
 import io.fireweed.archive.catalog.ClusterGenerations;
@@ -49,8 +50,7 @@ public final class Plans {
   private final String cluster;
   private final NavigableSet<String> listed = new TreeSet<>();
 
-  /// The files that were read so far. They can be cached, because only the steps `down` and the
-  /// format of a `report` ever change.
+  /// The files that were read so far. They can be cached, because only the steps `down` change.
   private final Map<String, Label> labels = new HashMap<>();
 
   /// The files that this process has written. They count as present even if a listing does not show
@@ -341,7 +341,7 @@ public final class Plans {
     Label label =
         write(
             slotPrefix(wanted) + LocalDate.ofInstant(wanted.time(), ZoneOffset.UTC) + ".txt",
-            wanted.label().withAll("by", by.stream().toList()));
+            wanted.label().with(FireweedRelease.FIELD, FireweedRelease.name()).withAll("by", by.stream().toList()));
     Plan plan = new Plan(this, PlanDefinition.of(label));
     Label _ = plan.write(Step.OPEN, "", label);
     refresh();

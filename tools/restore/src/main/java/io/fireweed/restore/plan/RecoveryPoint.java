@@ -214,7 +214,7 @@ public record RecoveryPoint(
         label.number("dropped"),
         label.number("start"),
         label.all("voter"),
-        ReleaseFields.read(label));
+        Report.releaseIn(label));
   }
 
   Label into(Label label) {
@@ -225,14 +225,14 @@ public record RecoveryPoint(
         .with("dropped", droppedRevision)
         .with("start", startRevision)
         .withAll("voter", voters)
-        .with(ReleaseFields.RELEASE, ReleaseFields.release(release))
-        .withAll(ReleaseFields.NEWER, ReleaseFields.newer(release));
+        .with("release", release.label());
   }
 
   /// {@return a digest by which machines check that they have the same recovery point}
   public String digest() {
-    // Earlier releases of Fireweed do not read this field, and must compute the same digest.
-    Label shared = into(Plan.blank()).withAll(ReleaseFields.NEWER, List.of());
+    // Stored plans have this digest in a file name, and it counts every later etcd as 3.7.
+    EtcdRelease counted = release.isAtLeast(EtcdRelease.V3_7) ? EtcdRelease.V3_7 : release;
+    Label shared = into(Plan.blank()).with("release", counted.label());
     return Sha256Trailer.of(shared.encode(Keys.NONE).segment()).slice(0, Long.BYTES).toHex();
   }
 

@@ -1,5 +1,8 @@
 package io.fireweed.restore.plan;
 
+import io.fireweed.format.wire.Bytes;
+import io.fireweed.format.fault.UnsupportedException;
+import io.fireweed.format.fault.Code;
 import io.fireweed.archive.object.Label;
 import io.fireweed.format.schema.EtcdRelease;
 import java.util.List;
@@ -44,9 +47,22 @@ public record Report(
         Candidate.of(label, ""),
         label.find("witness"),
         label.all("doubt"),
-        ReleaseFields.read(label),
+        releaseIn(label),
         label.number("start"),
         Trace.of(label));
+  }
+
+  /// {@return the etcd release in a report or a recovery point} Up to 0.5.0, Fireweed stored a
+  /// release above 3.7 in the field `newer-release`.
+  static EtcdRelease releaseIn(Label label) {
+    String text = label.find("newer-release").orElseGet(() -> label.text("release"));
+    return EtcdRelease.find(text)
+        .orElseThrow(
+            () ->
+                new UnsupportedException(
+                    Code.NEWER_ETCD,
+                    "a recovery plan names an unknown release of etcd: " + Bytes.ofUtf8(text),
+                    "upgrade Fireweed"));
   }
 
   /// {@return a copy of this report with another description of the disk, and with additional
@@ -136,8 +152,7 @@ public record Report(
         .with("log-end", logEnd)
         .withAll("witness", witness.stream().toList())
         .withAll("doubt", doubts)
-        .with(ReleaseFields.RELEASE, ReleaseFields.release(release))
-        .withAll(ReleaseFields.NEWER, ReleaseFields.newer(release))
+        .with("release", release.label())
         .with("start", startRevision);
   }
 

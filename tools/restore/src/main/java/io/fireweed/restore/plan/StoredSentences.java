@@ -8,10 +8,9 @@ import java.util.List;
 
 /// Writes and parses the sentences that are part of the stored format of plans.
 ///
-/// Machines with different releases work on the same plan. They search each other's reports for
-/// these phrases, and each computes the [RecoveryPoint], whose digest covers the sentences about
-/// losses. So no sentence here may be reworded. No other class bases a decision on the wording of a
-/// report.
+/// A later release must be able to finish a stored plan. It searches the reports for these phrases,
+/// and computes the [RecoveryPoint], whose digest covers the sentences about losses. So no sentence
+/// here may be reworded. No other class bases a decision on the wording of a report.
 public final class StoredSentences {
   /// Marks a doubt that the disk has committed other writes than the backups hold.
   public static final String CONTRADICTION = "contradicts the backups";

@@ -200,7 +200,7 @@ public record Pinning(
 
   /// {@return base, last segment, and the witnesses on both sides of the revision}
   private static List<ObjectName> objects(BackupChain route) {
-    // Earlier releases cannot read a pin that names a proof. Proofs stay as long as their base.
+    // A pin need not name proofs, because they stay as long as their base.
     List<ObjectName> equal =
         route.witnesses().stream()
             .filter(name -> name.kind() == ObjectKind.WITNESS)

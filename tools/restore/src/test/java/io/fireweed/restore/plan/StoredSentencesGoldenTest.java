@@ -45,7 +45,7 @@ class StoredSentencesGoldenTest {
   }
 
   @Test
-  void reportsAreWrittenWithThePhrasesThatEarlierReleasesSearchFor() {
+  void thePhrasesThatAreSearchedInStoredReportsKeepTheirWords() {
     assertThat(
             List.of(
                 StoredSentences.CONTRADICTION,

@@ -16,7 +16,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /// A plan whose steps `down` and `report` have format 2, which every later release must read.
-/// [ClientsIT] has recorded it, and it is never written anew.
+/// Releases up to 0.5.0 wrote them on machines with clients.
 class BarrierGoldenTest {
   @Test
   void theReportsGiveThePointThatWasFixed() throws Exception {

@@ -2,6 +2,7 @@ package io.fireweed.it.node.plans;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fireweed.host.FireweedRelease;
 import io.fireweed.fixtures.EarlierRelease;
 import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.FreePorts;
@@ -22,8 +23,8 @@ import java.util.Optional;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
-/// `clients:` and the barrier of a plan. A client is a file that is there while it runs, and each
-/// command adds a line to one diary.
+/// `clients:` during a recovery. A client is a file that is there while it runs, and each command
+/// adds a line to one diary.
 class ClientsIT extends Scenarios {
   private void giveClients(Box... boxes) throws IOException {
     for (Box box : boxes) {
@@ -62,17 +63,12 @@ class ClientsIT extends Scenarios {
     Files.delete(stubborn);
     calls.add(m3.node("recover"));
 
-    assertThat(site.finish(calls, 0)).contains("clients   started", "\"clients\":{");
+    assertThat(site.finish(calls, 0)).contains("clients   started", "\"clients\":{").doesNotContain(Code.OTHER_RELEASE.word());
     assertThat(diary())
         .containsExactly(
             "stop", "stop", "stop", "member", "member", "member", "start", "start", "start");
     site.requireRecovered();
-    Optional.ofNullable(System.getProperty("record"))
-        .ifPresent(to -> Site.run("cp", "-r", site.store().resolve("plans"), to));
-    for (String name : List.of("m1", "m2", "m3")) {
-      assertThat(site.plan().find(Step.REPORT, name).orElseThrow().format()).isEqualTo(2);
-      assertThat(site.plan().find(Step.BUILT, name).orElseThrow().format()).isOne();
-    }
+    assertThat(site.plan().findOpeningRelease()).contains(FireweedRelease.name());
   }
 
   @Test
@@ -122,23 +118,6 @@ class ClientsIT extends Scenarios {
 
   @Test
   @Slow
-  void aMachineWithoutClientsKeepsTheBarrierToo() throws IOException {
-    giveClients(m3);
-    site.begin();
-    site.lose(m1, m2, m3);
-    List<Call> calls = new ArrayList<>(List.of(m1.node("recover"), m2.node("recover")));
-    calls.forEach(call -> call.says("for the reports of [m3]"));
-    assertThat(site.plan().find(Step.REPORT, "m1").orElseThrow().format()).isOne();
-
-    calls.add(m3.node("recover"));
-
-    site.finish(calls, 0);
-    assertThat(site.plan().find(Step.REPORT, "m1").orElseThrow().format()).isEqualTo(2);
-    site.requireRecovered();
-  }
-
-  @Test
-  @Slow
   void stopAndStartGoInOrderAndTheGuardIsAsked() throws IOException {
     giveClients(m1, m2, m3);
     site.begin();
@@ -155,62 +134,4 @@ class ClientsIT extends Scenarios {
     site.requireOneCluster(site.all());
   }
 
-  @Test
-  @Slow
-  void theEarlierReleaseRefusesThePlanAndItsGuardStillWorks() throws IOException {
-    EarlierRelease earlier = EarlierRelease.assume("77eecffe");
-    site.backupSettings = "";
-    Function<String, ProgramRun> onM3 =
-        words -> earlier.run(List.of((words + " -c " + m3.configure()).split(" ")));
-    giveClients(m1, m2);
-    site.begin();
-    site.all().forEach(Box::kill);
-    List<Call> calls = List.of(m1.node("recover"), m2.node("recover"));
-    calls.forEach(call -> call.says("for the reports of [m3]"));
-
-    ProgramRun refused = onM3.apply("node recover");
-    assertThat(refused.err()).contains("format expected 1, found 2", "upgrade fireweed");
-    assertThat(refused.exitCode()).isNotZero();
-    assertThat(site.plan().has(Step.POINT, "")).isFalse();
-
-    m1.fireweed("recover " + site.repository + " --without m3").ends(0);
-    site.finish(calls, 0);
-    site.requireRecovered(List.of(m1, m2));
-    ProgramRun guard = onM3.apply("node guard");
-    assertThat(guard.exitCode()).as(guard.err()).isEqualTo(4);
-    assertThat(guard.err()).contains("has replaced");
-  }
-
-  @Test
-  @Slow
-  void aReportOfTheEarlierReleaseIsNotEnough() throws IOException {
-    EarlierRelease earlier = EarlierRelease.assume("77eecffe");
-    site.backupSettings = "";
-    giveClients(m1, m2);
-    site.begin();
-    site.all().forEach(Box::kill);
-    site.awaitStaleBackup();
-    Call old =
-        site.call(
-            "m3: the earlier release",
-            out -> {
-              ProgramRun run =
-                  earlier.run(List.of("node", "recover", "--lost", "m1", "-c", m3.configure()));
-              out.print(run.err());
-              return run.exitCode();
-            });
-    Eventually.within(
-        Site.PATIENCE, site::lastWords, () -> old.hasEnded() || site.plan().has(Step.REPORT, "m3"));
-    assertThat(old.hasEnded()).as(old::text).isFalse();
-
-    List<Call> calls = new ArrayList<>(List.of(m1.node("recover"), m2.node("recover")));
-    calls.forEach(call -> call.says("for [m3] to tell that their clients are stopped"));
-    assertThat(old.says("format expected 1, found 2").exitCode()).isNotZero();
-    giveClients(m3);
-    calls.add(m3.node("recover"));
-
-    site.finish(calls, 0);
-    assertThat(diary().subList(0, 3)).containsOnly("stop");
-    site.requireRecovered();
-  }
 }

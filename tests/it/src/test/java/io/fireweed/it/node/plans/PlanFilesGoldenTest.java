@@ -72,7 +72,7 @@ class PlanFilesGoldenTest {
   }
 
   @Test
-  void aNewerEtcdChangesNothingThatEarlierReleasesRead() throws IOException {
+  void aNewerEtcdIsReadFromEitherFieldAndKeepsTheStoredDigest() throws IOException {
     RecoveryPoint known = withRelease(plan.confirmRecoveryPoint(), EtcdRelease.V3_7);
     RecoveryPoint newer = withRelease(known, new EtcdRelease(3, 8));
     store.delete(plan.path(Step.POINT, ""));
@@ -80,10 +80,13 @@ class PlanFilesGoldenTest {
 
     Plan stored = read().all().getFirst();
     Label label = stored.find(Step.POINT, "").orElseThrow();
-    assertThat(label.text("release")).isEqualTo("3.7");
-    assertThat(label.text("newer-release")).isEqualTo("3.8");
+    assertThat(label.text("release")).isEqualTo("3.8");
+    assertThat(label.all("newer-release")).isEmpty();
     assertThat(stored.findRecoveryPoint()).contains(newer);
     assertThat(newer.digest()).isEqualTo(known.digest());
+
+    stored.renew(Step.POINT, "", label.with("release", "3.7").with("newer-release", "3.8"));
+    assertThat(read().all().getFirst().findRecoveryPoint()).contains(newer);
   }
 
   private static RecoveryPoint withRelease(RecoveryPoint old, EtcdRelease release) {

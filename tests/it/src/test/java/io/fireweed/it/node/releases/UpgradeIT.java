@@ -2,6 +2,9 @@ package io.fireweed.it.node.releases;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.nio.file.StandardOpenOption;
+import io.fireweed.restore.plan.Plan;
+import io.fireweed.format.fault.Code;
 import io.fireweed.fixtures.EarlierRelease;
 import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.LoggedProcess;
@@ -22,20 +25,17 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/// The last release sets three machines up, and its agents fill an encrypted repository. This
-/// release then takes over their configurations and work directories, one machine after the other.
+/// The last release sets three machines up, and fills an encrypted repository. This release then
+/// takes over their configurations, their work directories and their open plan.
 @Slow
 class UpgradeIT extends Scenarios {
-  /// The commit of 0.4.0.
-  private static final String LAST_RELEASE = "c7f02c95";
-
   private static EarlierRelease last;
 
   private final Map<Box, LoggedProcess> agents = new HashMap<>();
 
   @BeforeAll
   static void buildTheLastRelease() throws IOException {
-    last = EarlierRelease.assume(LAST_RELEASE);
+    last = EarlierRelease.assume(EarlierRelease.LAST);
   }
 
   @AfterEach
@@ -57,6 +57,7 @@ class UpgradeIT extends Scenarios {
     runLast(m1, "pin @rev:" + before + " --name kept" + withKit()).ends(0);
     List<Path> histories = histories();
 
+    assertThat(run(m1, "status").says(Code.OTHER_RELEASE).exitCode()).isNotZero();
     for (Box box : site.all()) {
       upgrade(box);
       long _ = writeAndAwaitBackup("upgraded-" + box.name);
@@ -70,11 +71,43 @@ class UpgradeIT extends Scenarios {
     run(m1, "doctor" + withKit()).ends(0);
     run(m1, "verify" + withKit()).ends(0);
     run(m1, "get @pin:kept last" + withKit()).ends(0, "before");
-    runLast(m1, "get @latest last" + withKit()).ends(0, "upgraded-m3");
 
     agents.values().forEach(agent -> agent.signal("KILL"));
     site.lose(m1, m2, m3);
     site.finish(site.all().stream().map(box -> run(box, "node recover" + withKit())).toList(), 0);
+    site.requireRecovered();
+  }
+
+  /// Only the disk of `m1` has the last write, and the last release has reported that disk.
+  @Test
+  void aPlanThatTheLastReleaseHasOpenedIsFinished() throws IOException {
+    site.all().forEach(Box::start);
+    site.write("base");
+    for (Box box : site.all()) {
+      setUpWithTheLastRelease(box);
+      Files.writeString(configuration(box), "backup: {every: 1s}\n", StandardOpenOption.APPEND);
+      runLast(box, "backup").ends(0);
+    }
+    site.write("unsaved");
+    m1.kill();
+    site.lose(m2, m3);
+    List<Call> begun =
+        Stream.of(m1, m2).map(box -> runLast(box, "node recover" + withKit())).toList();
+    begun.forEach(call -> call.says("for the reports of [m3]"));
+    begun.forEach(Call::abandon);
+    String opened = site.plan().id();
+
+    List<Call> calls = site.all().stream().map(box -> run(box, "node recover" + withKit())).toList();
+    site.finish(calls, 0);
+
+    for (Call call : calls) {
+      assertThat(call.says(Code.OTHER_RELEASE).text())
+          .contains("plan " + opened + " was opened with Fireweed", "m1 has reported with Fireweed")
+          .doesNotContain("m3 has reported with");
+    }
+    assertThat(site.plans().all()).map(Plan::id).containsExactly(opened);
+    assertThat(site.plan().state(site.now())).isEqualTo(Plan.State.FINISHED);
+    assertThat(site.plan().findRecoveryPoint().orElseThrow().source()).isEqualTo("m1");
     site.requireRecovered();
   }
 

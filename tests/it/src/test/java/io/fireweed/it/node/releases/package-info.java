@@ -1,4 +1,4 @@
-/// Releases of etcd that are newer than Fireweed, and machines with an earlier Fireweed.
+/// Releases of etcd that are newer than Fireweed, and the upgrade from the last Fireweed.
 @NullMarked
 package io.fireweed.it.node.releases;
 

@@ -19,8 +19,6 @@ import org.junit.jupiter.api.Test;
 /// A cluster that has never had a backup is recovered from a snapshot of `etcdctl`.
 @Slow
 class ImportedClusterIT extends SuccessorScenarios {
-  private static final String RELEASE_0_3_0 = "99a51e89";
-
   private void importASnapshot() throws IOException {
     site.all().forEach(Box::start);
     site.write("base");
@@ -84,23 +82,4 @@ class ImportedClusterIT extends SuccessorScenarios {
     requireQuiet();
   }
 
-  @Test
-  void theLastReleaseReadsTheImportAndRecoversFromIt() throws IOException {
-    EarlierRelease earlier = EarlierRelease.assume(RELEASE_0_3_0);
-    site.size = 1;
-    encrypt();
-    importASnapshot();
-    site.lose(m1);
-
-    String accepting = site.backupSettings;
-    site.backupSettings = "";
-    for (String words : List.of("verify " + site.repository, "node recover")) {
-      String line = words + identity + " -c " + m1.configure();
-      earlier.run(List.of(line.split(" "))).requireSuccess();
-    }
-    site.backupSettings = accepting;
-
-    site.requireRecovered();
-    requireQuiet();
-  }
 }

@@ -67,8 +67,7 @@ public final class Site {
   public String etcdFlags = "";
   public String clusterSettings = "";
 
-  /// More of the section `backup`. All boxes and the repository are on one disk; a test that gives
-  /// the configuration to 0.5.0 or an earlier release must empty this.
+  /// More of the section `backup`. All boxes and the repository are on one disk.
   public String backupSettings = ", same-disk: accept";
   public String settings = "";
 
