@@ -1,5 +1,7 @@
 package io.fireweed.archive.object;
 
+import java.util.regex.Pattern;
+import java.util.regex.Matcher;
 import io.fireweed.format.fault.Code;
 import java.util.Collections;
 import java.util.EnumMap;
@@ -12,17 +14,11 @@ import java.util.stream.Stream;
 ///
 /// @param text for an operator, without keys or values: a head is not encrypted
 public record Alarm(Kind kind, Code code, String text) {
-  /// By their causes, the notes of a head that repeat an alarm. Such an alarm keeps the kind
-  /// [Kind#SETTING], so that earlier releases can read and clear it.
-  public static final Map<Code, String> CAUSE_NOTES =
-      Collections.unmodifiableMap(
-          new EnumMap<>(
-              Map.of(
-                  Code.DATA_DIR_EMPTY, "empty-data-dir",
-                  Code.MEMBER_LEFT_OUT, "left-out",
-                  Code.REPOSITORY_ON_DATA_DISK, "same-disk",
-                  Code.API_SERVER_KEY_MISSING, "unsaved-keys",
-                  Code.OLD_API_KEYS_NOT_SAVED, "unsaved-v2-keys")));
+  /// Up to 0.5.0, a head gave the code of an alarm by repeating its text in one of these notes.
+  private static final Map<String, Code> CODE_BY_NOTE =
+      Map.of("empty-data-dir", Code.DATA_DIR_EMPTY, "left-out", Code.MEMBER_LEFT_OUT);
+
+  private static final Pattern TAGGED = Pattern.compile("\\[([a-z0-9-]+)] (.*)", Pattern.DOTALL);
 
   public Alarm(Kind kind, String text) {
     this(kind, kind.code(), text);
@@ -65,24 +61,33 @@ public record Alarm(Kind kind, Code code, String text) {
     }
   }
 
-  static Alarm parse(String line) {
+  static Alarm parse(String line, Head head) {
     return Stream.of(Kind.values())
         .filter(kind -> line.startsWith(kind.word() + " "))
         .findFirst()
-        .map(kind -> new Alarm(kind, line.substring(kind.word().length() + 1)))
+        .map(kind -> read(kind, line.substring(kind.word().length() + 1), head))
         .orElse(new Alarm(Kind.OTHER, line));
   }
 
-  /// {@return this alarm with the cause that a head has noted for it}
-  public Alarm explainedBy(Head head) {
-    return CAUSE_NOTES.entrySet().stream()
-        .filter(cause -> head.notes(cause.getValue()).contains(text))
+  /// {@return the alarm whose [#stored] form is in a head}
+  public static Alarm read(Kind kind, String stored, Head head) {
+    Matcher tagged = TAGGED.matcher(stored);
+    if (tagged.matches()) {
+      return new Alarm(kind, Code.find(tagged.group(1)).orElse(kind.code()), tagged.group(2));
+    }
+    return CODE_BY_NOTE.entrySet().stream()
+        .filter(note -> head.notes(note.getKey()).contains(stored))
         .findFirst()
-        .map(cause -> new Alarm(kind, cause.getKey(), text))
-        .orElse(this);
+        .map(note -> new Alarm(kind, note.getValue(), stored))
+        .orElse(new Alarm(kind, stored));
+  }
+
+  /// {@return the text as a head stores it} The code comes first, unless it is that of the kind.
+  public String stored() {
+    return code == kind.code() ? text : code.tag(text);
   }
 
   String line() {
-    return kind.word() + " " + text;
+    return kind.word() + " " + stored();
   }
 }

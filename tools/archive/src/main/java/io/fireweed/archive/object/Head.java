@@ -616,17 +616,19 @@ public final class Head {
   }
 
   public List<Alarm> alarms() {
-    return label.all("alarm").stream().map(line -> Alarm.parse(line).explainedBy(this)).toList();
+    return label.all("alarm").stream().map(line -> Alarm.parse(line, this)).toList();
   }
 
   /// {@return a copy in which the given alarms replace all alarms of the same kind}
+  ///
+  /// @param texts each in the form of [Alarm#stored]
   public Head withAlarms(Alarm.Kind kind, List<String> texts) {
     return new Head(
         label.withAll(
             "alarm",
             Stream.concat(
                     alarms().stream().filter(alarm -> alarm.kind() != kind),
-                    texts.stream().map(text -> new Alarm(kind, text)))
+                    texts.stream().map(text -> Alarm.read(kind, text, this)))
                 .map(Alarm::line)
                 .toList()));
   }

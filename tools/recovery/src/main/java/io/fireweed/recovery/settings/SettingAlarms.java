@@ -33,7 +33,7 @@ public final class SettingAlarms {
   /// @param head the head with the members and alarms of the previous run
   /// @param flaws what this run has found
   public static Head raise(Head head, MemberListing seen, List<Finding> flaws) {
-    List<String> wrong = flaws.stream().map(Finding::message).toList();
+    List<Alarm> wrong = flaws.stream().map(flaw -> new Alarm(Alarm.Kind.SETTING, flaw.code(), flaw.message())).toList();
     Set<Long> before = SettingsCheck.checkedMembers(head);
     Set<Long> ids = seen.members().stream().map(Member::getID).collect(Collectors.toSet());
     List<String> urls = seen.urls();
@@ -50,19 +50,16 @@ public final class SettingAlarms {
                         time.matches("\\d{1,18}")
                             && Math.abs(nowMillis - Long.parseLong(time)) < TIME_TO_EDIT.toMillis())
                 .toList();
-    List<String> pending =
+    Map<Boolean, List<String>> byPending =
         wrong.stream()
-            .filter(text -> !recent.isEmpty() && !head.alarms().contains(alarm(head, text)))
-            .toList();
-    Head noted =
-        head.withNotes(CHANGED, recent)
-            .withNotes(PENDING, pending)
-            .withNotes(Head.CHECKED_URL, urls);
-    for (Map.Entry<Code, String> cause : Alarm.CAUSE_NOTES.entrySet()) {
-      noted = noted.withNotes(cause.getValue(), messages(flaws, cause.getKey()));
-    }
-    return noted.withAlarms(
-        Alarm.Kind.SETTING, wrong.stream().filter(text -> !pending.contains(text)).toList());
+            .collect(
+                Collectors.partitioningBy(
+                    alarm -> !recent.isEmpty() && !head.alarms().contains(alarm),
+                    Collectors.mapping(Alarm::stored, Collectors.toList())));
+    return head.withNotes(CHANGED, recent)
+        .withNotes(PENDING, byPending.getOrDefault(true, List.of()))
+        .withNotes(Head.CHECKED_URL, urls)
+        .withAlarms(Alarm.Kind.SETTING, byPending.getOrDefault(false, List.of()));
   }
 
   /// A recovery gives all members new ids. It counts as a change only if it brings a new URL, so
@@ -85,19 +82,12 @@ public final class SettingAlarms {
     return notes.stream().map(note -> note.substring(note.indexOf(' ') + 1)).toList();
   }
 
-  private static List<String> messages(List<Finding> flaws, Code code) {
-    return flaws.stream().filter(flaw -> flaw.code() == code).map(Finding::message).toList();
-  }
-
   /// {@return every wrong setting that the last run has found}
   public static List<Alarm> withPending(Head head) {
     return Stream.concat(
             head.alarms().stream().filter(alarm -> alarm.kind() == Alarm.Kind.SETTING),
-            head.notes(PENDING).stream().map(text -> alarm(head, text)))
+            head.notes(PENDING).stream().map(text -> Alarm.read(Alarm.Kind.SETTING, text, head)))
         .toList();
   }
 
-  private static Alarm alarm(Head head, String text) {
-    return new Alarm(Alarm.Kind.SETTING, text).explainedBy(head);
-  }
 }

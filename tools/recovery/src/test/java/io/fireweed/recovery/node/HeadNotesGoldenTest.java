@@ -163,6 +163,25 @@ class HeadNotesGoldenTest {
             Code.REPOSITORY_ON_DATA_DISK, Code.API_SERVER_KEY_MISSING, Code.OLD_API_KEYS_NOT_SAVED);
   }
 
+  /// The first list of members equals the stored one. The second has a new member.
+  @ParameterizedTest
+  @CsvSource({"10, true", "11, false"})
+  void aRaisedOrPendingAlarmIsStoredOnceWithItsCode(long id, boolean isRaised) throws IOException {
+    Head head =
+        SettingAlarms.raise(
+            head()
+                .withNotes(Head.CHECKED_URL, List.of())
+                .withNotes("members-changed", List.of())
+                .withNotes("checked-member", List.of("a")),
+            new MemberListing(1, List.of(Member.newBuilder().setID(id).build()), List.of()),
+            List.of(new Finding(Code.DATA_DIR_EMPTY, "it is empty", "")));
+
+    assertThat(head.has(Alarm.Kind.SETTING)).isEqualTo(isRaised);
+    assertThat(head.notes("empty-data-dir")).isEmpty();
+    assertThat(SettingAlarms.withPending(head))
+        .containsExactly(new Alarm(Alarm.Kind.SETTING, Code.DATA_DIR_EMPTY, "it is empty"));
+  }
+
   @Test
   void anAlarmAboutAnEmptyDirectoryKeepsItsCode() throws IOException {
     assertThat(head("/head-with-empty-directory.txt").alarms())
