@@ -118,7 +118,7 @@ class OneVerdictTest {
           "fireweed import FILE REPO --cluster a",
           "fireweed serve FILE",
           "fireweed restore FILE --skip-hash-check --members a=http://h:1 --output-dir NEW",
-          "fireweed restore FILE --skip-hash-check --members a=http://h:1 --output-dir NEW --plan",
+          "fireweed restore FILE --skip-hash-check --members a=http://h:1 --output-dir NEW --dry-run",
           "etcdutl hashkv FILE",
           "etcdutl hashkv FILE --rev 13",
           "etcdutl snapshot status FILE",

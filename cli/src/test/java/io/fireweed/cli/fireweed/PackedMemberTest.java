@@ -148,9 +148,9 @@ class PackedMemberTest {
     assertThat(run("v2", "ls", archive).requireExit(0).out())
         .isEqualTo(run("v2", "ls", crashed).out());
     Path snapshot = Fixtures.copyFile("v34-snapshot.db", scratch.resolve("snapshot.db"));
-    assertThat(run("restore", snapshot, MEMBERS, "--plan", "--evidence", archive).out())
+    assertThat(run("restore", snapshot, MEMBERS, "--dry-run", "--evidence", archive).out())
         .contains("moved up")
-        .isEqualTo(run("restore", snapshot, MEMBERS, "--plan", "--evidence", crashed).out());
+        .isEqualTo(run("restore", snapshot, MEMBERS, "--dry-run", "--evidence", crashed).out());
   }
 
   @Test

@@ -252,7 +252,7 @@ class RecoveryVerbsTest {
                 out("new"),
                 "--token",
                 "etcd-cluster",
-                "--plan")
+                "--dry-run")
             .requireExit(0);
     assertThat(plan.out()).contains("b71f75320dc06a6c", "11bff47b8baf3ee9", "2daa54f17ef01167");
     assertThat(out("new")).doesNotExist();

@@ -69,7 +69,7 @@ class JsonFieldsIT {
     "log, ~/backup.db /registry/k1; ~/backups@latest k1",
     "diff, ~/backup.db@rev:4 ~/backup.db; ~/backup.db ~/backup.db@rev:4",
     "extract, ~/backups@latest -o ~/extracted.db",
-    "salvage, ~/old -o ~/saved.db --plan; ~/without-db -o ~/saved.db",
+    "salvage, ~/old -o ~/saved.db --dry-run; ~/without-db -o ~/saved.db",
     "restore, ~/backups@latest --members m1=http://127.0.0.1:2380 --output-dir ~/restored",
     "inspect, ~/one-meta.db; ~/backup.db --pages; ~/backup.db --page 2; ~/backup.db --bucket key;"
         + " ~/old/member/wal; ~/old/member/wal --records; ~/0000000000000001-0000000000000003.snap"
