@@ -15,7 +15,6 @@ import io.fireweed.backup.job.BackupJob;
 import io.fireweed.backup.job.MachineCheck;
 import io.fireweed.backup.job.RecoveryRecords;
 import io.fireweed.fixtures.ClusterPlan;
-import io.fireweed.fixtures.EarlierRelease;
 import io.fireweed.fixtures.ProgramRun;
 import io.fireweed.host.Progress;
 import io.fireweed.settings.Settings;

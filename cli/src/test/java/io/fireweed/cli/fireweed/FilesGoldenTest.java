@@ -2,8 +2,6 @@ package io.fireweed.cli.fireweed;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fireweed.fixtures.EarlierRelease;
-import io.fireweed.fixtures.Slow;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -37,5 +35,4 @@ class FilesGoldenTest {
         .hasContent("of /etc/kubernetes/manifests/etcd.yaml");
     assertThat(top.resolve("manifests/etcd.yaml")).doesNotExist();
   }
-
 }

@@ -2,8 +2,6 @@ package io.fireweed.cli.fireweed;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fireweed.fixtures.EarlierRelease;
-import io.fireweed.fixtures.Slow;
 import java.io.IOException;
 import java.nio.file.Files;
 import org.junit.jupiter.api.BeforeEach;
@@ -36,5 +34,4 @@ class ProofsGoldenTest extends BackupScene {
     repo.verify().requireExit(3);
     assertThat(repo.ls("rev:42").requireExit(0).err()).doesNotContain("complete and confirmed");
   }
-
 }

@@ -27,6 +27,8 @@ public final class FireweedRelease {
         : Optional.of(
             "%s Fireweed %s, but this command is of %s"
                 .formatted(
-                    subject, Printable.text(Bytes.ofUtf8(other.orElse("0.5.0 or earlier"))), name()));
+                    subject,
+                    Printable.text(Bytes.ofUtf8(other.orElse("0.5.0 or earlier"))),
+                    name()));
   }
 }

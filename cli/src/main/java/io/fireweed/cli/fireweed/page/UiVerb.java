@@ -1,6 +1,5 @@
 package io.fireweed.cli.fireweed.page;
 
-import io.fireweed.host.FireweedRelease;
 import io.fireweed.agent.demo.Demo;
 import io.fireweed.agent.page.Page;
 import io.fireweed.cli.command.ArgumentCount;
@@ -18,12 +17,12 @@ import io.fireweed.cli.fireweed.flags.RepositoryFlags;
 import io.fireweed.cli.fireweed.hint.Hints;
 import io.fireweed.cli.fireweed.hint.UndoCommand;
 import io.fireweed.cli.fireweed.output.WriteOut;
-import io.fireweed.cli.fireweed.setup.VersionVerb;
 import io.fireweed.cli.system.SignalHandler;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.text.Json;
 import io.fireweed.format.text.RawWords;
 import io.fireweed.format.wire.Bytes;
+import io.fireweed.host.FireweedRelease;
 import io.fireweed.kubernetes.value.StoredValue;
 import io.fireweed.net.PortUrl;
 import io.fireweed.net.tls.PortTlsOptions;

@@ -1,11 +1,10 @@
 package io.fireweed.cli.fireweed.setup;
 
-import io.fireweed.host.FireweedRelease;
 import io.fireweed.cli.command.ArgumentCount;
 import io.fireweed.cli.command.Command;
 import io.fireweed.cli.command.ExitCode;
+import io.fireweed.host.FireweedRelease;
 import java.util.List;
-import java.util.Objects;
 
 /// `fireweed version`.
 public final class VersionVerb {

@@ -144,7 +144,9 @@ class ReleaseIT {
       assertBackupsGoOnAfter(
           "cd /mnt; exec </dev/null\n" + upgrade.replace("./fireweed-etcd_*.deb", ""), machine);
       assertThat(machine.run("ls /usr/lib/fireweed/lib/fireweed-cli-*").lines())
-.singleElement().asString().contains(Checkout.version());
+          .singleElement()
+          .asString()
+          .contains(Checkout.version());
       machine.run("systemctl is-enabled fireweed-guard");
     }
   }

@@ -42,7 +42,8 @@ public record AgentCalls(MachineBackup backup, String location) {
               .ask(
                   scope == BackupJob.Scope.WITH_BASE
                       ? Mailbox.Request.SAVE
-                      : Mailbox.Request.BACKUP).map(Answers::requireOwnRelease);
+                      : Mailbox.Request.BACKUP)
+              .map(Answers::requireOwnRelease);
       Optional<BackupReport> report =
           answer.isPresent() ? Answers.report(answer.get()) : Optional.empty();
       if (report.isEmpty()) {

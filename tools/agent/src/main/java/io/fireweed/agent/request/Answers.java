@@ -1,6 +1,5 @@
 package io.fireweed.agent.request;
 
-import io.fireweed.host.FireweedRelease;
 import io.fireweed.agent.status.AgentAlarm;
 import io.fireweed.agent.status.Coverage;
 import io.fireweed.agent.status.DrillRecord;
@@ -10,7 +9,6 @@ import io.fireweed.archive.object.DbUsage;
 import io.fireweed.archive.object.EtcdWarning;
 import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.object.Label;
-import io.fireweed.archive.object.ObjectKind;
 import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.object.StoredObject;
 import io.fireweed.backup.job.BackupReport;
@@ -27,6 +25,7 @@ import io.fireweed.format.fault.StoredAdvice;
 import io.fireweed.format.fault.UnavailableException;
 import io.fireweed.format.fault.UnsupportedException;
 import io.fireweed.format.schema.hash.StatusHash;
+import io.fireweed.host.FireweedRelease;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -35,7 +34,6 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /// Encodes and decodes the agent's answers to commands.
 public final class Answers {
@@ -82,9 +80,7 @@ public final class Answers {
             .with("history", report.history())
             .with("revision", report.revision())
             .withAll("object", texts(report.stored(), object -> object.name().text()))
-            .withAll(
-                "size",
-                texts(report.stored(), object -> Long.toString(object.sizeBytes())))
+            .withAll("size", texts(report.stored(), object -> Long.toString(object.sizeBytes())))
             .withAll("note", report.notes().stream().map(Advice::text).toList())
             .withAll("code", texts(report.problems(), problem -> problem.code().word()))
             .withAll("problem", texts(report.problems(), Finding::message))
@@ -306,5 +302,4 @@ public final class Answers {
   private static <T> List<T> each(Label answer, String field, IntFunction<T> item) {
     return IntStream.range(0, answer.all(field).size()).mapToObj(item).toList();
   }
-
 }

@@ -1,12 +1,10 @@
 package io.fireweed.archive.object;
 
-import java.util.regex.Pattern;
-import java.util.regex.Matcher;
 import io.fireweed.format.fault.Code;
-import java.util.Collections;
-import java.util.EnumMap;
 import java.util.Locale;
 import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /// Something that a run has found wrong, and that monitoring must tell. A head keeps it until a run

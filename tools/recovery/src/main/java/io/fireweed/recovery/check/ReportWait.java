@@ -15,8 +15,7 @@ import java.util.List;
 /// chosen. It describes the plan at one moment, so each round of the wait makes a new one.
 ///
 /// @param unreported the machines that have not reported
-public record ReportWait(
-    CommandContext context, Plan plan, List<String> unreported) {
+public record ReportWait(CommandContext context, Plan plan, List<String> unreported) {
   static final Advice WITHOUT_STORE =
       Advice.of(
               "If no first member reaches the store: name the copy as repository: on one machine, and there run: ")
@@ -27,8 +26,7 @@ public record ReportWait(
           .runAnywhere("fireweed node join --from DIR");
 
   public static ReportWait of(CommandContext context, Plan plan) throws IOException {
-    return new ReportWait(
-        context, plan, plan.unreported());
+    return new ReportWait(context, plan, plan.unreported());
   }
 
   /// Refuses to wait in a copy of the repository, because no other machine writes to the copy.

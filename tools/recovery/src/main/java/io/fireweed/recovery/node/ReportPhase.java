@@ -1,7 +1,7 @@
 package io.fireweed.recovery.node;
 
-import io.fireweed.host.FireweedRelease;
 import io.fireweed.archive.object.Label;
+import io.fireweed.host.FireweedRelease;
 import io.fireweed.recovery.check.CurrentPlan;
 import io.fireweed.recovery.check.RewindCheck;
 import io.fireweed.recovery.context.CommandContext;

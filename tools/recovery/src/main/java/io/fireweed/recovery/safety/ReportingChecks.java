@@ -1,6 +1,5 @@
 package io.fireweed.recovery.safety;
 
-import io.fireweed.recovery.check.OtherReleases;
 import io.fireweed.recovery.check.AbsentMachines;
 import io.fireweed.recovery.check.CheckRunner;
 import io.fireweed.recovery.check.CloneBackups;
@@ -8,6 +7,7 @@ import io.fireweed.recovery.check.CurrentPlan;
 import io.fireweed.recovery.check.FenceWait;
 import io.fireweed.recovery.check.ForgottenPlan;
 import io.fireweed.recovery.check.OpenClusterCheck;
+import io.fireweed.recovery.check.OtherReleases;
 import io.fireweed.recovery.check.PlanFit;
 import io.fireweed.recovery.check.RecoveryPointCheck;
 import io.fireweed.recovery.check.ReportWait;

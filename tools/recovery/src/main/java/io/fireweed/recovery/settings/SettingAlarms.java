@@ -4,7 +4,6 @@ import io.fireweed.api.rpc.Member;
 import io.fireweed.archive.object.Alarm;
 import io.fireweed.archive.object.Head;
 import io.fireweed.backup.connect.MemberListing;
-import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Finding;
 import java.time.Duration;
 import java.util.Collections;
@@ -33,7 +32,10 @@ public final class SettingAlarms {
   /// @param head the head with the members and alarms of the previous run
   /// @param flaws what this run has found
   public static Head raise(Head head, MemberListing seen, List<Finding> flaws) {
-    List<Alarm> wrong = flaws.stream().map(flaw -> new Alarm(Alarm.Kind.SETTING, flaw.code(), flaw.message())).toList();
+    List<Alarm> wrong =
+        flaws.stream()
+            .map(flaw -> new Alarm(Alarm.Kind.SETTING, flaw.code(), flaw.message()))
+            .toList();
     Set<Long> before = SettingsCheck.checkedMembers(head);
     Set<Long> ids = seen.members().stream().map(Member::getID).collect(Collectors.toSet());
     List<String> urls = seen.urls();
@@ -89,5 +91,4 @@ public final class SettingAlarms {
             head.notes(PENDING).stream().map(text -> Alarm.read(Alarm.Kind.SETTING, text, head)))
         .toList();
   }
-
 }

@@ -30,7 +30,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/// Reads one member of a running cluster back through etcd's own API, and holds it against the
+/// Reads one member of a running cluster back through etcd's own API, and compares it with the
 /// source: every key with its value and revisions, the revision, HashKV, leases, members.
 ///
 /// A lease that is shorter than the drill may end meanwhile, which deletes its keys at a newer
@@ -83,7 +83,7 @@ final class ApiComparison {
     }
   }
 
-  /// Authentication is enabled and nobody gave a password: the revision is all that is told.
+  /// If authentication is enabled and no password was given, only the revision can be read.
   private StepResult withoutPassword(EtcdClient client, Endpoint endpoint) {
     String reason = "needs a password: give --user root:PASSWORD (compared: files, health%s)";
     Differences differences = new Differences();
@@ -124,8 +124,9 @@ final class ApiComparison {
     }
   }
 
-  /// At a revision that is the compacted one, old servers give only the hash of now, and newer ones
-  /// may give what they noted before a compaction, which nothing can be compared with.
+  /// If the revision is the compacted one, old servers give only their current hash. Newer servers
+  /// may give the hash that they stored before the compaction, which cannot be compared with
+  /// anything.
   private String compareHash(EtcdClient client, Endpoint endpoint, Differences differences) {
     long revision = facts.revision();
     long compact = facts.hashKv().compactRevision();

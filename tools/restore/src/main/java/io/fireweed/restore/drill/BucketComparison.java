@@ -14,7 +14,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 
-/// Holds the rows of one bucket against those of another, or against a list, in one pass over both.
+/// Compares the rows of one bucket with those of another bucket or of a list, in one pass over
+/// both.
 final class BucketComparison {
   private static final int SHOWN_BYTES = 48;
   private static final long ROWS_PER_TELLING = 1 << 16;

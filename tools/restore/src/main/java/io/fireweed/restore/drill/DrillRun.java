@@ -132,7 +132,7 @@ final class DrillRun {
         origin, facts, etcd, steps, List.copyOf(adjusted), kept, since(startNanos));
   }
 
-  /// {@return the file to restore; none if the cluster that was to be lost did not even live}
+  /// {@return the file to restore; nothing if the cluster that was to be saved has failed}
   private Optional<Path> placeSource() throws IOException {
     return switch (plan.source()) {
       case DrillPlan.Source.Given given -> Optional.of(placeGiven(given));
@@ -325,7 +325,7 @@ final class DrillRun {
             OperatorsCommand.run(
                 command.get(), variables, sockets.members().getFirst(), area, plan.healthLimit()),
             start);
-        // It may have written.
+        // The command may have written, so the files cannot be compared afterwards.
         return;
       }
     } finally {

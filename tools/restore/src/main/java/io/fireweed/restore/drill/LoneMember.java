@@ -22,7 +22,7 @@ public final class LoneMember implements AutoCloseable {
   private static final Duration START_PAUSE = Duration.ofMillis(10);
   private static final Duration LIFE_PAUSE = Duration.ofMillis(200);
 
-  /// A signal from a terminal reaches the member too. So long it may take to arrive here.
+  /// A signal from a terminal reaches the member too, and may take this long to reach this JVM.
   private static final Duration SIGNAL_GRACE = Duration.ofSeconds(1);
 
   private static final Duration KILL_LIMIT = Duration.ofSeconds(30);
@@ -76,7 +76,7 @@ public final class LoneMember implements AutoCloseable {
     }
   }
 
-  /// Waits for as long as it runs. {@return what to say of its end, to be thrown}
+  /// Waits until the member ends. {@return the exception that reports its end}
   public UnavailableException awaitEnd() throws InterruptedException {
     boolean _ = Retry.every(LIFE_PAUSE).until(() -> !process.isAlive());
     return ended();

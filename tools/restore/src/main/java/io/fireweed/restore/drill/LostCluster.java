@@ -38,7 +38,7 @@ final class LostCluster {
   private final DrillPlan plan;
   private final Steps steps;
 
-  /// Takes the steps down.
+  /// Records the steps of the drill.
   @FunctionalInterface
   interface Steps {
     void add(DrillStep.Kind kind, StepResult result, long startNanos);
@@ -170,7 +170,7 @@ final class LostCluster {
     Endpoint endpoint = member.endpoints().getFirst();
     long deadline = System.nanoTime() + SAVE_LIMIT.toNanos();
     while (true) {
-      // Not from the member alone: it answers after it has caught up with the leader.
+      // This read is linearizable, so the member first catches up with the leader.
       long before = member.range(ANY_KEY).getHeader().getRevision();
       try (OutputStream out = new BufferedOutputStream(NamedOutput.open(snapshot), 1 << 16)) {
         member.snapshot(endpoint, out, SAVE_LIMIT);

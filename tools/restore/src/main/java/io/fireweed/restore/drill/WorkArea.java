@@ -24,7 +24,7 @@ import java.util.concurrent.TimeUnit;
 final class WorkArea implements AutoCloseable {
   private static final String KEPT_PREFIX = "fireweed-drill-";
 
-  /// Short: these members served their purpose, or failed.
+  /// This is short, because the members have served their purpose or have failed.
   private static final Duration OBEY_LIMIT = Duration.ofSeconds(2);
 
   private static final Duration WORKER_LIMIT = Duration.ofSeconds(3);

@@ -140,7 +140,7 @@ final class Doubts {
     return Optional.of(isJob ? Kind.OTHER_JOB : Kind.OTHER_NAME);
   }
 
-  /// Members that write in one round have the same keys, but for the last moments.
+  /// Members that take their snapshots in one round have the same keys, except for the last writes.
   private boolean mayBeNewest(ListedFile file) {
     return choice.allows(file)
         && compared.stream().filter(choice::allows).allMatch(file::mayBeNewerThan)

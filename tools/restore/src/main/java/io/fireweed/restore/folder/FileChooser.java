@@ -84,7 +84,7 @@ final class FileChooser {
     }
   }
 
-  /// {@return those of the chosen file, which must still be open}
+  /// {@return the traits of the chosen file, which must still be open}
   ClusterTraits traits() throws IOException {
     return best.orElseThrow().traits();
   }
@@ -155,8 +155,8 @@ final class FileChooser {
         });
   }
 
-  /// {@return whether a file is of another cluster than the followed one} Under that cluster's own
-  /// names it is not ignored, because the follower must hear of it.
+  /// {@return whether a file is of another cluster than the followed one} A file with one of the
+  /// followed cluster's own names is not ignored, because the watcher must report it.
   private boolean isIgnored(OpenedFile file) throws IOException {
     String writer = file.listed().shape().writer();
     if (followed.isEmpty()
@@ -172,7 +172,7 @@ final class FileChooser {
   }
 
   private void settleDoubts() throws IOException {
-    // The names of members can only end doubts, so a folder without any is spared reading them.
+    // Member names can only remove doubts, so they are not read if there is no doubt.
     if (choice.folder().series().size() == 1 && findDoubts(doubts(Set.of())).isEmpty()) {
       return;
     }
@@ -259,7 +259,7 @@ final class FileChooser {
     return decisive.stream().findFirst().filter(_ -> openedCount + neededCount <= COMPARISONS_MAX);
   }
 
-  /// A follower knows which cluster is meant.
+  /// A watcher knows which cluster is meant, so other jobs need no explanation.
   private List<Series> unexplainedJobs(Doubts doubts) {
     return followed.isPresent() ? List.of() : doubts.unexplainedJobs(this::isWorthOpening);
   }
@@ -352,7 +352,8 @@ final class FileChooser {
     return ahead > 0 || (ahead == 0 && file.timing().isInName() && !chosen().timing().isInName());
   }
 
-  /// A follower must hear that its cluster has gone back, so no older file may stand in then.
+  /// A watcher must report that its cluster has gone back, so no older file may replace the newest
+  /// then.
   private boolean hasFallen() throws IOException {
     return followed.isPresent()
         && chosen().time().isAfter(followed.get().time())

@@ -88,7 +88,7 @@ final class FileTrials {
       } catch (UnsupportedException other) {
         return false;
       } catch (CorruptException | NotFoundException | RefusedException unread) {
-        // It tells nothing.
+        // That file gives no evidence either way.
       }
     }
     return !(failure instanceof UnsupportedException);
@@ -118,7 +118,8 @@ final class FileTrials {
     return count;
   }
 
-  /// For a folder in which no snapshot was found, where an encrypted file was meant after all.
+  /// Refuses if a file could not be decrypted. It is called if no snapshot was found, because the
+  /// encrypted file was then probably meant.
   void requireNoKeyLack() {
     if (keyLack.isPresent()) {
       throw keyLack.get();

@@ -24,7 +24,7 @@ public record FolderAudit(List<Result> results, List<String> skipped) {
     skipped = List.copyOf(skipped);
   }
 
-  /// What one file is worth.
+  /// The result of verifying one file.
   public sealed interface Result {
     ListedFile file();
 
@@ -65,7 +65,7 @@ public record FolderAudit(List<Result> results, List<String> skipped) {
       }
     }
     if (results.isEmpty()) {
-      // Without any snapshot, the files that hold none are what is wrong.
+      // If the folder has no snapshot at all, the files with other content count as damaged.
       trials.requireNoKeyLack();
       trials.sideFiles().forEach((file, text) -> results.add(new Result.Damaged(file, text)));
     } else {

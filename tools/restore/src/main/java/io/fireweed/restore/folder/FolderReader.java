@@ -257,7 +257,7 @@ public record FolderReader(
     return member;
   }
 
-  /// Other content is no damage in a file that only may be a snapshot.
+  /// If the name only suggests a snapshot, other content is no damage.
   private void requireMeant(ListedFile file, Path plain) throws IOException {
     if (folder.seriesOf(file).isSure()) {
       return;

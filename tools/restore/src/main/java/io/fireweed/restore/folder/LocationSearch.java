@@ -207,7 +207,7 @@ public interface LocationSearch {
     try {
       return store.exists(Repository.MARK);
     } catch (RefusedException refused) {
-      // If the listing is refused too, its message says more.
+      // Go on to the listing, whose error says more if it is refused too.
       return false;
     }
   }

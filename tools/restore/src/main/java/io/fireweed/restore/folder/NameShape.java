@@ -102,7 +102,7 @@ public record NameShape(String writer, String glob, String series) {
     return DIGITS.matcher(star(ROTATION, name)).results().map(MatchResult::group).toList();
   }
 
-  /// A path with more and more of it left out.
+  /// The stages of a path, each with more of its changing parts replaced.
   private record Draft(String path, String timeless, String worded, String counted) {
     static Draft of(String path) {
       String timeless = withoutCalendarFolders(star(SEQUENCE, NamedTime.blank(path)));

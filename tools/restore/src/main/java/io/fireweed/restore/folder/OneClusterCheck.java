@@ -21,7 +21,7 @@ final class OneClusterCheck {
   /// How far back the file is looked for that a cluster has gone back to.
   private static final int OLDER_FILES_MAX = 10;
 
-  /// So many older files of one history show that no other one has taken turns with it.
+  /// If this many older files belong to one history, no other cluster has taken turns with it.
   private static final int TURNS = 3;
 
   /// Opens a file, unless it is of no use.
@@ -43,7 +43,8 @@ final class OneClusterCheck {
     return isEarlier(one, other) ? leadsTo(one, other) : leadsTo(other, one);
   }
 
-  /// Where the times leave the order open, a restore comes after what was never restored.
+  /// If the times do not decide, a snapshot of a restored cluster counts as later than a snapshot
+  /// of a cluster that was never restored.
   private static boolean isEarlier(SeenFile one, SeenFile other) {
     boolean isOrderKnown =
         one.listed().isSurelyBefore(other.listed()) || other.listed().isSurelyBefore(one.listed());

@@ -1,6 +1,5 @@
 package io.fireweed.restore.plan;
 
-import io.fireweed.host.FireweedRelease;
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.ClusterGeneration;
 import io.fireweed.archive.catalog.ClusterGenerations;
@@ -14,6 +13,7 @@ import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.RefusedException;
+import io.fireweed.host.FireweedRelease;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;

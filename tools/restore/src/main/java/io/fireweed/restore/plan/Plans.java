@@ -1,6 +1,5 @@
 package io.fireweed.restore.plan;
 
-import io.fireweed.host.FireweedRelease;
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.ClusterGeneration;
 import io.fireweed.archive.catalog.ClusterGenerations;
@@ -16,6 +15,7 @@ import io.fireweed.format.fault.UnavailableException;
 import io.fireweed.format.text.HumanText;
 import io.fireweed.format.text.PastedText;
 import io.fireweed.format.wire.Bytes;
+import io.fireweed.host.FireweedRelease;
 import io.fireweed.store.ObjectStore;
 import java.io.IOException;
 import java.io.InputStream;
@@ -341,7 +341,10 @@ public final class Plans {
     Label label =
         write(
             slotPrefix(wanted) + LocalDate.ofInstant(wanted.time(), ZoneOffset.UTC) + ".txt",
-            wanted.label().with(FireweedRelease.FIELD, FireweedRelease.name()).withAll("by", by.stream().toList()));
+            wanted
+                .label()
+                .with(FireweedRelease.FIELD, FireweedRelease.name())
+                .withAll("by", by.stream().toList()));
     Plan plan = new Plan(this, PlanDefinition.of(label));
     Label _ = plan.write(Step.OPEN, "", label);
     refresh();

@@ -1,10 +1,10 @@
 package io.fireweed.restore.plan;
 
-import io.fireweed.format.wire.Bytes;
-import io.fireweed.format.fault.UnsupportedException;
-import io.fireweed.format.fault.Code;
 import io.fireweed.archive.object.Label;
+import io.fireweed.format.fault.Code;
+import io.fireweed.format.fault.UnsupportedException;
 import io.fireweed.format.schema.EtcdRelease;
+import io.fireweed.format.wire.Bytes;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;

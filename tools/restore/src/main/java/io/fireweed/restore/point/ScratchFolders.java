@@ -13,8 +13,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Where files of the size of a db may stand for a while: where the user said, beside what is
-/// written, or where temporary files go, unless that is memory.
+/// The folders for temporary files as large as a db: the one that the user has named, those of the
+/// outputs, and the usual temporary folders unless they are in memory.
 public final class ScratchFolders {
   private final boolean isNamed;
   private final List<Path> folders;
@@ -56,7 +56,7 @@ public final class ScratchFolders {
     return new ScratchFolders(this, members);
   }
 
-  /// Room there is the machine's memory, which etcd may need.
+  /// A file in such a folder takes the machine's memory, which etcd may need.
   private static boolean isMemory(Path folder) {
     return Room.findType(folder).filter(List.of("tmpfs", "ramfs")::contains).isPresent();
   }

@@ -2,25 +2,19 @@ package io.fireweed.it.node.plans;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fireweed.host.FireweedRelease;
-import io.fireweed.fixtures.EarlierRelease;
-import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.FreePorts;
-import io.fireweed.fixtures.ProgramRun;
 import io.fireweed.fixtures.Slow;
 import io.fireweed.format.fault.Code;
+import io.fireweed.host.FireweedRelease;
 import io.fireweed.it.node.site.Box;
 import io.fireweed.it.node.site.Call;
 import io.fireweed.it.node.site.Scenarios;
-import io.fireweed.it.node.site.Site;
-import io.fireweed.restore.plan.Step;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
 /// `clients:` during a recovery. A client is a file that is there while it runs, and each command
@@ -63,7 +57,9 @@ class ClientsIT extends Scenarios {
     Files.delete(stubborn);
     calls.add(m3.node("recover"));
 
-    assertThat(site.finish(calls, 0)).contains("clients   started", "\"clients\":{").doesNotContain(Code.OTHER_RELEASE.word());
+    assertThat(site.finish(calls, 0))
+        .contains("clients   started", "\"clients\":{")
+        .doesNotContain(Code.OTHER_RELEASE.word());
     assertThat(diary())
         .containsExactly(
             "stop", "stop", "stop", "member", "member", "member", "start", "start", "start");
@@ -133,5 +129,4 @@ class ClientsIT extends Scenarios {
     assertThat(site.all()).allMatch(box -> Files.exists(box.home.resolve("client")));
     site.requireOneCluster(site.all());
   }
-
 }

@@ -2,21 +2,21 @@ package io.fireweed.it.node.releases;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.nio.file.StandardOpenOption;
-import io.fireweed.restore.plan.Plan;
-import io.fireweed.format.fault.Code;
 import io.fireweed.fixtures.EarlierRelease;
 import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.LoggedProcess;
 import io.fireweed.fixtures.Slow;
+import io.fireweed.format.fault.Code;
 import io.fireweed.it.backup.RunningAgent;
 import io.fireweed.it.node.site.Box;
 import io.fireweed.it.node.site.Call;
 import io.fireweed.it.node.site.Scenarios;
 import io.fireweed.it.node.site.Site;
+import io.fireweed.restore.plan.Plan;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -97,7 +97,8 @@ class UpgradeIT extends Scenarios {
     begun.forEach(Call::abandon);
     String opened = site.plan().id();
 
-    List<Call> calls = site.all().stream().map(box -> run(box, "node recover" + withKit())).toList();
+    List<Call> calls =
+        site.all().stream().map(box -> run(box, "node recover" + withKit())).toList();
     site.finish(calls, 0);
 
     for (Call call : calls) {

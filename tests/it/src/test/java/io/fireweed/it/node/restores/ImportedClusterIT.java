@@ -2,7 +2,6 @@ package io.fireweed.it.node.restores;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fireweed.fixtures.EarlierRelease;
 import io.fireweed.fixtures.Slow;
 import io.fireweed.format.fault.Code;
 import io.fireweed.it.node.site.Box;
@@ -81,5 +80,4 @@ class ImportedClusterIT extends SuccessorScenarios {
     site.requireRecovered();
     requireQuiet();
   }
-
 }
