@@ -177,13 +177,17 @@ public final class RepositoryFlags {
   /// Tries a store, and warns if it forbids deleting.
   public static StoreProbe.Report probe(Invocation call, ObjectStore store) throws IOException {
     return StoreProbe.run(
-        store,
-        (name, why) ->
-            call.terminal()
-                .err()
-                .println(
-                    "warning: %s cannot delete %s, so old backups will not expire: %s"
-                        .formatted(Code.STORAGE_MISCONFIGURED.tag(), name, Failures.message(why))));
+        store, (name, why) -> call.terminal().err().println(undeleted(name, why)));
+  }
+
+  private static Advice undeleted(String name, Exception why) {
+    Advice warning =
+        Advice.of(
+            "warning: %s cannot delete %s, so old backups will not expire, and the agent needs backup.tick: off; the cause is: %s"
+                .formatted(Code.STORAGE_MISCONFIGURED.tag(), name, Failures.message(why)));
+    return why instanceof Fault fault && fault.hint().isPresent()
+        ? warning.and("\nhint: ").and(fault.hint().get())
+        : warning;
   }
 
   /// {@return the configured clusters, or the one that the flag names} A broken file of one of them
