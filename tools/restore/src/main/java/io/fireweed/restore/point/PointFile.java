@@ -10,6 +10,7 @@ import io.fireweed.backup.fetch.snapshot.ExtractClaim;
 import io.fireweed.format.bbolt.DbFile;
 import io.fireweed.format.bbolt.ReadTx;
 import io.fireweed.format.datadir.MemberDir;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.schema.ClusterId;
@@ -193,6 +194,16 @@ public final class PointFile implements AutoCloseable {
       case Source.Saved(PointName.InRepository name, RepositoryPoint point) ->
           check.of(point, name.moment(), Optional.empty());
     };
+  }
+
+  /// {@return the loss of Kubernetes' values, if no saved key decrypts them} Only a repository has
+  /// saved keys.
+  ///
+  /// @param isWanted accepts the etcd keys whose values matter
+  public List<Advice> trySecrets(Predicate<Bytes> isWanted) throws IOException {
+    return source instanceof Source.Saved(_, RepositoryPoint point)
+        ? point.trySecrets(opener, isWanted)
+        : List.of();
   }
 
   /// Tells the listener if a db that was made from the point is near the quota, which only a

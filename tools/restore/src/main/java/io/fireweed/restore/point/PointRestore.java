@@ -14,10 +14,8 @@ import io.fireweed.format.bbolt.ReadTx;
 import io.fireweed.format.datadir.InUse;
 import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.fault.Advice;
-import io.fireweed.format.fault.FailureText;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.RefusedException;
-import io.fireweed.format.fault.UnavailableException;
 import io.fireweed.format.peers.NewCluster;
 import io.fireweed.format.schema.hash.HashKv;
 import io.fireweed.format.wal.WalWriter;
@@ -31,9 +29,6 @@ import io.fireweed.restore.cluster.RestorePreview;
 import io.fireweed.restore.cluster.RestoreReport;
 import io.fireweed.restore.compare.RestoreGraph;
 import io.fireweed.restore.directory.RevisionCeiling;
-import io.fireweed.restore.secrets.PointSecrets;
-import io.fireweed.restore.secrets.SecretsCheck;
-import io.fireweed.restore.secrets.SecretsReport;
 import io.fireweed.settings.Settings;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -131,7 +126,7 @@ public final class PointRestore implements AutoCloseable {
       QuotaCheck.of(point.catalog())
           .findWarning(point.built())
           .ifPresent(full -> opener.listener().hear(new PointRemark.NearQuota(full)));
-      List<Advice> keyless = trySecrets(opener, point);
+      List<Advice> keyless = point.trySecrets(opener, _ -> true);
       RepositoryRestore restore = restoreOf(point);
       long surviving = given.isEmpty() && source.hasEvidence() ? source.ceiling().proven() : 0;
       Instant now = opener.clock().instant();
@@ -177,25 +172,6 @@ public final class PointRestore implements AutoCloseable {
     } catch (IOException | RuntimeException failure) {
       point.close();
       throw failure;
-    }
-  }
-
-  /// {@return the loss of Kubernetes' values, if no saved key decrypts them}
-  private static List<Advice> trySecrets(PointOpener opener, RepositoryPoint point)
-      throws IOException {
-    PointListener listener = opener.listener();
-    try {
-      SecretsReport report =
-          SecretsCheck.ofSample(
-              PointSecrets.of(opener.disk(), point.built().file()), point.savedKeys());
-      report.findLack().ifPresent(lack -> listener.hear(new PointRemark.KeyMissing(lack)));
-      report.unchecked().forEach(text -> listener.hear(new PointRemark.SecretsUnchecked(text)));
-      return report.findLack().map(lack -> Advice.of(lack.message())).stream().toList();
-    } catch (UnavailableException ofStore) {
-      listener.hear(
-          new PointRemark.SecretsUnchecked(
-              "Kubernetes' Secrets were not checked: " + FailureText.of(ofStore)));
-      return List.of();
     }
   }
 

@@ -4,6 +4,7 @@ import io.fireweed.format.bbolt.DbFile;
 import io.fireweed.format.bbolt.ReadTx;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.fault.Finding;
+import io.fireweed.format.wire.Bytes;
 import io.fireweed.kubernetes.cipher.EncryptedValue;
 import io.fireweed.kubernetes.cipher.ValueSample;
 import io.fireweed.kubernetes.key.ObjectKey;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /// A sample of the encrypted values that are alive at a restore point. It outlives the db.
 ///
@@ -43,16 +45,34 @@ public record PointSecrets(
   }
 
   public static PointSecrets of(Disk disk, Path file) throws IOException {
+    return of(disk, file, _ -> true);
+  }
+
+  /// @param isSampled accepts the etcd keys whose encrypted values may be in the sample
+  public static PointSecrets of(Disk disk, Path file, Predicate<Bytes> isSampled)
+      throws IOException {
     try (DbFile db = DbFile.open(disk, file);
         ReadTx tx = db.read()) {
-      return of(tx);
+      return of(tx, isSampled);
     }
   }
 
   public static PointSecrets of(ReadTx tx) {
+    return of(tx, _ -> true);
+  }
+
+  private static PointSecrets of(ReadTx tx, Predicate<Bytes> isSampled) {
     ValueSample sample = new ValueSample();
     Map<String, ObjectKey> plain = new HashMap<>();
-    boolean hasKeysInside = EncryptedRows.forEach(tx, sample::add, Optional.of(plain));
+    boolean hasKeysInside =
+        EncryptedRows.forEach(
+            tx,
+            value -> {
+              if (isSampled.test(value.key())) {
+                sample.add(value);
+              }
+            },
+            Optional.of(plain));
     return new PointSecrets(
         sample.values(), List.copyOf(new TreeMap<>(plain).values()), hasKeysInside);
   }

@@ -5,6 +5,7 @@ import io.fireweed.archive.point.choose.PointRequest;
 import io.fireweed.archive.point.replay.Scratch;
 import io.fireweed.format.disk.AtomicFile;
 import io.fireweed.format.disk.Disk;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.schema.Amendment;
 import io.fireweed.restore.cluster.Bump;
@@ -27,6 +28,7 @@ import io.fireweed.undo.putback.Tenants;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 
 /// Makes a plain snapshot of a point.
@@ -61,6 +63,7 @@ public record Extraction(
       Bump chosen = bump.isPresent() ? bump.get() : source.autoBump();
       BackDecisions decisions =
           source.goBack(options, keys.isAll() ? Optional.empty() : Optional.of(selected::matches));
+      List<Advice> keyless = source.trySecrets(selected::matches);
       Cut cut = cut(selected, source.revision(), chosen, decisions.amendment());
       Path file = beside.fresh("snapshot");
       WrittenSnapshot snapshot;
@@ -83,7 +86,7 @@ public record Extraction(
           cut,
           snapshot,
           source.contents().hashKv().hashRevision(),
-          source.built().map(built -> built.lacking(decisions.losses())),
+          source.built().map(built -> built.lacking(decisions.losses()).lacking(keyless)),
           source.taken(),
           isRecorded,
           token);
