@@ -163,7 +163,7 @@ public final class PutBackVerb implements Action {
         KeySources keys = new KeySources(call, cluster, settings);
         Scratch scratch = PointFlags.folders(call).newScratch();
         PutBackPrinter printer = new PutBackPrinter(call)) {
-      PutBack putBack = new PutBack(client, keys.evidence(), scratch, printer);
+      PutBack putBack = new PutBack(client, keys.evidence(), scratch, printer, call.now());
       if (selection.isEmpty()) {
         PutBack.Preview planned = putBack.preview(call.pathFlag(PLAN), liberties(call));
         requireNotReplaced(call, planned, Optional.empty());

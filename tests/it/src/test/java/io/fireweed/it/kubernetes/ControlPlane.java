@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.fireweed.fixtures.Authority;
 import io.fireweed.fixtures.EtcdPrograms;
+import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.FreePorts;
 import io.fireweed.fixtures.LoggedProcess;
 import io.fireweed.fixtures.ProgramRun;
@@ -72,6 +73,11 @@ public final class ControlPlane implements AutoCloseable {
   /// Starts the programs and waits until they work. Without them the calling test is skipped.
   public static ControlPlane start(Path folder, Option... options) throws IOException {
     return start(folder, EtcdPrograms.assume("3.5"), List.of(), List.of(), options);
+  }
+
+  /// Starts etcd and the API server, which gets further flags.
+  static ControlPlane start(Path folder, List<String> serverFlags) throws IOException {
+    return start(folder, EtcdPrograms.assume("3.5"), List.of(), serverFlags);
   }
 
   /// Starts them on the given etcd, and gives further flags to etcd and to the API server.
@@ -187,6 +193,18 @@ public final class ControlPlane implements AutoCloseable {
     startApiServer(etcd.clientUrl(), Set.of(), flags);
   }
 
+  /// As [#restartWith], but does not wait until the API server is ready, which it may never be.
+  ///
+  /// @return false if the API server has exited instead of answering
+  boolean startsWith(String... flags) throws IOException {
+    stopControllers();
+    Objects.requireNonNull(apiServer).close();
+    LoggedProcess started = launchApiServer(etcd.clientUrl(), Set.of(), flags);
+    Eventually.within(
+        PATIENCE, started::lastWords, () -> !started.isAlive() || answers("/livez/ping"));
+    return started.isAlive();
+  }
+
   /// Moves to another etcd, and writes what an idle control plane does: the API server compacts,
   /// and a controller manager and a scheduler renew their leases.
   public void idleOn(String endpoints) throws IOException {
@@ -221,6 +239,15 @@ public final class ControlPlane implements AutoCloseable {
 
   private void startApiServer(String endpoint, Set<Option> options, String... more)
       throws IOException {
+    launchApiServer(endpoint, options, more)
+        .await(
+            PATIENCE,
+            "the API server is ready",
+            () -> answers("/readyz") && answers("/api/v1/namespaces/default"));
+  }
+
+  private LoggedProcess launchApiServer(String endpoint, Set<Option> options, String... more)
+      throws IOException {
     writeCredentials();
     List<String> flags =
         new ArrayList<>(
@@ -252,10 +279,7 @@ public final class ControlPlane implements AutoCloseable {
     }
     flags.addAll(List.of(more));
     apiServer = launch("kube-apiserver", flags);
-    apiServer.await(
-        PATIENCE,
-        "the API server is ready",
-        () -> answers("/readyz") && answers("/api/v1/namespaces/default"));
+    return apiServer;
   }
 
   private void writeCredentials() throws IOException {
@@ -301,7 +325,7 @@ public final class ControlPlane implements AutoCloseable {
     return ProgramRun.reading(input, command, Map.of("KUBERC", "off"), PATIENCE);
   }
 
-  private boolean answers(String path) throws IOException, InterruptedException {
+  boolean answers(String path) throws IOException, InterruptedException {
     return get(path, "*/*").statusCode() == 200;
   }
 

@@ -3,7 +3,6 @@ package io.fireweed.it.kubernetes;
 import static io.fireweed.fixtures.ApiServerKey.configuration;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fireweed.archive.object.Keys;
 import io.fireweed.fixtures.ApiServerKey;
 import io.fireweed.fixtures.ProgramRun;
 import io.fireweed.fixtures.Slow;
@@ -11,6 +10,7 @@ import io.fireweed.format.wire.Bytes;
 import io.fireweed.it.undo.Desk;
 import io.fireweed.kubernetes.cipher.EncryptedValue;
 import io.fireweed.kubernetes.cipher.Provider;
+import io.fireweed.kubernetes.meta.Metadata;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,31 +27,23 @@ class EncryptedSecretsIT {
 
   private ControlPlane plane;
   private Desk desk;
+  private Operator operator;
 
   private void configure() throws IOException {
-    Keys.Pair pair = Keys.newPair();
-    Files.writeString(folder.resolve("kit"), pair.identity());
-    Files.writeString(
-        folder.resolve("fireweed.yaml"),
-        """
-        repository: repo
-        machine-id: m1
-        cluster: {name: prod, endpoints: '%s'}
-        backup: {same-disk: accept, work-dir: work}
-        encryption: {recipients: [%s], link-key: %s, identity-file: kit}
-        files: [keys.yaml]
-        """
-            .formatted(plane.etcd().clientUrl(), pair.recipient(), Keys.newLinkKey()));
-    Files.createDirectories(folder.resolve("repo"));
+    operator = Operator.configure(folder, plane, desk);
   }
 
   private ProgramRun fireweed(String words) {
-    return desk.fireweed(List.of((words + " -c " + folder.resolve("fireweed.yaml")).split(" ")));
+    return operator.fireweed(words);
   }
 
   private void restartWith(ApiServerKey... keys) throws IOException {
-    Path file = Files.writeString(folder.resolve("keys.yaml"), configuration(keys));
-    plane.restartWith("--encryption-provider-config=" + file);
+    restartWith(configuration(keys));
+  }
+
+  private void restartWith(String configuration) throws IOException {
+    plane.restartWith(
+        "--encryption-provider-config=" + Files.writeString(operator.keyFile(), configuration));
   }
 
   private void create(String name) {
@@ -123,6 +115,70 @@ class EncryptedSecretsIT {
       fireweed("backup").requireSuccess();
       fireweed("drill @latest --etcd none").requireExit(3);
     }
+  }
+
+  @Test
+  void afterEverythingIsEncryptedOnlyTheEntryOfItsResourceReadsAnObject() throws Exception {
+    ApiServerKey old = new ApiServerKey("aescbc", "k1", 1);
+    String everything =
+        configuration(new ApiServerKey("aescbc", "k2", 2))
+            .replace("      - identity: {}\n", "  - {resources: ['*.*'], providers: [%s]}\n");
+    try (ControlPlane started = ControlPlane.start(folder);
+        Desk opened = new Desk(folder, started.etcd())) {
+      plane = started;
+      desk = opened;
+      configure();
+      restartWith(old);
+      Files.writeString(operator.keyFile(), configuration(old).replace("[secrets]", "[Secrets]"));
+      fireweed("backup").requireSuccess();
+      assertThat(fireweed("doctor").requireExit(3).out())
+          .as("before any value is encrypted")
+          .contains("cannot start with", "line 4");
+      Files.writeString(operator.keyFile(), configuration(old));
+      create("old");
+      plane.kubectl("create", "configmap", "old");
+      plane.kubectl("create", "deployment", "old", "--image=none");
+      fireweed("backup").requireSuccess();
+      fireweed("pin @latest --name before").requireSuccess();
+      plane.kubectl("delete", "secret/old", "configmap/old", "deployment/old");
+      restartWith(everything.formatted(old.asProvider() + ", identity: {}"));
+      encryptAllObjects(old);
+      restartWith(everything.formatted(old.asProvider()));
+      create("new");
+      fireweed("backup").requireSuccess();
+      ProgramRun healthy = fireweed("doctor");
+      assertThat(healthy.out()).as(healthy.err()).contains("the saved keys decrypt");
+
+      assertThat(operator.putBack("@pin:before secret/old").requireExit(4).err())
+          .contains("only for other resources");
+      for (String object : List.of("configmap/old", "deployment/old")) {
+        assertThat(operator.putBack("@pin:before " + object).requireExit(4).err())
+            .contains("identity: {}");
+      }
+      for (String object : List.of("secret/old", "configmap/old")) {
+        operator.putBack("@pin:before --force " + object).requireSuccess();
+        assertThat(plane.attempt("get", object).exitCode()).as("the judge").isNotZero();
+      }
+      fireweed("backup").requireSuccess();
+      assertThat(fireweed("doctor").requireExit(3).out())
+          .contains("only for other resources", "identity is missing for configmaps");
+
+      Files.writeString(operator.keyFile(), configuration(old).replace("=", ""));
+      assertThat(fireweed("doctor").requireExit(3).out()).contains("line 6", "lacks the =");
+    }
+  }
+
+  /// Has the effect of rewriting each object through the API server, which never encrypts its
+  /// record of allocated addresses and ports.
+  private void encryptAllObjects(ApiServerKey with) {
+    desk.rows()
+        .forEach(
+            (key, row) -> {
+              Bytes value = Bytes.of(row.getValue().toByteArray());
+              if (!key.startsWith("/registry/ranges/") && Metadata.find(value).isPresent()) {
+                desk.client().put(Bytes.ofUtf8(key), Bytes.of(with.encrypt(key, value.toArray())));
+              }
+            });
   }
 
   @Test

@@ -3,6 +3,7 @@ package io.fireweed.kubernetes.cipher;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.kubernetes.meta.Encryption;
 import io.fireweed.kubernetes.value.ObjectSyntax;
+import io.fireweed.kubernetes.value.ObjectVersions;
 import java.security.GeneralSecurityException;
 import java.util.List;
 import java.util.Locale;
@@ -26,6 +27,9 @@ public enum Provider {
   AESCBC,
   AESGCM,
   SECRETBOX;
+
+  /// The only version of these providers' values.
+  public static final String VERSION = "v1";
 
   private static final int IV_BYTES = 16;
   private static final int NONCE_BYTES = 12;
@@ -55,9 +59,21 @@ public enum Provider {
   }
 
   public Result decrypt(EncryptedValue stored, String keyName, Bytes secret) {
-    Bytes head = Encryption.MAGIC.plus(Bytes.ofUtf8(word() + ":v1:" + keyName + ":"));
+    return open(stored, keyName, secret)
+        .map(plain -> ObjectSyntax.isWhole(plain) ? Result.OBJECT : Result.GARBAGE)
+        .orElse(Result.WRONG_KEY);
+  }
+
+  /// {@return the API versions that the object names, if the key fits}
+  public Optional<ObjectVersions> findVersions(
+      EncryptedValue stored, String keyName, Bytes secret) {
+    return open(stored, keyName, secret).flatMap(plain -> ObjectVersions.find(stored.key(), plain));
+  }
+
+  private Optional<Bytes> open(EncryptedValue stored, String keyName, Bytes secret) {
+    Bytes head = new Encryption(word(), VERSION, keyName).head();
     if (!accepts(secret) || !stored.value().startsWith(head)) {
-      return Result.WRONG_KEY;
+      return Optional.empty();
     }
     byte[] body = stored.value().slice(head.length(), stored.value().length()).toArray();
     try {
@@ -67,11 +83,9 @@ public enum Provider {
             case AESGCM -> openGcm(body, secret, stored.key());
             case SECRETBOX -> SecretBox.open(body, secret.toArray());
           };
-      return plain
-          .map(bytes -> ObjectSyntax.isWhole(Bytes.of(bytes)) ? Result.OBJECT : Result.GARBAGE)
-          .orElse(Result.WRONG_KEY);
+      return plain.map(Bytes::of);
     } catch (GeneralSecurityException wrongKey) {
-      return Result.WRONG_KEY;
+      return Optional.empty();
     }
   }
 

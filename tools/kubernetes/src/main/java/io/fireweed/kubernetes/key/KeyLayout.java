@@ -2,7 +2,6 @@ package io.fireweed.kubernetes.key;
 
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 
 /// Finds where an API server's `--etcd-prefix` ends in a key.
 ///
@@ -10,27 +9,6 @@ import java.util.Set;
 /// groups and names have dots, and the built-in resources tell whether there is a namespace. So a
 /// prefix is misread if a folder after its first has a dot or the name of a resource.
 final class KeyLayout {
-  private static final Set<String> CLUSTER_WIDE =
-      words(
-          """
-      certificatesigningrequests clusterrolebindings clusterroles clustertrustbundles csidrivers
-      csinodes deviceclasses flowschemas ingressclasses ipaddresses masterleases minions
-      mutatingadmissionpolicies mutatingadmissionpolicybindings mutatingwebhookconfigurations
-      namespaces peerserverleases persistentvolumes podsecuritypolicy priorityclasses
-      prioritylevelconfigurations ranges resourceslices runtimeclasses servicecidrs storageclasses
-      storageversions validatingadmissionpolicies validatingadmissionpolicybindings
-      validatingwebhookconfigurations volumeattachments volumeattributesclasses
-      """);
-  private static final Set<String> NAMESPACED =
-      words(
-          """
-      configmaps controllerrevisions controllers cronjobs csistoragecapacities daemonsets
-      deployments endpointslices events horizontalpodautoscalers ingress jobs leases limitranges
-      networkpolicies persistentvolumeclaims poddisruptionbudgets pods podtemplates replicasets
-      resourceclaims resourceclaimtemplates resourcequotas rolebindings roles secrets
-      serviceaccounts services/endpoints services/specs statefulsets
-      """);
-
   /// The root has at least one folder, behind the empty text before its first slash.
   private static final int ROOT_PARTS = 2;
 
@@ -51,28 +29,19 @@ final class KeyLayout {
                 + "/");
   }
 
-  /// {@return whether a built-in resource is stored under this name, in or outside of namespaces}
-  static boolean isBuiltIn(String storedAs, String namespace) {
-    return (namespace.isEmpty() ? CLUSTER_WIDE : NAMESPACED).contains(storedAs);
-  }
-
   private static int ownPartCount(List<String> backwards) {
     if (backwards.size() == 2) {
       return 2;
     }
     String third = backwards.get(2);
     String fourth = backwards.size() > 3 ? backwards.get(3) : "";
-    if (fourth.contains(".") || NAMESPACED.contains(fourth + "/" + third)) {
+    if (fourth.contains(".") || BuiltInResources.isNamespaced(fourth + "/" + third)) {
       return 4;
     }
     return third.contains(".")
-            || NAMESPACED.contains(third)
-            || !CLUSTER_WIDE.contains(backwards.get(1))
+            || BuiltInResources.isNamespaced(third)
+            || !BuiltInResources.isClusterWide(backwards.get(1))
         ? 3
         : 2;
-  }
-
-  private static Set<String> words(String text) {
-    return Set.of(text.strip().split("\\s+"));
   }
 }

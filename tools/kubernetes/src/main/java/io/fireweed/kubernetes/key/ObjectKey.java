@@ -30,6 +30,8 @@ public record ObjectKey(String root, String group, String resource, String names
 
   private static final String DEFINITIONS = "customresourcedefinitions";
   private static final String DEFINITIONS_GROUP = "apiextensions.k8s.io";
+  private static final String API_SERVICES = "apiservices";
+  private static final String API_SERVICES_GROUP = "apiregistration.k8s.io";
   private static final Map<String, String> STORED_AS =
       Map.of(
           "services", "services/specs",
@@ -103,7 +105,24 @@ public record ObjectKey(String root, String group, String resource, String names
 
   public boolean isBuiltIn() {
     return group.isEmpty()
-        && KeyLayout.isBuiltIn(STORED_AS.getOrDefault(resource, resource), namespace);
+        && (namespace.isEmpty()
+            ? BuiltInResources.isClusterWide(storedAs())
+            : BuiltInResources.isNamespaced(storedAs()));
+  }
+
+  /// {@return the group of its resource in the API, which is an empty text for the core group} It
+  /// is unknown for a resource that a later release of Kubernetes has added.
+  public Optional<String> findApiGroup() {
+    return group.isEmpty() ? BuiltInResources.findApiGroup(storedAs()) : Optional.of(group);
+  }
+
+  /// {@return whether no API serves it, as with the API server's record of allocated ports}
+  public boolean isOutsideApi() {
+    return isBuiltIn() && findApiGroup().isEmpty();
+  }
+
+  private String storedAs() {
+    return STORED_AS.getOrDefault(resource, resource);
   }
 
   public Bytes key() {
@@ -112,12 +131,7 @@ public record ObjectKey(String root, String group, String resource, String names
 
   /// {@return what the keys of all objects of its resource begin with}
   public Bytes resourcePrefix() {
-    return Bytes.ofUtf8(
-        root
-            + (group.isEmpty()
-                ? STORED_AS.getOrDefault(resource, resource)
-                : group + "/" + resource)
-            + "/");
+    return Bytes.ofUtf8(root + (group.isEmpty() ? storedAs() : group + "/" + resource) + "/");
   }
 
   /// {@return an object of the whole cluster, of a built-in resource}
@@ -140,6 +154,13 @@ public record ObjectKey(String root, String group, String resource, String names
         ? Optional.empty()
         : Optional.of(
             new ObjectKey(root, DEFINITIONS_GROUP, DEFINITIONS, "", resource + "." + group));
+  }
+
+  /// {@return the APIService that its API server has while it serves a version of a group}
+  ///
+  /// @param versionAndGroup such as `v1.batch`
+  public ObjectKey apiService(String versionAndGroup) {
+    return new ObjectKey(tenant(), API_SERVICES_GROUP, API_SERVICES, "", versionAndGroup);
   }
 
   /// {@return its name for `kubectl`, such as `deployment/web`} It is not yet fit for a terminal.
@@ -167,6 +188,10 @@ public record ObjectKey(String root, String group, String resource, String names
 
   public boolean isDefinition() {
     return group.equals(DEFINITIONS_GROUP) && resource.equals(DEFINITIONS);
+  }
+
+  public boolean isApiService() {
+    return group.equals(API_SERVICES_GROUP) && resource.equals(API_SERVICES);
   }
 
   public boolean isSecret() {

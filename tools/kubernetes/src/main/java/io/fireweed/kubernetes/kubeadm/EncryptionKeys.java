@@ -6,85 +6,46 @@ import io.fireweed.format.wire.Bytes;
 import io.fireweed.kubernetes.cipher.EncryptedValue;
 import io.fireweed.kubernetes.cipher.Provider;
 import io.fireweed.kubernetes.key.ObjectKey;
-import io.fireweed.kubernetes.meta.Encryption;
+import io.fireweed.kubernetes.value.ObjectVersions;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Base64;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
-/// The keys in a file of `--encryption-provider-config`. For a KMS, which keeps its keys itself,
-/// only the name is known.
+/// The keys in a file of `--encryption-provider-config`, and which values they can read.
+///
+/// An API server reads a resource with the entries that name it. If there are none, it uses the
+/// entry for `*.GROUP`, then the entry for `*.*`, and at last `identity`. It uses only the first of
+/// these that exists, even if a later one has the key.
+///
+/// Source: kube-apiserver 1.34.
 public final class EncryptionKeys {
-  public static final EncryptionKeys NONE = new EncryptionKeys(List.of());
+  public static final EncryptionKeys NONE = new EncryptionKeys(Map.of(), Optional.empty());
 
-  private static final String IDENTITY = "identity";
+  /// The keys of all entries that list a pattern, in their order.
+  private final Map<ResourcePattern, List<ListedKey>> byPattern;
 
-  /// The provider `identity` is among them, as a key without a name.
-  private final List<Key> keys;
+  private final Optional<String> mistake;
 
-  private final Optional<Encryption> rejected;
-
-  /// @param resources those that the key is listed for, such as `secrets` or `*.apps`
-  private record Key(List<String> resources, Encryption name, Bytes secret) {
-    Provider.Result attempt(EncryptedValue value) {
-      if (!value.findName().map(this::appliesTo).orElse(true)) {
-        return Provider.Result.WRONG_KEY;
-      }
-      return Provider.find(name.provider())
-          .map(provider -> provider.decrypt(value, name.keyName(), secret))
-          .orElse(
-              name.equals(value.encryption()) ? Provider.Result.OBJECT : Provider.Result.WRONG_KEY);
-    }
-
-    boolean isRejected() {
-      return Provider.find(name.provider()).filter(known -> !known.accepts(secret)).isPresent();
-    }
-
-    boolean isIdentity() {
-      return name.provider().equals(IDENTITY);
-    }
-
-    /// A wildcard also covers leftovers of resources that no API server reads any more.
-    boolean surelyAppliesTo(ObjectKey object) {
-      return resources.contains(
-              object.resource() + (object.group().isEmpty() ? "" : "." + object.group()))
-          || (object.isSecret() && (resources.contains("*.") || resources.contains("*.*")));
-    }
-
-    /// The key of a built-in object does not show its group, so any group counts for it.
-    private boolean appliesTo(ObjectKey object) {
-      return resources.stream()
-          .map(resource -> resource.split("\\.", 2))
-          .anyMatch(
-              parts ->
-                  List.of("*", object.resource()).contains(parts[0])
-                      && (object.group().isEmpty()
-                          || (parts.length == 2
-                              && List.of("*", object.group()).contains(parts[1]))));
-    }
-
-    @Override
-    public String toString() {
-      return name.told();
-    }
+  private EncryptionKeys(
+      Map<ResourcePattern, List<ListedKey>> byPattern, Optional<String> mistake) {
+    this.byPattern = byPattern;
+    this.mistake = mistake;
   }
 
-  private EncryptionKeys(List<Key> keys) {
-    this.keys = List.copyOf(keys);
-    this.rejected = keys.stream().filter(Key::isRejected).map(Key::name).findFirst();
-  }
-
-  /// {@return the keys that an API server would get from a file at its next start} It gets none
-  /// from a file that is missing or is not YAML.
+  /// {@return the keys that an API server would get from a file at its next start}
   public static EncryptionKeys read(Path file) throws IOException {
     try {
       return parse(YamlPart.read(file), file);
-    } catch (NoSuchFileException | RefusedException unusable) {
-      return NONE;
+    } catch (NoSuchFileException missing) {
+      return new EncryptionKeys(Map.of(), Optional.of("that file does not exist"));
+    } catch (RefusedException unusable) {
+      return new EncryptionKeys(Map.of(), Optional.ofNullable(unusable.getMessage()));
     }
   }
 
@@ -98,75 +59,102 @@ public final class EncryptionKeys {
     }
   }
 
-  private static EncryptionKeys parse(String text, Path file) {
-    List<Key> keys = new ArrayList<>();
-    for (YamlPart entry : YamlPart.parse(text, file).at("resources").items()) {
-      List<String> resources =
-          entry.at("resources").items().stream()
-              .map(resource -> resource.text().toLowerCase(Locale.ROOT))
+  private static EncryptionKeys parse(String text, Path path) {
+    YamlPart file = YamlPart.parse(text, path);
+    Map<ResourcePattern, List<ListedKey>> byPattern = new LinkedHashMap<>();
+    for (YamlPart entry : file.at("resources").items()) {
+      List<ListedKey> keys =
+          entry.at("providers").items().stream()
+              .flatMap(item -> item.fields().entrySet().stream())
+              .filter(provider -> !provider.getValue().isNothing())
+              .flatMap(provider -> ListedKey.allOf(provider.getKey(), provider.getValue()).stream())
               .toList();
-      for (YamlPart providers : entry.at("providers").items()) {
-        providers
-            .fields()
-            .forEach(
-                (provider, part) -> {
-                  for (YamlPart key :
-                      List.of("kms", IDENTITY).contains(provider)
-                          ? List.of(part)
-                          : part.at("keys").items()) {
-                    keys.add(
-                        new Key(
-                            resources,
-                            new Encryption(provider, key.at("name").text()),
-                            secret(key.at("secret").text())));
-                  }
-                });
-      }
+      entry.at("resources").items().stream()
+          .map(resource -> ResourcePattern.parse(resource.text()))
+          .distinct()
+          .forEach(
+              pattern -> byPattern.computeIfAbsent(pattern, _ -> new ArrayList<>()).addAll(keys));
     }
-    return new EncryptionKeys(keys);
-  }
-
-  private static Bytes secret(String base64) {
-    try {
-      return Bytes.of(Base64.getDecoder().decode(base64.replaceAll("[\r\n]", "")));
-    } catch (IllegalArgumentException noKey) {
-      return Bytes.EMPTY;
-    }
+    return new EncryptionKeys(byPattern, EncryptionFileCheck.findMistake(file));
   }
 
   public boolean isEmpty() {
-    return keys.isEmpty();
+    return all().findAny().isEmpty();
   }
 
   /// {@return whether the file itself holds a key, and not only names a KMS}
   public boolean holdsSecrets() {
-    return keys.stream().anyMatch(key -> !key.secret().isEmpty());
+    return all().anyMatch(key -> !key.secret().isEmpty());
   }
 
-  /// {@return whether any key has that name, which says nothing about its secret}
-  public boolean has(Encryption name) {
-    return keys.stream().anyMatch(key -> key.name().equals(name));
+  /// {@return why no API server starts with this file}
+  public Optional<String> findMistake() {
+    return mistake;
   }
 
   /// {@return whether an API server with these keys can read a value} The value is decrypted for
-  /// this, unless it is a KMS's, whose plugin must only be listed.
+  /// this, unless it is a KMS's, whose plugin must only be listed with the value's version.
   public boolean canRead(EncryptedValue value) {
-    return rejected.isEmpty()
-        && keys.stream()
-            .map(key -> key.attempt(value))
-            .filter(result -> result != Provider.Result.WRONG_KEY)
-            .findFirst()
-            .equals(Optional.of(Provider.Result.OBJECT));
-  }
-
-  /// {@return a key that is no base64 of a usable length} No API server starts with such a file.
-  public Optional<Encryption> findRejected() {
-    return rejected;
+    return mistake.isEmpty()
+        && serving(value)
+            .flatMap(
+                keys ->
+                    keys.stream()
+                        .map(key -> key.attempt(value))
+                        .filter(result -> result != Provider.Result.WRONG_KEY)
+                        .findFirst()
+                        .stream())
+            .anyMatch(Provider.Result.OBJECT::equals);
   }
 
   /// {@return whether an API server with these keys fails on an object that is not encrypted}
   public boolean refusesPlain(ObjectKey object) {
-    return keys.stream().anyMatch(key -> key.surelyAppliesTo(object))
-        && keys.stream().noneMatch(key -> key.isIdentity() && key.appliesTo(object));
+    return !object.isOutsideApi()
+        && serving(object).noneMatch(keys -> keys.contains(ListedKey.PLAIN));
+  }
+
+  /// {@return whether any key has the name that a value gives, which says nothing about its secret}
+  public boolean hasNamesake(EncryptedValue value) {
+    return all().anyMatch(key -> key.isNamedBy(value));
+  }
+
+  /// {@return whether such a key exists, but not in the entries that serve the value's resource}
+  public boolean hasNamesakeOnlyForOthers(EncryptedValue value) {
+    return hasNamesake(value)
+        && serving(value).flatMap(List::stream).noneMatch(key -> key.isNamedBy(value));
+  }
+
+  /// {@return the API versions that an object names, if a key of any entry decrypts it}
+  public Optional<ObjectVersions> findVersions(EncryptedValue value) {
+    return all().flatMap(key -> key.findVersions(value).stream()).findFirst();
+  }
+
+  private Stream<ListedKey> all() {
+    return byPattern.values().stream().flatMap(List::stream);
+  }
+
+  private Stream<List<ListedKey>> serving(EncryptedValue value) {
+    return value.findName().map(this::serving).orElseGet(() -> byPattern.values().stream());
+  }
+
+  /// {@return the keys that serve an object} If its API group is unknown, there is a list for each
+  /// group that the file tells apart, and what any of them reads counts as readable.
+  private Stream<List<ListedKey>> serving(ObjectKey object) {
+    return object
+        .findApiGroup()
+        .map(Stream::of)
+        .orElseGet(
+            () ->
+                Stream.concat(
+                    byPattern.keySet().stream().map(ResourcePattern::group),
+                    Stream.of(ResourcePattern.ANY)))
+        .map(group -> serving(new ResourcePattern(object.resource(), group)));
+  }
+
+  private List<ListedKey> serving(ResourcePattern resource) {
+    return Stream.concat(Stream.of(resource), resource.wildcards().stream())
+        .flatMap(pattern -> Stream.ofNullable(byPattern.get(pattern)))
+        .findFirst()
+        .orElse(List.of(ListedKey.PLAIN));
   }
 }

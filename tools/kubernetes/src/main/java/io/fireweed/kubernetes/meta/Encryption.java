@@ -11,7 +11,7 @@ import java.util.Optional;
 /// field 2 is the id of the plugin's key.
 ///
 /// Source: kube-apiserver 1.34.
-public record Encryption(String provider, String keyName) {
+public record Encryption(String provider, String version, String keyName) {
   public static final Bytes MAGIC = Bytes.ofUtf8("k8s:enc:");
   /// How much of a value tells its key.
   public static final int MAX_HEAD_BYTES = 512;
@@ -25,7 +25,14 @@ public record Encryption(String provider, String keyName) {
             .slice(MAGIC.length(), Math.min(value.length(), MAX_HEAD_BYTES))
             .toUtf8()
             .split(":", 4);
-    return parts.length < 4 ? Optional.empty() : Optional.of(new Encryption(parts[0], parts[2]));
+    return parts.length < 4
+        ? Optional.empty()
+        : Optional.of(new Encryption(parts[0], parts[1], parts[2]));
+  }
+
+  /// {@return what the values of this key begin with}
+  public Bytes head() {
+    return MAGIC.plus(Bytes.ofUtf8(provider + ":" + version + ":" + keyName + ":"));
   }
 
   /// {@return such as `the aesgcm key k1`, fit for a terminal}
@@ -36,7 +43,7 @@ public record Encryption(String provider, String keyName) {
   /// {@return the id of the plugin's key, if a whole value is encrypted with KMS v2}
   public static Optional<String> findKmsKeyId(Bytes value) {
     return find(value)
-        .map(found -> Bytes.ofUtf8("k8s:enc:kms:v2:" + found.keyName + ":"))
+        .map(found -> new Encryption("kms", "v2", found.keyName).head())
         .filter(value::startsWith)
         .flatMap(
             head ->

@@ -4,6 +4,7 @@ import io.fireweed.format.schema.KeyValue;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.kubernetes.key.ObjectKey;
 import io.fireweed.kubernetes.meta.Metadata;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -45,6 +46,9 @@ final class Candidate {
 
   final PodState podThen;
 
+  /// When Kubernetes deletes it, if it is a finished Job with a TTL.
+  final Optional<Instant> expiry;
+
   private Standing standing = Standing.ABSENT;
   private PodState podNow = PodState.NONE;
   private boolean isChanged;
@@ -57,6 +61,10 @@ final class Candidate {
     this.role = role;
     this.reason = reason;
     this.metadata = Metadata.find(row.value());
+    this.expiry =
+        name.is("jobs")
+            ? new JobState(Fields.of(name, row.value())).findExpiry()
+            : Optional.empty();
     if (name.is("pods")) {
       Fields pod = Fields.of(name, row.value());
       this.podThen = PodState.of(pod);

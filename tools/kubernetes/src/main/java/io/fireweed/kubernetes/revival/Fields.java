@@ -4,7 +4,11 @@ import io.fireweed.format.wire.Bytes;
 import io.fireweed.kubernetes.key.ObjectKey;
 import io.fireweed.kubernetes.value.Node;
 import io.fireweed.kubernetes.value.StoredValue;
+import java.time.Instant;
+import java.time.OffsetDateTime;
+import java.time.format.DateTimeParseException;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /// The fields of a stored object, or of a part of it, in whichever encoding it has.
@@ -36,6 +40,19 @@ record Fields(Node node) {
     return at(path).node instanceof Node.Literal(String json) && json.matches("\\d{1,18}")
         ? Long.parseLong(json)
         : 0;
+  }
+
+  /// {@return whether a field is set, even to zero}
+  boolean has(String... path) {
+    return !at(path).node.equals(Node.NULL);
+  }
+
+  Optional<Instant> findTime(String... path) {
+    try {
+      return Optional.of(OffsetDateTime.parse(text(path)).toInstant());
+    } catch (DateTimeParseException absent) {
+      return Optional.empty();
+    }
   }
 
   boolean isTrue(String... path) {

@@ -1,5 +1,6 @@
 package io.fireweed.kubernetes.revival;
 
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.schema.KeyValue;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.kubernetes.key.ObjectKey;
@@ -20,6 +21,7 @@ public final class Hazards {
   private final Keyspace living;
   private final Map<String, ObjectKey> addresses = new TreeMap<>();
   private final KeyHazards keys;
+  private final VersionHazards versions;
   private final Volumes volumes;
   private final Set<ObjectKey> namespaces = new LinkedHashSet<>();
 
@@ -30,6 +32,7 @@ public final class Hazards {
 
   public Hazards(Keyspace living, PresentKeys present) {
     this.keys = new KeyHazards(living, present);
+    this.versions = new VersionHazards(living, present);
     this.living = living;
     this.volumes = new Volumes(living);
     this.displacement = new Displacement(living, volumes);
@@ -46,6 +49,7 @@ public final class Hazards {
     volumes.note(name, value, oldValue);
     touched.add(name);
     keys.note(name, value);
+    versions.note(name, value);
     if (Metadata.find(value).isEmpty()) {
       return;
     }
@@ -62,6 +66,7 @@ public final class Hazards {
     addTakenAddresses(hazards);
     hazards.addAll(volumes.find(touched));
     hazards.addAll(keys.find());
+    hazards.addAll(versions.find(touched));
     return hazards;
   }
 
@@ -114,6 +119,14 @@ public final class Hazards {
     spec.items("ports").forEach(port -> all.add("NodePort " + port.number("nodePort")));
     all.removeAll(Set.of("NodePort 0", "ClusterIP ", "ClusterIP None"));
     return all;
+  }
+
+  /// {@return the hazard of an object that the API server cannot read}
+  static Hazard unlistable(String evidence, ObjectKey example, Optional<Advice> remedy) {
+    return new Hazard(
+        Hazard.Weight.GRAVE,
+        "%s; after this write, no %s could be listed".formatted(evidence, example.resource()),
+        remedy);
   }
 
   static String told(ObjectKey name) {

@@ -7,15 +7,16 @@ import io.fireweed.kubernetes.cipher.EncryptedValue;
 import io.fireweed.kubernetes.cipher.ValueSample;
 import io.fireweed.kubernetes.key.ObjectKey;
 import io.fireweed.kubernetes.meta.Encryption;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 
-/// Looks for values whose encryption key is gone. One value that the API server cannot decrypt
-/// makes every list of its resource fail, and keeps a restarted API server from becoming ready.
+/// Looks for values whose encryption key is gone, and for plain values of a resource that no longer
+/// accepts any. One value that the API server cannot read makes every list of its resource fail,
+/// and keeps a restarted API server from becoming ready.
 final class KeyHazards {
   /// How many existing values with the same key's name are compared.
   private static final int NAMESAKE_COUNT = 16;
@@ -36,9 +37,7 @@ final class KeyHazards {
   }
 
   void note(ObjectKey name, Bytes value) {
-    if (!value.isEmpty()
-        && !value.startsWith(Encryption.MAGIC)
-        && name.root().equals(ObjectKey.DEFAULT_ROOT)) {
+    if (!value.isEmpty() && !value.startsWith(Encryption.MAGIC) && !name.isOutsideApi()) {
       plain.putIfAbsent(name.resourcePrefix(), name);
     }
     EncryptedValue.find(name.key(), value)
@@ -54,26 +53,42 @@ final class KeyHazards {
     return Stream.concat(
             written.entrySet().stream()
                 .flatMap(one -> find(one.getKey(), one.getValue().values()).stream()),
-            plain.values().stream()
-                .filter(this::mayBeEncryptedNow)
-                .flatMap(object -> present.findPlainRefusal(object).stream())
-                .map(
-                    found ->
-                        new Hazard(
-                            Hazard.Weight.GRAVE, found.message(), Optional.of(found.hint()))))
+            plain.values().stream().flatMap(object -> findForPlain(object).stream()))
         .toList();
   }
 
-  /// Most resources are not encrypted, and their first value shows that without any saved file.
-  private boolean mayBeEncryptedNow(ObjectKey object) {
-    List<Bytes> first = new ArrayList<>();
+  private Optional<Hazard> findForPlain(ObjectKey object) {
+    ValueSample sample = new ValueSample();
+    AtomicBoolean hasPlain = new AtomicBoolean();
     living.scan(
         object.resourcePrefix(),
         row -> {
-          first.add(row.value());
-          return false;
+          EncryptedValue.find(row.key(), row.value())
+              .ifPresentOrElse(sample::add, () -> hasPlain.set(true));
+          return !hasPlain.get();
         });
-    return first.isEmpty() ? object.isSecret() : first.getFirst().startsWith(Encryption.MAGIC);
+    List<EncryptedValue> encrypted = sample.values();
+    // Most resources are not encrypted, and their first value shows that without any saved file.
+    if (hasPlain.get() && encrypted.isEmpty()) {
+      return Optional.empty();
+    }
+    return switch (present.examinePlain(object, encrypted)) {
+      case PresentKeys.Answer.Readable() -> Optional.empty();
+      case PresentKeys.Answer.Unreadable unreadable -> Optional.of(unlistable(unreadable, object));
+      case PresentKeys.Answer.Unknown(Optional<Advice> remedy) ->
+          hasPlain.get() || encrypted.isEmpty()
+              ? Optional.empty()
+              : Optional.of(
+                  new Hazard(
+                      Hazard.Weight.GRAVE,
+                      "%s is not encrypted, unlike all existing %s; if the API server no longer has the provider identity for them, it cannot list them at all"
+                          .formatted(Hazards.told(object), object.resource()),
+                      remedy));
+    };
+  }
+
+  private static Hazard unlistable(PresentKeys.Answer.Unreadable why, ObjectKey example) {
+    return Hazards.unlistable(why.evidence(), example, why.remedy());
   }
 
   private static String keyOf(EncryptedValue value) {
@@ -89,13 +104,7 @@ final class KeyHazards {
     ObjectKey example = values.getFirst().findName().orElseThrow();
     return switch (present.examine(values, existing.sample.values())) {
       case PresentKeys.Answer.Readable() -> Optional.empty();
-      case PresentKeys.Answer.Unreadable(String evidence, Optional<Advice> remedy) ->
-          Optional.of(
-              new Hazard(
-                  Hazard.Weight.GRAVE,
-                  "%s; after this write, no %s could be listed"
-                      .formatted(evidence, example.resource()),
-                  remedy));
+      case PresentKeys.Answer.Unreadable unreadable -> Optional.of(unlistable(unreadable, example));
       case PresentKeys.Answer.Unknown(Optional<Advice> remedy) ->
           existing.namesakeCount > 0
               ? Optional.empty()

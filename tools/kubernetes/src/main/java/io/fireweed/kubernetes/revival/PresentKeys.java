@@ -1,9 +1,9 @@
 package io.fireweed.kubernetes.revival;
 
 import io.fireweed.format.fault.Advice;
-import io.fireweed.format.fault.Finding;
 import io.fireweed.kubernetes.cipher.EncryptedValue;
 import io.fireweed.kubernetes.key.ObjectKey;
+import io.fireweed.kubernetes.value.ObjectVersions;
 import java.util.List;
 import java.util.Optional;
 
@@ -23,6 +23,9 @@ public interface PresentKeys {
   /// @param living a sample of the encrypted values that this resource has now
   Answer examine(List<EncryptedValue> written, List<EncryptedValue> living);
 
-  /// {@return why the API servers would fail on an object that is not encrypted}
-  Optional<Finding> findPlainRefusal(ObjectKey object);
+  /// The same for an object that is not encrypted.
+  Answer examinePlain(ObjectKey object, List<EncryptedValue> living);
+
+  /// {@return the API versions that an encrypted object names, if any known key decrypts it}
+  Optional<ObjectVersions> findVersions(EncryptedValue value);
 }

@@ -4,7 +4,6 @@ import io.fireweed.format.wire.Bytes;
 import io.fireweed.kubernetes.key.ObjectKey;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.format.DateTimeParseException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,8 +20,6 @@ import java.util.function.Supplier;
 ///
 /// Source: the Job and CronJob controllers of Kubernetes 1.34.
 public final class RepeatedJobs {
-  private static final List<String> ENDS = List.of("Complete", "Failed");
-
   private final Instant now;
   private final Map<Bytes, Earlier> earlier = new HashMap<>();
   private final SortedMap<Bytes, String> repeated = new TreeMap<>();
@@ -44,7 +41,7 @@ public final class RepeatedJobs {
             name -> {
               Fields object = Fields.of(name, value.get());
               if (!object.text("metadata", "uid").isEmpty()
-                  && !hasEnded(object)
+                  && !new JobState(object).hasEnded()
                   && !(name.is("cronjobs") && object.isTrue("spec", "suspend"))) {
                 Duration deadline =
                     Duration.ofSeconds(object.number("spec", "startingDeadlineSeconds"));
@@ -67,7 +64,7 @@ public final class RepeatedJobs {
     ObjectKey name = then.name();
     Fields object = Fields.of(name, value.get());
     Instant run = lastRun(object);
-    if (name.is("jobs") && hasEnded(object)) {
+    if (name.is("jobs") && new JobState(object).hasEnded()) {
       repeated.put(key, "%s -n %s".formatted(name.told(), name.namespace()));
     } else if (run.isAfter(then.lastRun())
         && (then.deadline().isZero()
@@ -84,16 +81,7 @@ public final class RepeatedJobs {
     return List.copyOf(repeated.values());
   }
 
-  private static boolean hasEnded(Fields job) {
-    return job.items("status", "conditions")
-        .anyMatch(one -> ENDS.contains(one.text("type")) && one.text("status").equals("True"));
-  }
-
   private static Instant lastRun(Fields cronJob) {
-    try {
-      return Instant.parse(cronJob.text("status", "lastScheduleTime"));
-    } catch (DateTimeParseException never) {
-      return Instant.EPOCH;
-    }
+    return cronJob.findTime("status", "lastScheduleTime").orElse(Instant.EPOCH);
   }
 }

@@ -6,6 +6,8 @@ import io.fireweed.format.wire.Bytes;
 import io.fireweed.kubernetes.key.ObjectKey;
 import io.fireweed.kubernetes.meta.Encryption;
 import io.fireweed.kubernetes.meta.Metadata;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -32,6 +34,9 @@ import java.util.stream.Stream;
 public final class Revival {
   /// Longer chains of owners are circles, or made to be deep.
   static final int MAX_DEPTH = 32;
+
+  /// A Job that expires this soon could be deleted again before the writes are read back.
+  private static final Duration EXPIRY_MARGIN = Duration.ofMinutes(1);
 
   /// What becomes of a living value that differs.
   public enum Existing {
@@ -64,16 +69,19 @@ public final class Revival {
   private final Keyspace living;
   private final long pointRevision;
   private final Existing existing;
+  private final Instant now;
   private final Map<Bytes, Candidate> candidates = new LinkedHashMap<>();
   private final Set<Bytes> named = new LinkedHashSet<>();
   private final SortedMap<Bytes, String> omissions = new TreeMap<>();
   private final Map<Bytes, Optional<Candidate>> namespaces = new HashMap<>();
 
-  public Revival(Keyspace past, Keyspace living, long pointRevision, Existing existing) {
+  public Revival(
+      Keyspace past, Keyspace living, long pointRevision, Existing existing, Instant now) {
     this.past = past;
     this.living = living;
     this.pointRevision = pointRevision;
     this.existing = existing;
+    this.now = now;
   }
 
   /// {@return whether a key is one that the cluster keeps for itself, so that neither its old value
@@ -259,6 +267,11 @@ public final class Revival {
     }
     if (one.hasLostContainers() && one.hasController()) {
       return Optional.of("its controller starts a new pod");
+    }
+    if ((comesBack(one) || isRewritten(one))
+        && one.expiry.filter(now.plus(EXPIRY_MARGIN)::isAfter).isPresent()) {
+      return Optional.of(
+          "its ttlSecondsAfterFinished is over, so Kubernetes would delete it again");
     }
     if (isRewritten(one) && one.podNow().isOnNode() && !one.podThen.isOnNode()) {
       return Optional.of("a node has started it since");

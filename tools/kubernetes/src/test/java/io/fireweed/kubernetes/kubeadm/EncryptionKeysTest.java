@@ -4,10 +4,12 @@ import static io.fireweed.fixtures.ApiServerKey.configuration;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.fixtures.ApiServerKey;
+import io.fireweed.fixtures.EncryptionFileCase;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.kubernetes.cipher.EncryptedValue;
 import io.fireweed.kubernetes.cipher.Provider;
 import io.fireweed.kubernetes.key.ObjectKey;
+import io.fireweed.kubernetes.value.ObjectVersions;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.Charset;
@@ -21,6 +23,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class EncryptionKeysTest {
@@ -62,6 +65,32 @@ class EncryptionKeysTest {
     }
   }
 
+  static List<EncryptionFileCase> files() {
+    return EncryptionFileCase.all(Path.of("/run/kms.sock"));
+  }
+
+  /// `EncryptionFilesIT` gets the same verdicts from a real API server.
+  @ParameterizedTest
+  @MethodSource("files")
+  void eachFileGetsTheVerdictOfTheApiServer(EncryptionFileCase file) {
+    EncryptionKeys keys = keys(file.text());
+    String read =
+        EncryptionFileCase.probes(Bytes.ofUtf8("k8s:enc:kms:v2:vault:x").toArray()).stream()
+            .filter(probe -> reads(keys, Bytes.ofUtf8(probe.etcdKey()), Bytes.of(probe.value())))
+            .map(probe -> " " + probe.name())
+            .collect(Collectors.joining("", "reads", ""));
+
+    assertThat(keys.findMistake().isPresent() ? EncryptionFileCase.EXITS : read)
+        .as("%s: %s", file, keys.findMistake())
+        .isEqualTo(file.verdict());
+  }
+
+  private static boolean reads(EncryptionKeys keys, Bytes key, Bytes value) {
+    return EncryptedValue.find(key, value)
+        .map(keys::canRead)
+        .orElseGet(() -> !keys.refusesPlain(ObjectKey.find(key).orElseThrow()));
+  }
+
   @Test
   void noWrongKeyPassesForAescbcAlthoughSomeGiveAValidPadding() {
     ApiServerKey right = new ApiServerKey("aescbc", "k1", 0);
@@ -101,6 +130,9 @@ class EncryptionKeysTest {
     "widgets.example.com, /registry/example.com/widgets/a/b, true",
     "widgets.other.com, /registry/example.com/widgets/a/b, false",
     "deployments.apps, /registry/deployments/a/b, true",
+    "*.batch, /registry/deployments/a/b, false",
+    "novelties.new.k8s.io, /registry/novelties/a/b, true",
+    "*.new.k8s.io, /registry/novelties/a/b, true",
     "services, /registry/services/specs/a/b, true"
   })
   void aKeyCountsOnlyForItsResources(String resource, String etcdKey, boolean isRead) {
@@ -129,6 +161,10 @@ class EncryptionKeysTest {
     "secrets, '', /registry/configmaps/a/b, false",
     "*.*, '', /registry/secrets/a/b, true",
     "*.*, '', /registry/podsecuritypolicy/b, false",
+    "*.*, '', /registry/ranges/serviceips, false",
+    "*.*, '', /registry/configmaps/a/b, true",
+    "*.*, '', /registry/novelties/a/b, true",
+    "*.apps, '', /registry/novelties/a/b, false",
     "*.apps, '', /registry/secrets/a/b, false",
     "widgets.example.com, '', /registry/example.com/widgets/a/b, true"
   })
@@ -144,15 +180,42 @@ class EncryptionKeysTest {
   @Test
   void aKmsIsKnownOnlyByItsName() {
     EncryptionKeys keys =
-        keys("resources: [{resources: [secrets], providers: [kms: {name: vault}, identity: {}]}]");
+        keys(configuration().replace("identity: {}", "kms: {name: vault, endpoint: 'unix:///s'}"));
 
     assertThat(keys.holdsSecrets()).isFalse();
-    assertThat(keys.canRead(stored(SECRET, Bytes.ofUtf8("k8s:enc:kms:v2:vault:x")))).isTrue();
-    assertThat(keys.canRead(stored(SECRET, Bytes.ofUtf8("k8s:enc:kms:v2:other:x")))).isFalse();
+    assertThat(keys.canRead(stored(SECRET, Bytes.ofUtf8("k8s:enc:kms:v1:vault:x")))).isTrue();
+    assertThat(keys.canRead(stored(SECRET, Bytes.ofUtf8("k8s:enc:kms:v1:other:x")))).isFalse();
+  }
+
+  @Test
+  void aMistakeIsToldByItsLineAndNeverQuoted() {
+    String text = configuration(new ApiServerKey("aescbc", "k1", 1)).replace("secret: ", "secret:");
+
+    assertThat(keys(text).findMistake()).contains("line 6 has a field that does not belong there");
+  }
+
+  @Test
+  void theVersionOfAnEncryptedObjectIsFound() {
+    ApiServerKey key = new ApiServerKey("aesgcm", "k1", 1);
+    String cart = "/registry/example.com/carts/shop/anns";
+    byte[] object = Bytes.ofUtf8("{\"apiVersion\":\"example.com/v2\",\"kind\":\"Cart\"}").toArray();
+
+    assertThat(
+            keys(configuration(key))
+                .findVersions(stored(cart, Bytes.of(key.encrypt(cart, object)))))
+        .map(ObjectVersions::apiVersion)
+        .contains("example.com/v2");
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"", "providers: [", "providers: 1", "resources: [{providers: x}]"})
+  @ValueSource(
+      strings = {
+        "",
+        "&a {providers: 1, <<: *a}",
+        "providers: [",
+        "providers: 1",
+        "resources: [{providers: x}]"
+      })
   void otherFilesHaveNoKeys(String text) {
     assertThat(keys(text).isEmpty()).isTrue();
   }

@@ -2,11 +2,12 @@ package io.fireweed.kubernetes.revival;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fireweed.format.fault.Finding;
 import io.fireweed.format.schema.KeyValue;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.kubernetes.cipher.EncryptedValue;
 import io.fireweed.kubernetes.key.ObjectKey;
+import io.fireweed.kubernetes.value.ObjectVersions;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -15,6 +16,8 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class RevivalTest {
   private static final String SHOP = "namespaces/shop";
@@ -29,6 +32,7 @@ class RevivalTest {
   private static final String VOLUME = "persistentvolumes/v";
   private static final String CLAIM = "persistentvolumeclaims/shop/data";
   private static final long POINT = 10;
+  private static final Instant NOW = Instant.parse("2026-01-01T01:00:00Z");
 
   private static final class Keys implements Keyspace {
     private final TreeMap<Bytes, KeyValue> rows = new TreeMap<>();
@@ -91,7 +95,7 @@ class RevivalTest {
   }
 
   private Revival.Outcome decide(String name) {
-    Revival revival = new Revival(past, living, POINT, existing);
+    Revival revival = new Revival(past, living, POINT, existing, NOW);
     assertThat(revival.choose(past.rows.get(key(name)), Revival.Asked.BY_NAME)).isTrue();
     return revival.decide();
   }
@@ -223,7 +227,7 @@ class RevivalTest {
   void eventsAndVolumesGoBackOnlyByNameAndOtherValuesAreNoObjects() {
     living.rows.clear();
     past.put("jobs/mine/one", "not of Kubernetes", 1);
-    Revival revival = new Revival(past, living, POINT, existing);
+    Revival revival = new Revival(past, living, POINT, existing, NOW);
     assertThat(
             past.rows.values().stream()
                 .filter(row -> !revival.choose(row, Revival.Asked.AMONG_OTHERS))
@@ -370,6 +374,72 @@ class RevivalTest {
     assertThat(isGrave(SECRET)).isTrue();
   }
 
+  @Test
+  void withoutAConfigurationAPlainValueIsGraveIfAllExistingOnesAreEncrypted() {
+    delete(WEB);
+    assertThat(isGrave(WEB)).isFalse();
+    living.put("deployments/a/new", "k8s:enc:aesgcm:v1:k1:xyz", 1);
+    assertThat(isGrave(WEB)).isTrue();
+    living.object("deployments/b/old", "");
+    assertThat(isGrave(WEB)).isFalse();
+  }
+
+  @Test
+  void aCustomObjectNeedsItsVersionInTheDefinitionThatRemains() {
+    past.put(CRD, definition("v1alpha1"), 1);
+    past.put(WIDGET, stored("a.org/v1alpha1", "Widget", ""), 1);
+    living.put(CRD, definition("v1"), 1);
+    delete(WIDGET);
+    assertThat(isGrave(WIDGET)).isTrue();
+    assertThat(isGrave(WIDGET, CRD)).isFalse();
+    living.put("a.org/widgets/shop/new", stored("a.org/v1", "Widget", ""), 1);
+    assertThat(isGrave(WIDGET, CRD)).as("the old CRD lacks the version of a new object").isTrue();
+    living.put(CRD, definition("v1", "v1alpha1"), 1);
+    assertThat(isGrave(WIDGET)).isFalse();
+  }
+
+  @Test
+  void aRemovedBuiltInVersionIsGraveOnlyInAClusterThatIsKnownToLackIt() {
+    String claim = "resourceclaims/shop/gpu";
+    past.put(claim, stored("resource.k8s.io/v1alpha3", "ResourceClaim", ""), 1);
+    living.object("apiregistration.k8s.io/apiservices/v1beta1.resource.k8s.io", "");
+    assertThat(isGrave(claim)).isFalse();
+    living.object("apiregistration.k8s.io/apiservices/v1.resource.k8s.io", "");
+    assertThat(isGrave(claim)).isTrue();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"'', true", "0, false", "3659, false", "3660, true"})
+  void aFinishedJobAndItsPodsStayOutIfItsTtlIsOverWithinAMinute(String ttl, boolean comesBack) {
+    String job = "jobs/shop/once";
+    past.object(
+        job,
+        "",
+        "'spec':{%s},'status':{'conditions':[{'type':'Failed','status':'True','lastTransitionTime':'2026-01-01T00:00:00Z'}]}"
+            .formatted(ttl.isEmpty() ? "" : "'ttlSecondsAfterFinished':" + ttl));
+    past.object(POD, controlledBy(job), "'status':{'phase':'Failed'}");
+    delete(SHOP, POD);
+
+    assertThat(decide(SHOP).placements())
+        .filteredOn(one -> List.of(key(job), key(POD)).contains(one.key()))
+        .hasSize(comesBack ? 2 : 0);
+  }
+
+  private static String definition(String... versions) {
+    return stored(
+        "apiextensions.k8s.io/v1",
+        "CustomResourceDefinition",
+        Stream.of(versions)
+            .map("{'name':'%s'}"::formatted)
+            .collect(Collectors.joining(",", "'versions':[", "]")));
+  }
+
+  private static String stored(String apiVersion, String kind, String spec) {
+    return "{'apiVersion':'%s','kind':'%s','metadata':{'uid':'u'},'spec':{%s}}"
+        .formatted(apiVersion, kind, spec)
+        .replace('\'', '"');
+  }
+
   private static String controlledBy(String owner) {
     return ",'ownerReferences':[{'controller':true,'uid':'" + owner + "'}]";
   }
@@ -398,7 +468,12 @@ class RevivalTest {
     }
 
     @Override
-    public Optional<Finding> findPlainRefusal(ObjectKey object) {
+    public Answer examinePlain(ObjectKey object, List<EncryptedValue> living) {
+      return new Answer.Unknown(Optional.empty());
+    }
+
+    @Override
+    public Optional<ObjectVersions> findVersions(EncryptedValue value) {
       return Optional.empty();
     }
   }

@@ -19,9 +19,11 @@ import io.fireweed.storage.mvcc.KeyIndex;
 import io.fireweed.storage.mvcc.KeyRange;
 import java.lang.foreign.ValueLayout;
 import java.nio.charset.StandardCharsets;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -41,6 +43,9 @@ final class EncryptedRows implements AutoCloseable {
       Encryption.MAGIC.segment().get(ValueLayout.JAVA_LONG_UNALIGNED, 0);
 
   private static final int MAX_RESOURCES = 10_000;
+  private static final String DEFINITIONS =
+      ObjectKey.DEFAULT_ROOT + "apiextensions.k8s.io/customresourcedefinitions/";
+  private static final String SERVICES = ObjectKey.DEFAULT_ROOT + "services/";
 
   private final ReadTx tx;
   private final long revision;
@@ -49,6 +54,7 @@ final class EncryptedRows implements AutoCloseable {
   private final KeyValueView view = new KeyValueView();
   private final Consumer<EncryptedValue> each;
   private final Optional<Map<String, ObjectKey>> plainByResource;
+  private final Set<Bytes> definitions = new HashSet<>();
   private boolean hasKeysInside;
 
   /// Loaded for the first row that matters in a db with history, so that other dbs cost one pass.
@@ -67,14 +73,24 @@ final class EncryptedRows implements AutoCloseable {
 
   /// {@return whether the db is of a distribution that keeps the API server's keys inside it}
   ///
-  /// @param plainByResource gets one object of each resource that has any which are not encrypted
+  /// @param plainByResource gets one object of each served resource that has any plain ones
   static boolean forEach(
       ReadTx tx, Consumer<EncryptedValue> each, Optional<Map<String, ObjectKey>> plainByResource) {
     try (EncryptedRows rows = new EncryptedRows(tx, each, plainByResource)) {
       Optional<Bucket> bucket = tx.findBucket(EtcdBucket.KEY.bytes());
       bucket.ifPresent(all -> all.forEachLeaf(rows::visit));
+      plainByResource.ifPresent(plain -> plain.values().removeIf(name -> !rows.isServed(name)));
       return rows.hasKeysInside;
     }
+  }
+
+  /// A db may hold leftovers of resources that no API server reads any more, and so never rewrites.
+  private boolean isServed(ObjectKey name) {
+    return name.isDefinition()
+        || name.isApiService()
+        || name.findDefinition()
+            .map(definition -> definitions.contains(definition.key()))
+            .orElse(name.findApiGroup().isPresent());
   }
 
   private void visit(LeafPage page) {
@@ -92,6 +108,9 @@ final class EncryptedRows implements AutoCloseable {
     String key = new String(view.key().toArray(ValueLayout.JAVA_BYTE), StandardCharsets.ISO_8859_1);
     if (!hasKeysInside && isSignOfKeysInside(key)) {
       hasKeysInside = isAlive(page, row);
+    }
+    if (plainByResource.isPresent() && key.startsWith(DEFINITIONS) && isAlive(page, row)) {
+      definitions.add(Bytes.of(view.key()));
     }
     if (isEncrypted()) {
       noteEncrypted(page, row);
@@ -132,9 +151,9 @@ final class EncryptedRows implements AutoCloseable {
   }
 
   /// {@return the key up to the end of its resource} A part with a dot is the group before it.
-  /// Parsing every key would slow a recovery down.
+  /// Services and Endpoints share a folder. Parsing every key would slow a recovery down.
   private static String resourceOf(String key) {
-    int start = ObjectKey.DEFAULT_ROOT.length();
+    int start = (key.startsWith(SERVICES) ? SERVICES : ObjectKey.DEFAULT_ROOT).length();
     int end = key.indexOf('/', start);
     while (end >= 0 && key.indexOf('.', start, end) >= 0) {
       start = end + 1;

@@ -47,7 +47,7 @@ public record KeyFile(
     return Advice.of("get the file with the old key: ")
         .and(restoringTo("saved-keys"))
         .and(
-            "; add that key behind the present ones in the configuration of each API server, and restart them");
+            "; in the configuration of each API server, add that key last to the entry for that resource, and restart them");
   }
 
   private Advice restoringTo(String root) {

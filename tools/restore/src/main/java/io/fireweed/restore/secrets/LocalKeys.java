@@ -4,13 +4,13 @@ import io.fireweed.client.ClientOptions;
 import io.fireweed.client.Endpoint;
 import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.RefusedException;
+import io.fireweed.format.wire.Bytes;
 import io.fireweed.kubernetes.cipher.EncryptedValue;
 import io.fireweed.kubernetes.kubeadm.Component;
 import io.fireweed.kubernetes.kubeadm.EncryptionKeys;
 import io.fireweed.kubernetes.kubeadm.KubeadmFolder;
 import io.fireweed.kubernetes.kubeadm.LocalApiServer;
 import io.fireweed.kubernetes.kubeadm.StaticPod;
-import io.fireweed.kubernetes.meta.Encryption;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -21,7 +21,11 @@ import java.util.Optional;
 ///
 /// @param file empty if it runs without an encryption configuration
 public record LocalKeys(Optional<Path> file, EncryptionKeys keys) {
-  /// Values that these keys cannot read.
+  private static final Advice CORRECTING = Advice.of("correct that file");
+  private static final Advice ADDING =
+      Advice.of("add the key to the entry for that resource in its encryption configuration");
+
+  /// Values that these keys cannot read, or a file with which the API server does not start.
   ///
   /// @param source a saved file that has the key of at least the first of them
   public record Misfit(String statement, Optional<KeyFile> source, Advice remedy) {}
@@ -67,8 +71,18 @@ public record LocalKeys(Optional<Path> file, EncryptionKeys keys) {
     List<EncryptedValue> own =
         point.sample().stream().filter(EncryptedValue::hasDefaultRoot).toList();
     List<EncryptedValue> unread = own.stream().filter(value -> !keys.canRead(value)).toList();
-    if (unread.isEmpty() || point.hasKeysInside()) {
+    if (point.hasKeysInside()) {
       return Optional.empty();
+    }
+    if (unread.isEmpty()) {
+      return keys.findMistake()
+          .map(
+              mistake ->
+                  new Misfit(
+                      "this machine's API server cannot start with %s, because %s"
+                          .formatted(file.orElseThrow(), mistake),
+                      Optional.empty(),
+                      CORRECTING));
     }
     try {
       Optional<KeyFile> whole =
@@ -81,7 +95,7 @@ public record LocalKeys(Optional<Path> file, EncryptionKeys keys) {
               whole
                   .map(found -> Advice.of("get that file back: ").and(found.restoring()))
                   .or(() -> source.map(KeyFile::adding))
-                  .orElse(Advice.of("add the key to its encryption configuration"))));
+                  .orElse(keys.findMistake().isPresent() ? CORRECTING : ADDING)));
     } catch (UncheckedIOException ofStore) {
       throw ofStore.getCause();
     }
@@ -92,13 +106,21 @@ public record LocalKeys(Optional<Path> file, EncryptionKeys keys) {
     return "this machine's API server cannot decrypt %s: %s"
         .formatted(
             SecretsReport.describe(unread),
-            file.map(path -> path + describeLack(unread.getFirst().encryption()))
+            file.map(path -> path + describeLack(unread.getFirst()))
                 .orElse("it has no --encryption-provider-config"));
   }
 
-  private String describeLack(Encryption needed) {
-    return keys.findRejected()
-        .map(key -> " keeps it from starting, because " + key.told() + " has a wrong length")
-        .orElse(keys.has(needed) ? " has another key of that name" : " lacks that key");
+  private String describeLack(EncryptedValue value) {
+    if (keys.findMistake().isPresent()) {
+      return " keeps it from starting, because " + keys.findMistake().get();
+    }
+    if (keys.hasNamesakeOnlyForOthers(value)) {
+      return " lists a key of that name only for other resources";
+    }
+    if (!value.canBeTried()) {
+      return " lacks that provider with the apiVersion "
+          + Bytes.ofUtf8(value.encryption().version());
+    }
+    return keys.hasNamesake(value) ? " has another key of that name" : " lacks that key";
   }
 }

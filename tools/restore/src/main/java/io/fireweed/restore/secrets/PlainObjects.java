@@ -1,5 +1,6 @@
 package io.fireweed.restore.secrets;
 
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Finding;
 import io.fireweed.format.text.Printable;
@@ -13,6 +14,10 @@ import java.util.function.Supplier;
 /// Finds objects from before their resource was encrypted. An API server reads those only while
 /// `identity` is among the providers of that resource.
 public final class PlainObjects {
+  public static final Advice REMEDY =
+      Advice.of(
+          "in the configuration of each API server, add identity: {} as the last provider of the entry for that resource, and restart them");
+
   private PlainObjects() {}
 
   /// {@return a finding if this machine's API server, or else every saved one, would fail on them}
@@ -27,16 +32,19 @@ public final class PlainObjects {
                   .map(Path::toString)
               : findRefusing(saved.get().newest(), object);
       if (file.isPresent()) {
-        return Optional.of(
-            new Finding(
-                Code.CLIENTS_NEED_ATTENTION,
-                "an API server cannot read %s, which is not encrypted: the provider identity is missing for %s in %s"
-                    .formatted(
-                        Printable.text(object.key()), Bytes.ofUtf8(object.resource()), file.get()),
-                "add identity: {} as the last provider in the configuration of each API server, and restart them"));
+        return Optional.of(refusal(object, file.get()));
       }
     }
     return Optional.empty();
+  }
+
+  /// @param file the configuration that refuses the object, in words
+  public static Finding refusal(ObjectKey object, String file) {
+    return new Finding(
+        Code.CLIENTS_NEED_ATTENTION,
+        "an API server cannot read %s, which is not encrypted: the provider identity is missing for %s in %s"
+            .formatted(Printable.text(object.key()), Bytes.ofUtf8(object.resource()), file),
+        REMEDY);
   }
 
   private static Optional<String> findRefusing(List<KeyFile> files, ObjectKey object) {

@@ -16,7 +16,6 @@ import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.fault.UnsupportedException;
 import io.fireweed.kubernetes.cipher.EncryptedValue;
 import io.fireweed.kubernetes.kubeadm.EncryptionKeys;
-import io.fireweed.kubernetes.meta.Encryption;
 import io.fireweed.restore.files.MachineFiles;
 import io.fireweed.settings.Settings;
 import java.io.IOException;
@@ -94,16 +93,9 @@ public final class SavedKeys {
     return head.reached().plus(Alarms.silence(head.every())).isAfter(now);
   }
 
-  /// {@return whether a file that was read has a key of that name}
-  boolean hasName(Encryption name) {
-    return files.stream().anyMatch(file -> file.keys().has(name));
-  }
-
-  /// {@return a file that has a key of that name, and with which no API server starts}
-  Optional<KeyFile> findUnusable(Encryption name) {
-    return files.stream()
-        .filter(file -> file.keys().has(name) && file.keys().findRejected().isPresent())
-        .findFirst();
+  /// {@return the files that were read and have a key of the name that a value gives}
+  List<KeyFile> withNamesake(EncryptedValue value) {
+    return files.stream().filter(file -> file.keys().hasNamesake(value)).toList();
   }
 
   /// {@return why some saved files could not be read}

@@ -100,20 +100,31 @@ public final class SecretsCheck {
   }
 
   private boolean hasNamesake(List<EncryptedValue> keyless) {
-    return keyless.stream().anyMatch(value -> saved.hasName(value.encryption()));
+    return keyless.stream().anyMatch(value -> !saved.withNamesake(value).isEmpty());
   }
 
   private String explain(List<EncryptedValue> keyless) {
     return "no saved file has the key of "
         + SecretsReport.describe(keyless)
-        + saved
-            .findUnusable(keyless.getFirst().encryption())
-            .map(
-                file ->
-                    "; no API server starts with %s, in which a key has a wrong length"
-                        .formatted(file.path()))
+        + findReason(keyless.getFirst())
             .orElse(
                 hasNamesake(keyless) ? "; the saved key of that name does not decrypt them" : "")
         + saved.findFailure().map(why -> "; some saved files cannot be read: " + why).orElse("");
+  }
+
+  /// {@return why an API server would not even try the saved key whose name a value gives}
+  private Optional<String> findReason(EncryptedValue value) {
+    for (KeyFile file : saved.withNamesake(value)) {
+      Optional<String> mistake = file.keys().findMistake();
+      if (mistake.isPresent()) {
+        return Optional.of(
+            "; no API server starts with %s, because %s".formatted(file.path(), mistake.get()));
+      }
+      if (file.keys().hasNamesakeOnlyForOthers(value)) {
+        return Optional.of(
+            "; %s lists a key of that name only for other resources".formatted(file.path()));
+      }
+    }
+    return Optional.empty();
   }
 }

@@ -23,9 +23,9 @@ final class Bursts {
   private static final int MAX_PLACES = 1000;
   private static final int MAX_GROUPS_A_PLACE = 8;
 
-  /// Objects that the filter selects do not join those that it does not, and pods that are
-  /// replaced by themselves do not join those that are not.
-  private record Place(Bytes prefix, boolean isSelected, boolean isManagedPod) {}
+  /// Objects that the filter selects do not join those that it does not, and objects that
+  /// Kubernetes creates and deletes by itself do not join others.
+  private record Place(Bytes prefix, boolean isSelected, boolean isAutomatic) {}
 
   /// In each, the one that grew last comes last.
   private final SequencedMap<Place, List<Group>> recent = new LinkedHashMap<>(16, 0.75f, true);
@@ -101,7 +101,7 @@ final class Bursts {
     return new Place(
         key.slice(0, length),
         step.object().isPresent() && step.isSelected(),
-        step.state().isManagedPod());
+        step.state().isAutomatic());
   }
 
   private static int directoryLength(Bytes key) {

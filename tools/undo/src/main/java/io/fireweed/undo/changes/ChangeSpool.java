@@ -87,7 +87,7 @@ final class ChangeSpool implements AutoCloseable {
       Spooled.write(out, part.bytes());
       out.writeBoolean(part.extent() == Cover.Extent.KEY);
     }
-    out.writeBoolean(deletion.isOfManagedPods());
+    out.writeBoolean(deletion.isAutomatic());
     out.writeBoolean(deletion.hasUid());
     out.writeLong(deletion.returned());
     out.writeLong(deletion.revoked().map(Deletion.Revoked::id).orElse(0L));

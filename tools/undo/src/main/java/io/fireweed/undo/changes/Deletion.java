@@ -15,12 +15,12 @@ import java.util.OptionalLong;
 /// @param lastRevision that of its last put or deletion
 /// @param seen when it began
 /// @param cover its keys, without the dependants that their owners bring back
-/// @param isOfManagedPods whether only pods went, which a controller or a kubelet creates as needed
+/// @param isAutomatic whether only objects went that Kubernetes creates and deletes by itself
 /// @param hasUid whether the first is an object whose UID can be read
 /// @param returned the revision by which all had come back, objects with their UIDs; else 0
 /// @param revoked the lease with which the keys went, unless its end was ordinary
-/// @param undo nothing for managed pods, for the ordinary end of a lease, or if no earlier revision
-///     can be restored
+/// @param undo nothing if it is automatic, for the ordinary end of a lease, or if no earlier
+///     revision can be restored
 public record Deletion(
     Kind kind,
     Bytes key,
@@ -31,7 +31,7 @@ public record Deletion(
     long lastRevision,
     WriteTime seen,
     Cover cover,
-    boolean isOfManagedPods,
+    boolean isAutomatic,
     boolean hasUid,
     long returned,
     Optional<Revoked> revoked,
@@ -101,7 +101,7 @@ public record Deletion(
         lastRevision,
         seen,
         cover,
-        isOfManagedPods,
+        isAutomatic,
         hasUid,
         returned,
         revoked,

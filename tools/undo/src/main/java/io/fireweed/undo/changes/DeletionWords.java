@@ -42,9 +42,8 @@ public final class DeletionWords {
     if (deletion.isPutBack()) {
       return List.of("it was put back at revision " + deletion.returned());
     }
-    if (deletion.isOfManagedPods()) {
-      return List.of(
-          "nothing to undo: a controller or kubelet creates these pods as it needs them");
+    if (deletion.isAutomatic()) {
+      return List.of("nothing to undo: " + whyAutomatic(deletion.findObject().orElseThrow()));
     }
     List<String> cautions = new ArrayList<>();
     if (deletion.returned() > 0) {
@@ -81,6 +80,14 @@ public final class DeletionWords {
       cautions.add("what is still terminating comes back only if you run it when that is gone");
     }
     return cautions;
+  }
+
+  private static String whyAutomatic(ObjectKey object) {
+    return switch (object.resource()) {
+      case "pods" -> "a controller or kubelet creates these pods as it needs them";
+      case "jobs" -> "Kubernetes deletes a Job when its ttlSecondsAfterFinished is over";
+      default -> "Kubernetes creates and deletes these objects as it needs them";
+    };
   }
 
   private static String caution(Deletion.Revoked lease) {

@@ -51,7 +51,7 @@ final class Group {
         first.seen(),
         cover,
         (kind == Deletion.Kind.OBJECT || kind == Deletion.Kind.OBJECTS)
-            && first.state().isManagedPod(),
+            && first.state().isAutomatic(),
         first.state().uid() != 0,
         missingCount == 0 ? returned : 0,
         revoked,

@@ -4,6 +4,7 @@ import io.fireweed.format.schema.KeyValueView;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.kubernetes.key.ObjectKey;
 import io.fireweed.kubernetes.meta.Metadata;
+import io.fireweed.kubernetes.revival.AutomaticObjects;
 import java.util.List;
 import java.util.Optional;
 
@@ -14,7 +15,7 @@ import java.util.Optional;
 /// @param secondOwner further owners are passed over
 /// @param group the one in which it is terminating; 0 if it is not
 /// @param before the last revision before that group began
-/// @param isManagedPod whether it is a pod that a controller or a kubelet creates
+/// @param isAutomatic whether it is one of the [AutomaticObjects]
 record KeyState(
     long version,
     long written,
@@ -24,7 +25,7 @@ record KeyState(
     long secondOwner,
     long group,
     long before,
-    boolean isManagedPod) {
+    boolean isAutomatic) {
   static final int LONGS = 9;
   static final KeyState NONE = of(new long[LONGS]);
 
@@ -52,8 +53,9 @@ record KeyState(
         owners.size() < 2 ? 0 : hash(owners.get(1).uid()),
         0,
         0,
-        object.filter(name -> name.is("pods")).isPresent()
-            && metadata.filter(Metadata::hasController).isPresent());
+        object.isPresent()
+            && metadata.isPresent()
+            && AutomaticObjects.includes(object.get(), metadata.get(), Bytes.of(put.value())));
   }
 
   private static long hash(String uid) {
@@ -66,22 +68,22 @@ record KeyState(
 
   KeyState writtenAt(long revision) {
     return new KeyState(
-        version, revision, lease, uid, owner, secondOwner, group, before, isManagedPod);
+        version, revision, lease, uid, owner, secondOwner, group, before, isAutomatic);
   }
 
   KeyState terminatingIn(Group other) {
     return new KeyState(
-        version, written, lease, uid, owner, secondOwner, other.id, other.before, isManagedPod);
+        version, written, lease, uid, owner, secondOwner, other.id, other.before, isAutomatic);
   }
 
   KeyState terminatingAs(KeyState last) {
     return new KeyState(
-        version, written, lease, uid, owner, secondOwner, last.group, last.before, isManagedPod);
+        version, written, lease, uid, owner, secondOwner, last.group, last.before, isAutomatic);
   }
 
   long[] toLongs() {
     return new long[] {
-      version, written, lease, uid, owner, secondOwner, group, before, isManagedPod ? 1 : 0
+      version, written, lease, uid, owner, secondOwner, group, before, isAutomatic ? 1 : 0
     };
   }
 }

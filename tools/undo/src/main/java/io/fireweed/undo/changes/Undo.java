@@ -29,7 +29,7 @@ public record Undo(long revision, Target target, Writes writes, String tenant) {
   /// {@return the way back from a deletion, if there is one}
   static Optional<Undo> find(Deletion deletion, List<Span> restorable, SeenRoots roots) {
     if (deletion.isOrdinaryLeaseEnd()
-        || deletion.isOfManagedPods()
+        || deletion.isAutomatic()
         || deletion.beginning() == Deletion.Beginning.UNKNOWN) {
       return Optional.empty();
     }

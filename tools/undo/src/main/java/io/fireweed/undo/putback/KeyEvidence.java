@@ -2,10 +2,12 @@ package io.fireweed.undo.putback;
 
 import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Finding;
+import io.fireweed.format.wire.Bytes;
 import io.fireweed.kubernetes.cipher.EncryptedValue;
 import io.fireweed.kubernetes.key.ObjectKey;
 import io.fireweed.kubernetes.kubeadm.EncryptionKeys;
 import io.fireweed.kubernetes.revival.PresentKeys;
+import io.fireweed.kubernetes.value.ObjectVersions;
 import io.fireweed.restore.secrets.KeyFile;
 import io.fireweed.restore.secrets.LocalKeys;
 import io.fireweed.restore.secrets.PlainObjects;
@@ -15,9 +17,11 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/// Finds out by decrypting whether the API servers have the key of values that are to be put back.
+/// Finds out by decrypting whether the API servers can read the values that are to be put back.
 ///
 /// The best evidence is the configuration of this machine's API server. The next best is what the
 /// machines have saved last. Without either, the old key can still show that the existing values
@@ -27,6 +31,8 @@ public final class KeyEvidence implements PresentKeys {
   private final Supplier<SavedKeys> saved;
   private final Instant now;
   private final Consumer<String> notes;
+  private boolean hasSearchedLocally;
+  private Optional<LocalKeys> foundLocally = Optional.empty();
 
   /// The suppliers are asked only if encryption may matter.
   ///
@@ -44,24 +50,88 @@ public final class KeyEvidence implements PresentKeys {
 
   @Override
   public Answer examine(List<EncryptedValue> written, List<EncryptedValue> living) {
-    if (!written.getFirst().canBeTried()) {
-      return unknown(written, Optional.empty());
-    }
-    Optional<LocalKeys> here = local.get().filter(_ -> written.getFirst().hasDefaultRoot());
+    Optional<Answer> answer = findByConfiguration(written, living);
+    // A KMS that is still listed may have retired the key, so only a refusal is certain.
+    return written.getFirst().canBeTried()
+        ? answer
+            .or(() -> findByOldKey(written, living))
+            .orElseGet(() -> unknown(written, findRemedy(written)))
+        : answer
+            .filter(Answer.Unreadable.class::isInstance)
+            .orElseGet(() -> unknown(written, Optional.empty()));
+  }
+
+  private Optional<Answer> findByConfiguration(
+      List<EncryptedValue> written, List<EncryptedValue> living) {
+    Optional<LocalKeys> here = findLocal().filter(_ -> written.getFirst().hasDefaultRoot());
     if (here.isPresent()) {
       List<EncryptedValue> unread = unreadBy(here.get().keys(), written);
-      return unread.isEmpty()
-          ? new Answer.Readable()
-          : new Answer.Unreadable(here.get().whyNot(unread), findRemedy(unread));
+      return Optional.of(
+          unread.isEmpty()
+              ? new Answer.Readable()
+              : new Answer.Unreadable(here.get().whyNot(unread), findRemedy(unread)));
     }
-    return findBySavedFiles(written, living)
-        .or(() -> findByOldKey(written, living))
-        .orElseGet(() -> unknown(written, findRemedy(written)));
+    return findBySavedFiles(
+        written.getFirst().key(),
+        living,
+        keys -> unreadBy(keys, written).isEmpty(),
+        file -> {
+          List<EncryptedValue> unread = unreadBy(file.keys(), written);
+          return new Answer.Unreadable(
+              "the present keys cannot decrypt %s: see %s"
+                  .formatted(SecretsReport.describe(unread), file.told()),
+              findRemedy(unread));
+        });
   }
 
   @Override
-  public Optional<Finding> findPlainRefusal(ObjectKey object) {
-    return PlainObjects.findRefusal(List.of(object), local.get(), saved);
+  public Answer examinePlain(ObjectKey object, List<EncryptedValue> living) {
+    boolean hasDefaultRoot = object.root().equals(ObjectKey.DEFAULT_ROOT);
+    Optional<LocalKeys> here =
+        findLocal().filter(keys -> hasDefaultRoot && keys.keys().findMistake().isEmpty());
+    if (here.isPresent()) {
+      return findPlainRefusal(object, here).orElse(new Answer.Readable());
+    }
+    // If no backup runs any more, the last saved files are still good for a refusal.
+    return findBySavedFiles(
+            object.key(),
+            living,
+            keys -> !keys.refusesPlain(object),
+            file -> unreadable(PlainObjects.refusal(object, file.told())))
+        .or(() -> hasDefaultRoot ? findPlainRefusal(object, Optional.empty()) : Optional.empty())
+        .orElse(new Answer.Unknown(Optional.of(PlainObjects.REMEDY)));
+  }
+
+  private Optional<Answer> findPlainRefusal(ObjectKey object, Optional<LocalKeys> here) {
+    return PlainObjects.findRefusal(List.of(object), here, saved).map(KeyEvidence::unreadable);
+  }
+
+  @Override
+  public Optional<ObjectVersions> findVersions(EncryptedValue value) {
+    if (!value.canBeTried()) {
+      return Optional.empty();
+    }
+    return findLocal()
+        .flatMap(here -> here.keys().findVersions(value))
+        .or(
+            () ->
+                saved
+                    .get()
+                    .findReader(List.of(value))
+                    .flatMap(file -> file.keys().findVersions(value)));
+  }
+
+  /// The search reads the list of processes, so it is done once.
+  private Optional<LocalKeys> findLocal() {
+    if (!hasSearchedLocally) {
+      foundLocally = local.get();
+      hasSearchedLocally = true;
+    }
+    return foundLocally;
+  }
+
+  private static Answer unreadable(Finding refusal) {
+    return new Answer.Unreadable(refusal.message(), Optional.of(refusal.hint()));
   }
 
   private Answer unknown(List<EncryptedValue> written, Optional<Advice> remedy) {
@@ -76,14 +146,18 @@ public final class KeyEvidence implements PresentKeys {
   /// A file that cannot read the existing values is outdated, or is another API server's. A machine
   /// may also have saved a copy beside the real file, so all its files must agree.
   private Optional<Answer> findBySavedFiles(
-      List<EncryptedValue> written, List<EncryptedValue> living) {
+      Bytes etcdKey,
+      List<EncryptedValue> living,
+      Predicate<EncryptionKeys> readsWritten,
+      Function<KeyFile, Answer> refusal) {
+    if (living.isEmpty() && !etcdKey.startsWith(Bytes.ofUtf8(ObjectKey.DEFAULT_ROOT))) {
+      return Optional.empty();
+    }
     List<KeyFile> files =
         saved.get().present(now).stream()
-            .filter(_ -> written.getFirst().hasDefaultRoot() || !living.isEmpty())
             .filter(file -> unreadBy(file.keys(), living).isEmpty())
             .toList();
-    List<KeyFile> unfit =
-        files.stream().filter(file -> !unreadBy(file.keys(), written).isEmpty()).toList();
+    List<KeyFile> unfit = files.stream().filter(file -> !readsWritten.test(file.keys())).toList();
     if (!files.isEmpty() && unfit.isEmpty()) {
       return Optional.of(new Answer.Readable());
     }
@@ -94,14 +168,7 @@ public final class KeyEvidence implements PresentKeys {
                     .filter(other -> other.set().equals(file.set()))
                     .allMatch(unfit::contains))
         .findFirst()
-        .map(
-            file -> {
-              List<EncryptedValue> unread = unreadBy(file.keys(), written);
-              return new Answer.Unreadable(
-                  "the present keys cannot decrypt %s: see %s"
-                      .formatted(SecretsReport.describe(unread), file.told()),
-                  findRemedy(unread));
-            });
+        .map(refusal);
   }
 
   private Optional<Answer> findByOldKey(List<EncryptedValue> written, List<EncryptedValue> living) {

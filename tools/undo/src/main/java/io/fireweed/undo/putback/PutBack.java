@@ -18,6 +18,7 @@ import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -35,6 +36,7 @@ public final class PutBack {
   private final PresentKeys keys;
   private final Scratch scratch;
   private final PutBackListener listener;
+  private final Instant now;
 
   /// What a preview has found.
   public static final class Preview {
@@ -84,12 +86,14 @@ public final class PutBack {
   }
 
   /// @param scratch holds the plan, and must stay open
-  public PutBack(EtcdClient client, PresentKeys keys, Scratch scratch, PutBackListener listener) {
+  public PutBack(
+      EtcdClient client, PresentKeys keys, Scratch scratch, PutBackListener listener, Instant now) {
     this.client = client;
     this.living = new LivingKeys(client);
     this.keys = keys;
     this.scratch = scratch;
     this.listener = listener;
+    this.now = now;
   }
 
   /// {@return the cluster's revision now}
@@ -112,7 +116,7 @@ public final class PutBack {
           liberties.contains(Liberty.OTHER_CLUSTER)
               ? Optional.empty()
               : new Lineage(point, moment, living, selection).require(cluster);
-      Wishes wishes = new Wishes(moment, living, selection, liberties, isDispensable);
+      Wishes wishes = new Wishes(moment, living, selection, liberties, isDispensable, now);
       return survey(
           cluster,
           /* isOfFile= */ false,

@@ -13,6 +13,7 @@ import io.fireweed.kubernetes.revival.Placement;
 import io.fireweed.kubernetes.revival.Revival;
 import io.fireweed.restore.history.Moment;
 import io.fireweed.restore.history.MomentCursor;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -32,7 +33,8 @@ record Wishes(
     LivingKeys living,
     Selection selection,
     Set<Liberty> liberties,
-    LongPredicate isDispensable) {
+    LongPredicate isDispensable,
+    Instant now) {
   Wishes {
     liberties = Set.copyOf(liberties);
   }
@@ -48,7 +50,8 @@ record Wishes(
             past,
             living,
             moment.revision(),
-            overwrites ? Revival.Existing.OVERWRITTEN : Revival.Existing.KEPT);
+            overwrites ? Revival.Existing.OVERWRITTEN : Revival.Existing.KEPT,
+            now);
     Predicate<Bytes> isMeant = requireMeant(past);
     Consumer<KeyValue> choosing =
         row -> {

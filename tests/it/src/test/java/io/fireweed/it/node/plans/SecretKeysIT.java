@@ -77,6 +77,7 @@ class SecretKeysIT extends SuccessorScenarios {
   void aKeyInNoSavedFileIsAFindingEverywhereAndEtcdComesBack() throws IOException {
     begin();
     put(SECRET, KEY);
+    m1.put("/registry/configmaps/shop/plain");
     site.backup(m1);
 
     doctor("").ends(3, MISSING, "the aescbc key k1", "not ready");
@@ -88,6 +89,9 @@ class SecretKeysIT extends SuccessorScenarios {
             "restore @latest --members m1=%s --output-dir %s --plan%s"
                 .formatted(m1.peerUrl, site.folder.resolve("restored"), identity))
         .ends(3, "warning: " + MISSING);
+    String extract = "extract @latest --bump none%s --output %s".formatted(identity, site.folder);
+    m1.fireweed(extract + "/all.db").ends(3, "warning: " + MISSING);
+    m1.fireweed(extract + "/part.db --prefix /registry/configmaps/").ends(0);
     recover("").ends(3, MISSING);
     assertThat(m1.keys()).containsKey(SECRET);
   }
@@ -179,6 +183,47 @@ class SecretKeysIT extends SuccessorScenarios {
     m1.delete(SECRET);
     m1.fireweed("put-back @rev:%d --key %s --confirm%s".formatted(revision, SECRET, identity))
         .ends(4, Code.PUT_BACK_WOULD_HARM, "identity: {}");
+  }
+
+  @Test
+  void underAWildcardOnlyThePlainObjectsThatAnApiServerReadsAreAFinding() throws IOException {
+    begin();
+    Bytes object = Bytes.ofUtf8("{\"metadata\":{\"uid\":\"u\"}}");
+    List.of("ranges/serviceips", "podsecuritypolicy/old", "retired/a/b", "a.org/widgets/a/b")
+        .forEach(leftover -> put("/registry/" + leftover, object));
+    put(SECRET, KEY);
+    Files.writeString(
+        keyFile,
+        configuration(KEY).replace("[secrets]", "['*.*']").replace("      - identity: {}\n", ""));
+    m1.settings = "files: ['" + keyFile + "']";
+    site.backup(m1);
+    doctor("").ends(0, "the saved keys decrypt");
+
+    put("/registry/apiextensions.k8s.io/customresourcedefinitions/widgets.a.org", KEY);
+    site.backup(m1);
+    doctor("").ends(3, "identity is missing for widgets");
+  }
+
+  @Test
+  void putBackSeesADroppedVersionThroughTheEncryption() throws IOException {
+    String widget = "/registry/a.org/widgets/shop/one";
+    begin();
+    putEncrypted(widget, "{'apiVersion':'a.org/v1alpha1','kind':'Widget'}");
+    Files.writeString(keyFile, configuration(KEY).replace("[secrets]", "['*.*']"));
+    m1.settings = "files: ['" + keyFile + "']";
+    site.backup(m1);
+    long revision = m1.header().getRevision();
+    m1.delete(widget);
+    putEncrypted(
+        "/registry/apiextensions.k8s.io/customresourcedefinitions/widgets.a.org",
+        "{'apiVersion':'apiextensions.k8s.io/v1','kind':'CustomResourceDefinition','spec':{'versions':[{'name':'v1'}]}}");
+
+    m1.fireweed("put-back @rev:%d --key %s --confirm%s".formatted(revision, widget, identity))
+        .ends(4, Code.PUT_BACK_WOULD_HARM, "a.org/v1alpha1");
+  }
+
+  private void putEncrypted(String key, String json) {
+    put(key, Bytes.of(KEY.encrypt(key, Bytes.ofUtf8(json.replace('\'', '"')).toArray())));
   }
 
   /// Follows the printed `files restore`. {@return the file that it has written}
