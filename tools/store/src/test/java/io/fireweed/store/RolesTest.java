@@ -162,10 +162,17 @@ class RolesTest {
   }
 
   @Test
+  void aPastedBlankInAProfileIsNamedUnlessItIsInAComment() throws IOException {
+    String profiles = file("config", "; a\u00a0note\n[default]\nrole_arn\u00a0= inner\n");
+    assertThatThrownBy(() -> open(store.location("s3"), "AWS_CONFIG_FILE", profiles))
+        .hasMessageContainingAll("config: line 3, column 9", "NO-BREAK SPACE");
+  }
+
+  @Test
   void rolesAreAssumedOneAfterTheOther() throws IOException {
     life = Duration.ofHours(1);
     String profiles =
-        "\ufeff[default]\r\nrole_arn =\u00a0inner\r\nsource_profile = user\r\nexternal_id = x7\r\n[profile user]\r\naws_access_key_id = of-user\r\naws_secret_access_key = s\r\n";
+        "\ufeff[default]\r\nrole_arn = inner\r\nsource_profile = user\r\nexternal_id = x7\r\n[profile user]\r\naws_access_key_id = of-user\r\naws_secret_access_key = s\r\n";
     try (ObjectStore s3 =
         open(store.location("s3") + "&role=outer", "AWS_CONFIG_FILE", file("config", profiles))) {
       assertThat(signature(s3)).contains("Credential=id2/");

@@ -1,5 +1,6 @@
 package io.fireweed.archive.retention;
 
+import io.fireweed.format.text.HumanText;
 import io.fireweed.archive.catalog.BackupChain;
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.ChainIndex;
@@ -185,10 +186,8 @@ public final class Expiry {
             "nothing expires until it is moved out of plans/");
       }
       try (InputStream in = repository.store().open(plan.name())) {
-        // Without the zeros of UTF-16, names are the same in every encoding.
-        String text =
-            new String(in.readNBytes(MAX_PLAN_BYTES), StandardCharsets.ISO_8859_1)
-                .replace("\0", "");
+        String where = "nothing expires until this file can be read: " + repository.where(plan.name());
+        String text = HumanText.decode(in.readNBytes(MAX_PLAN_BYTES), where);
         ObjectName.PATTERN.matcher(text).results().forEach(name -> planned.add(name.group()));
       } catch (NotFoundException removed) {
         // Any agent may remove a pin at any time.

@@ -163,6 +163,16 @@ class ExpiryPropertyTest {
         .isInstanceOf(RefusedException.class);
   }
 
+  @Test
+  void aPlanThatIsNoTextStopsExpiry() throws IOException {
+    Shelf shelf = new Shelf();
+    shelf.chain(2);
+    shelf.put("plans/notes", Bytes.of("keep all".getBytes(StandardCharsets.UTF_16LE)));
+    assertThatThrownBy(() -> new Expiry(shelf.catalog(), shelf.now))
+        .isInstanceOf(RefusedException.class)
+        .hasMessageContainingAll("plans/notes", "zero byte", "nothing expires");
+  }
+
   /// A store in memory, and one machine that saves to it.
   private static final class Shelf implements ObjectStore {
     private static final DateTimeFormatter TIME =

@@ -1,5 +1,12 @@
 package io.fireweed.restore.repository;
 
+import io.fireweed.format.fault.RefusedException;
+import java.util.regex.Pattern;
+import java.util.Arrays;
+import java.nio.charset.Charset;
+import static java.nio.charset.StandardCharsets.UTF_16BE;
+import static java.nio.charset.StandardCharsets.UTF_16LE;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import io.fireweed.format.text.HumanText;
 import io.fireweed.settings.KitKeys;
 import io.fireweed.settings.WritingKeys;
@@ -16,6 +23,7 @@ import java.util.Optional;
 /// @param name what messages call it
 public record KitText(String name, String text) {
   public static final int MAX_BYTES = 1 << 20;
+  private static final Pattern WORDS = Pattern.compile("(?i)key|repository");
 
   public static KitText read(Path file) throws IOException {
     try (InputStream in = Files.newInputStream(file)) {
@@ -23,8 +31,20 @@ public record KitText(String name, String text) {
     }
   }
 
+  /// A kit is stored data, and must open in every form that was ever accepted. So a kit with zero
+  /// bytes opens too, if an encoding reads it without a flaw and shows the words of a kit.
   public static KitText of(String name, byte[] content) {
-    return new KitText(name, HumanText.decode(content, name));
+    try {
+      return new KitText(name, HumanText.decode(content, name));
+    } catch (RefusedException unreadable) {
+      for (Charset charset : List.of(UTF_8, UTF_16LE, UTF_16BE)) {
+        String text = new String(content, charset);
+        if (Arrays.equals(text.getBytes(charset), content) && WORDS.matcher(text).find()) {
+          return new KitText(name, text);
+        }
+      }
+      throw unreadable;
+    }
   }
 
   public KitKeys keys() {

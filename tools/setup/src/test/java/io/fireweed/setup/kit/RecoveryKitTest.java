@@ -1,5 +1,8 @@
 package io.fireweed.setup.kit;
 
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.ParameterizedTest;
+import java.nio.charset.Charset;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.restore.repository.KitText;
@@ -12,6 +15,19 @@ import org.junit.jupiter.api.io.TempDir;
 
 class RecoveryKitTest {
   @TempDir Path folder;
+
+  @ParameterizedTest
+  @CsvSource({"UTF-8, 0", "UTF-8, 4", "UTF-16, 0", "UTF-16, 4", "UTF-16LE, 0", "UTF-16BE, 0"})
+  void aKitOpensInEveryFormInWhichItWasEverAccepted(String charset, int zeros) {
+    String text =
+        "#\u00a0Repository: /mnt/größe/я\r\nAGE\u2011SECRET\u2011KEY\u2011\u200b1ABC\r\n"
+            + "\0".repeat(zeros);
+
+    KitText kit = KitText.of("kit", text.getBytes(Charset.forName(charset)));
+
+    assertThat(RecoveryKit.locationsIn(kit)).containsExactly("/mnt/größe/я");
+    assertThat(kit.keys().identities()).containsExactly("AGE-SECRET-KEY-1ABC");
+  }
 
   @Test
   @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)

@@ -227,10 +227,12 @@ final class S3Access {
     }
   }
 
-  /// {@return the file as the SDK reads it, also if Notepad has saved it or it was pasted}
+  /// The SDK would skip a line with a pasted blank, so such a line is refused as in YAML.
   private static String plainText(Path file) {
     try {
-      return PastedText.plain(Variables.readText(file));
+      String text = Variables.readText(file);
+      PastedText.requireNoneInYaml(text.replaceAll("(?m)(^|[ \\t]);.*", ""), file.toString());
+      return text;
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
