@@ -1,5 +1,6 @@
 package io.fireweed.host.time;
 
+import io.fireweed.format.fault.RefusedException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -10,48 +11,44 @@ import java.time.ZoneOffset;
 import java.time.zone.ZoneRules;
 import java.util.Optional;
 
-/// The time zone of this process, as the C library and `date` take it from `TZ`.
+/// The time zone of this process.
 ///
-/// Java reads `GMT+3` as east of Greenwich, where POSIX means west, and knows no rules such as
-/// `CET-1CEST,M3.5.0,M10.5.0/3`.
+/// `TZ` counts only if it names a zone, or a link to the file of one. Java would read `GMT+3` as
+/// east of Greenwich, where `date` reads it as west, and knows no rules such as `CET-1CEST`.
 public final class LocalZone {
   private static final Path ZONES = Path.of("/usr/share/zoneinfo");
-  private static final int MAX_FILE_BYTES = 1 << 20;
 
   private LocalZone() {}
 
-  public static ZoneRules rules() {
+  /// {@return nothing if `TZ` is no name of a zone}
+  public static Optional<ZoneRules> find() {
     String setting = System.getenv("TZ");
-    return setting == null ? ZoneId.systemDefault().getRules() : rules(setting);
+    return setting == null ? Optional.of(ZoneId.systemDefault().getRules()) : find(setting);
   }
 
-  /// {@return what a value of `TZ` means} One that means nothing is UTC.
-  static ZoneRules rules(String setting) {
-    String name = setting.replaceFirst("^:", "");
-    return findNamed(name)
-        .or(() -> findInFile(name))
-        .or(() -> PosixZone.find(name))
-        .orElse(ZoneOffset.UTC.getRules());
+  /// @throws RefusedException if `TZ` is no name of a zone
+  public static ZoneRules require() {
+    return find()
+        .orElseThrow(
+            () ->
+                new RefusedException(
+                    "cannot read a local time: TZ=" + System.getenv("TZ") + " is not the name of a time zone",
+                    "add the offset to the time, as in 2026-12-24T04:00+01:00, or set a name such as TZ=Europe/Berlin"));
+  }
+
+  static Optional<ZoneRules> find(String setting) {
+    String name = setting.isEmpty() ? "UTC" : setting.replaceFirst("^:", "");
+    try {
+      Optional<ZoneRules> named = findNamed(name);
+      return named.isPresent() ? named : findNamed(ZONES.resolve(name).toRealPath().toString());
+    } catch (IOException | InvalidPathException noFile) {
+      return Optional.empty();
+    }
   }
 
   private static Optional<ZoneRules> findNamed(String name) {
     return Optional.of(name.replaceFirst("^(.*/zoneinfo/)?(posix/)?", ""))
         .filter(ZoneId.getAvailableZoneIds()::contains)
         .map(id -> ZoneId.of(id).getRules());
-  }
-
-  /// A file of the zone database is a link to a name, or ends with a line that has today's rule.
-  private static Optional<ZoneRules> findInFile(String name) {
-    try {
-      Path file = ZONES.resolve(name).toRealPath();
-      Optional<ZoneRules> named = findNamed(file.toString());
-      if (named.isPresent() || !Files.isRegularFile(file) || Files.size(file) > MAX_FILE_BYTES) {
-        return named;
-      }
-      String content = Files.readString(file, StandardCharsets.ISO_8859_1).stripTrailing();
-      return PosixZone.find(content.substring(content.lastIndexOf('\n') + 1));
-    } catch (IOException | InvalidPathException none) {
-      return Optional.empty();
-    }
   }
 }

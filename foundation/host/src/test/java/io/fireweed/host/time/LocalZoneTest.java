@@ -26,28 +26,13 @@ class LocalZoneTest {
   @ParameterizedTest
   @ValueSource(
       strings = {
-        "GMT+3",
-        "UTC-5:30",
-        "UTC0",
         "UTC",
         "",
         "Etc/GMT+3",
-        "EST",
         "Europe/Berlin",
         ":Europe/Berlin",
         "posix/Asia/Tokyo",
-        ":/etc/localtime",
-        "/usr/share/zoneinfo/Asia/Kolkata",
-        "PST",
-        "+03:00",
-        "Nowhere/Land",
-        "CET-1CEST,M3.5.0,M10.5.0/3",
-        "AEST-10AEDT,M10.1.0,M4.1.0/3",
-        "<-03>3<-02>,M3.5.0/-2,M10.5.0/-1",
-        "<+1030>-10:30<+11>-11,M10.1.0,M4.1.0",
-        "IST-1GMT0,M10.5.0,M3.5.0/1",
-        "ABC4DEF,J60/0,J300/25",
-        "ABC4DEF,59,300"
+        "/usr/share/zoneinfo/Asia/Kolkata"
       })
   void everyHourHasTheOffsetThatDateGivesIt(String setting) throws IOException {
     assumeTrue(
@@ -57,11 +42,17 @@ class LocalZoneTest {
     requireAsDate(setting);
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"GMT+3", "UTC-5:30", "+03:00", "PST", "Nowhere/Land", "CET-1CEST"})
+  void whatIsNoNameOfAZoneIsNotGuessed(String setting) {
+    assertThat(LocalZone.find(setting)).isEmpty();
+  }
+
   @Test
-  void aCopyOfAZonesFileIsReadByItsRule() throws IOException {
+  void aLinkToAZonesFileNamesTheZone() throws IOException {
     Path berlin = Path.of("/usr/share/zoneinfo/Europe/Berlin");
     assumeTrue(Files.exists(berlin), "tzdata is not installed");
-    requireAsDate(Files.copy(berlin, folder.resolve("localtime")).toString());
+    requireAsDate(":" + Files.createSymbolicLink(folder.resolve("localtime"), berlin));
   }
 
   private void requireAsDate(String setting) throws IOException {
@@ -75,7 +66,7 @@ class LocalZoneTest {
             List.of("date", "-f", asked.toString(), "+%:z"),
             Map.of("TZ", setting),
             Duration.ofMinutes(5));
-    ZoneRules rules = LocalZone.rules(setting);
+    ZoneRules rules = LocalZone.find(setting).orElseThrow();
     assertThat(times.stream().map(time -> rules.getOffset(Instant.ofEpochSecond(time))).toList())
         .isEqualTo(date.requireSuccess().out().lines().map(ZoneOffset::of).toList());
   }

@@ -52,7 +52,7 @@ public sealed interface Moment {
   ///
   /// @param now the time from which "5 minutes ago" and "yesterday" are counted
   static Optional<Moment> parse(String text, Instant now) {
-    return parse(text, now, LocalZone::rules);
+    return parse(text, now, LocalZone::require);
   }
 
   /// @param local the zone of a time that has none

@@ -1,5 +1,6 @@
 package io.fireweed.restore.folder;
 
+import io.fireweed.host.time.LocalZone;
 import io.fireweed.restore.folder.ListedFile.TimeSource;
 import io.fireweed.restore.folder.NamedTime.DateOrder;
 import io.fireweed.restore.folder.NamedTime.Form;
@@ -74,6 +75,12 @@ record FileTimes(ZoneRules zone, Instant now) {
     Duration span() {
       return name.form() == Form.DAY ? DAY : Duration.ZERO;
     }
+  }
+
+  /// The zone of a name is only a guess, which the store's time checks. So UTC will do if the local
+  /// zone is unknown.
+  static ZoneRules localZone() {
+    return LocalZone.find().orElse(ZoneOffset.UTC.getRules());
   }
 
   ListedFile ofOne(Found file) {

@@ -58,7 +58,7 @@ public record ListedFile(
   static ListedFile ofSingle(ObjectStore.Dated file, String folder, Instant now) {
     String around = folder.replaceFirst("/*(\\?.*)?$", "").replaceFirst(".*[/]", "");
     String name = file.entry().name();
-    return new FileTimes(LocalZone.rules(), now)
+    return new FileTimes(FileTimes.localZone(), now)
         .ofOne(new FileTimes.Found(file, around + "/" + name, NameShape.ofOne(name)));
   }
 

@@ -59,7 +59,7 @@ public record SnapshotFolder(
 
   /// {@return the snapshots in a listing, which may be none}
   public static SnapshotFolder of(String location, List<ObjectStore.Dated> listing, Instant now) {
-    return of(location, listing, LocalZone.rules(), now);
+    return of(location, listing, FileTimes.localZone(), now);
   }
 
   /// @param zone in which a name without a zone is read
