@@ -208,6 +208,18 @@
         <artifactId>jackson-core</artifactId>
         <version>${jackson.version}</version>
       </dependency>
+      <dependency>
+        <groupId>com.fasterxml.jackson.dataformat</groupId>
+        <artifactId>jackson-dataformat-cbor</artifactId>
+        <version>${jackson.version}</version>
+        <exclusions>
+          <!-- Only the parser is used. -->
+          <exclusion>
+            <groupId>com.fasterxml.jackson.core</groupId>
+            <artifactId>jackson-databind</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
       <!-- Those of java-jwt, also in modules that are nearer to the Azure SDK's older ones. -->
       <dependency>
         <groupId>com.fasterxml.jackson.core</groupId>

@@ -65,6 +65,10 @@
       <artifactId>fireweed-ui</artifactId>
     </dependency>
     <dependency>
+      <groupId>com.fasterxml.jackson.core</groupId>
+      <artifactId>jackson-core</artifactId>
+    </dependency>
+    <dependency>
       <groupId>io.fireweed</groupId>
       <artifactId>fireweed-fixtures</artifactId>
       <scope>test</scope>

@@ -12,8 +12,6 @@ import java.util.HexFormat;
 /// | [#STORED] | four digits | four digits | as it is |
 /// | [#PRINTED] | four digits | one letter | U+FFFD |
 ///
-/// [#SHOWN] follows no part of etcd. It escapes every character that is not [Printable].
-///
 /// Source: Go's `encoding/json`, before 1.22 and since; the encoder of zap.
 public enum JsonQuoting {
   /// In the answers of a member's pages.
@@ -23,9 +21,7 @@ public enum JsonQuoting {
   /// In rows of the db and in the v2 store.
   STORED,
   /// In what the tools print.
-  PRINTED,
-  /// In the objects of Kubernetes that are shown on a terminal.
-  SHOWN;
+  PRINTED;
 
   /// {@return `text` between quotes}
   public String quote(String text) {
@@ -50,9 +46,6 @@ public enum JsonQuoting {
   }
 
   private boolean isPlain(int rune) {
-    if (this == SHOWN) {
-      return rune >= ' ' && rune != '"' && rune != '\\' && Printable.isShown(rune);
-    }
     return switch (rune) {
       case '"', '\\' -> false;
       case '<', '>', '&', 0x2028, 0x2029 -> this == HTTP || this == LOG;
@@ -64,9 +57,6 @@ public enum JsonQuoting {
   }
 
   private String escaped(int rune) {
-    if (!Character.isBmpCodePoint(rune)) {
-      return inDigits(Character.highSurrogate(rune)) + inDigits(Character.lowSurrogate(rune));
-    }
     char c = (char) rune;
     if (Character.isSurrogate(c)) {
       return this == LOG ? inDigits('\uFFFD') : "\uFFFD";

@@ -21,8 +21,6 @@ class JsonQuotingTest {
 
     assertThat(JsonQuoting.HTTP.quote(text)).isEqualTo("\"<&>\u2028\\u0008\\u000c\uD83D.\"");
     assertThat(JsonQuoting.LOG.quote(text)).isEqualTo("\"<&>\u2028\\u0008\\u000c\\ufffd.\"");
-    assertThat(JsonQuoting.SHOWN.quote(text + Character.toString(0xE0001) + "."))
-        .isEqualTo("\"<&>\\u2028\\u0008\\u000c\uFFFD.\\udb40\\udc01.\"");
     assertThat(JsonQuoting.STORED.quote(text))
         .isEqualTo("\"\\u003c\\u0026\\u003e\\u2028\\u0008\\u000c\uD83D.\"");
     assertThat(JsonQuoting.PRINTED.quote(text))

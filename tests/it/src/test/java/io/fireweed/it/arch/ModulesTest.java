@@ -106,6 +106,7 @@ class ModulesTest {
             "com.fasterxml.jackson..",
             Set.of(
                 "format.schema..",
+                "agent.page..",
                 "kubernetes..",
                 "it.kubernetes..",
                 "store..",
@@ -146,7 +147,7 @@ class ModulesTest {
         new Fence("software.amazon..", Set.of("store.s3..")),
         new Fence("com.azure..", Set.of("store.azure..")),
         new Fence("com.github.luben..", Set.of("archive.object..", "restore.packed..")),
-        new Fence("org.apache.commons.compress..", Set.of("restore.packed..")),
+        new Fence("org.apache.commons.compress..", Set.of("restore.packed..", "setup.kit..")),
         new Fence("org.apache.commons.io..", Set.of("format.text..")),
         new Fence("org.tukaani..", Set.of("restore.packed..")),
         new Fence("com.exceptionfactory..", Set.of("archive.object..")),

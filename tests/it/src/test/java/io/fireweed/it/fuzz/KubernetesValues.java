@@ -40,7 +40,7 @@ abstract class KubernetesValues implements FuzzTarget {
         instanceof StoredValue.Decoded decoded) {
       Node.Mapping shown = decoded.at(1).withoutManagedFields().object();
       Yaml.write(decoded.object(), _ -> {});
-      PlainJson.indented(JsonText.of(decoded.object()));
+      JsonText.indented(JsonText.of(decoded.object()));
       FieldChanges.between(decoded.object(), shown);
     }
     PlainJson.find(value);

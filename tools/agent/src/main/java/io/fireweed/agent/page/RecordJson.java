@@ -1,5 +1,10 @@
 package io.fireweed.agent.page;
 
+import org.jspecify.annotations.Nullable;
+import java.io.StringWriter;
+import java.io.IOException;
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonFactory;
 import io.fireweed.format.text.Json;
 import io.fireweed.net.http.HttpAnswer;
 import java.lang.reflect.RecordComponent;
@@ -11,44 +16,46 @@ import java.util.Optional;
 /// Writes nested records as JSON: components under their names, times in milliseconds, enum
 /// constants in lower case, and an empty `Optional` as `null`.
 final class RecordJson {
+  private static final JsonFactory JSON = new JsonFactory();
+
   private RecordJson() {}
 
   static HttpAnswer answer(int status, Record body) {
-    Json json = new Json();
-    write(body, json);
-    return HttpAnswer.of(status, HttpAnswer.JSON, json.toString());
+    StringWriter text = new StringWriter();
+    try (JsonGenerator json = JSON.createGenerator(text)) {
+      write(body, json);
+    } catch (IOException | ReflectiveOperationException impossible) {
+      throw new IllegalStateException(impossible);
+    }
+    return HttpAnswer.of(status, HttpAnswer.JSON, text.toString());
   }
 
-  private static void write(Object value, Json json) {
+  private static void write(@Nullable Object value, JsonGenerator json)
+      throws IOException, ReflectiveOperationException {
     switch (value) {
-      case String text -> json.value(text);
-      case Boolean truth -> json.value(truth);
-      case Double share -> json.value(share);
-      case Number whole -> json.value(whole.longValue());
-      case Instant time -> json.value(time.toEpochMilli());
-      case Enum<?> constant -> json.value(constant.name().toLowerCase(Locale.ROOT));
-      case Optional<?> maybe -> maybe.ifPresentOrElse(found -> write(found, json), json::nothing);
+      case null -> json.writeNull();
+      case String text -> json.writeString(text);
+      case Boolean truth -> json.writeBoolean(truth);
+      case Number number -> json.writeNumber(number.toString());
+      case Instant time -> json.writeNumber(time.toEpochMilli());
+      case Enum<?> constant -> json.writeString(constant.name().toLowerCase(Locale.ROOT));
+      case Optional<?> maybe -> write(maybe.orElse(null), json);
       case List<?> items -> {
-        json.beginArray();
-        items.forEach(item -> write(item, json));
-        json.end();
+        json.writeStartArray();
+        for (Object item : items) {
+          write(item, json);
+        }
+        json.writeEndArray();
       }
       case Record record -> {
-        json.beginObject();
+        json.writeStartObject();
         for (RecordComponent part : record.getClass().getRecordComponents()) {
-          write(read(part, record), json.name(part.getName()));
+          json.writeFieldName(part.getName());
+          write(part.getAccessor().invoke(record), json);
         }
-        json.end();
+        json.writeEndObject();
       }
       default -> throw new IllegalArgumentException("no JSON for " + value.getClass());
-    }
-  }
-
-  private static Object read(RecordComponent part, Record record) {
-    try {
-      return part.getAccessor().invoke(record);
-    } catch (ReflectiveOperationException hidden) {
-      throw new IllegalStateException(hidden);
     }
   }
 }

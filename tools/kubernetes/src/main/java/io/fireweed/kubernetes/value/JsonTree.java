@@ -1,5 +1,7 @@
 package io.fireweed.kubernetes.value;
 
+import java.io.EOFException;
+import java.util.Optional;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
@@ -17,39 +19,54 @@ final class JsonTree {
   private static final JsonFactory JSON =
       JsonFactory.builder().disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES).build();
 
+  /// Reads the current token, if its format has it in another form than JSON.
+  interface Special {
+    Optional<Node> find() throws IOException;
+  }
+
   private final JsonParser parser;
+  private final Special special;
   private final Budget budget;
 
-  private JsonTree(JsonParser parser, Budget budget) {
+  private JsonTree(JsonParser parser, Special special, Budget budget) {
     this.parser = parser;
+    this.special = special;
     this.budget = budget;
   }
 
   static Node read(Bytes json, Budget budget, int depth) {
     try (JsonParser parser = JSON.createParser(json.toUtf8())) {
-      return new JsonTree(parser, budget).whole(depth);
+      try {
+        return read(parser, Optional::empty, budget, depth);
+      } catch (IOException quotesTheValue) {
+        throw new CorruptException(
+            "character " + parser.currentLocation().getCharOffset() + ": not valid JSON");
+      }
     } catch (IOException fromMemory) {
       throw new UncheckedIOException(fromMemory);
     }
   }
 
-  private Node whole(int depth) {
-    try {
-      if (parser.nextToken() == null) {
-        throw damage();
-      }
-      Node tree = node(depth);
-      if (parser.nextToken() != null) {
-        throw damage();
-      }
-      return tree;
-    } catch (IOException quotesTheValue) {
-      throw damage();
+  /// {@return the one value that a parser of any format has}
+  static Node read(JsonParser parser, Special special, Budget budget, int depth)
+      throws IOException {
+    parser.nextToken();
+    Node tree = new JsonTree(parser, special, budget).node(depth);
+    if (parser.nextToken() != null) {
+      throw new IOException("more than one value");
     }
+    return tree;
   }
 
   private Node node(int depth) throws IOException {
     budget.spend(depth);
+    if (!parser.hasCurrentToken()) {
+      throw new EOFException();
+    }
+    Optional<Node> found = special.find();
+    if (found.isPresent()) {
+      return found.get();
+    }
     if (parser.hasToken(JsonToken.START_OBJECT)) {
       SortedMap<String, Node> fields = new TreeMap<>();
       while (parser.nextToken() != JsonToken.END_OBJECT) {
@@ -69,10 +86,5 @@ final class JsonTree {
     return parser.hasToken(JsonToken.VALUE_STRING)
         ? new Node.Text(parser.getText())
         : new Node.Literal(parser.getText());
-  }
-
-  private CorruptException damage() {
-    return new CorruptException(
-        "character " + parser.currentLocation().getCharOffset() + ": not valid JSON");
   }
 }

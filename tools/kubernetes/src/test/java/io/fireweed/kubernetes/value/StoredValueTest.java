@@ -182,7 +182,32 @@ class StoredValueTest {
     String largest = THING + "\"" + "a".repeat(Budget.BYTES_MAX - THING.length() - 3) + "\"}";
     assertThat(decoded(Bytes.ofUtf8(largest)).kind()).isEqualTo("Thing");
     assertThat(reason(Bytes.ofUtf8(largest + " "))).contains("at most 4194304 bytes");
-    assertThat(reason(Bytes.fromHex("d9d9f79b7fffffffffffffff"))).contains("length of at most 0");
+    assertThat(reason(Bytes.fromHex("d9d9f79b7fffffffffffffff"))).contains("not valid CBOR");
+  }
+
+  /// Claims of 2 GiB, references to strings, a big number, an infinity, a simple value; two values.
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "5a7fffffff",
+        "7a7fffffff",
+        "a15a7fffffff",
+        "9a7fffffff",
+        "d901008263616161d81900",
+        "c249010000000000000000",
+        "f97c00",
+        "e1",
+        "a000"
+      })
+  void cborThatKubernetesNeverWritesIsRefused(String hex) {
+    assertThat(reason(Bytes.fromHex("d9d9f7" + hex))).contains("not valid CBOR");
+  }
+
+  @Test
+  void cborHasTheNumbersAndBytesOfJson() {
+    String items = "1bffffffffffffffff" + "3b7fffffffffffffff" + "f93e00" + "d642fffe" + "4161f5f6";
+    assertThat(JsonText.of(CborTree.read(Bytes.fromHex("d9d9f787" + items))))
+        .isEqualTo("[18446744073709551615,-9223372036854775808,1.5,\"//4=\",\"a\",true,null]");
   }
 
   private static String shown(Optional<StoredValue> value) {

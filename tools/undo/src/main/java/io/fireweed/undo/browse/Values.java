@@ -95,23 +95,8 @@ public record Values(StoredValue.Secrets secrets) {
     return new Form(Syntax.YAML, text.toString());
   }
 
-  /// The raw text may have characters that hide themselves or turn the line around.
   private static Form json(String raw) {
-    StringBuilder text = new StringBuilder();
-    PlainJson.indented(raw)
-        .codePoints()
-        .forEach(
-            rune -> {
-              if (rune == '\n' || Printable.isShown(rune)) {
-                text.appendCodePoint(rune);
-              } else {
-                Character.toString(rune)
-                    .chars()
-                    .forEach(
-                        unit -> text.append("\\u").append(HexFormat.of().toHexDigits((char) unit)));
-              }
-            });
-    return new Form(Syntax.JSON, text.toString());
+    return new Form(Syntax.JSON, JsonText.indented(raw));
   }
 
   private static String lines(Bytes value) {
