@@ -16,7 +16,8 @@ import java.util.List;
 import java.util.Optional;
 
 /// The forms that keys are written in. Java reads PKCS#8 and SubjectPublicKeyInfo only, so the
-/// others are put into these envelopes.
+/// others are put into these envelopes. Bouncy Castle could do that, but loading it would slow each
+/// start of `etcdctl` with the keys that kubeadm and cfssl write.
 ///
 /// Source: RFC 5958, RFC 8017, RFC 5915, RFC 5280.
 final class KeyForms {

@@ -2,12 +2,9 @@ package io.fireweed.host.time;
 
 import io.fireweed.format.fault.RefusedException;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.ZoneId;
-import java.time.ZoneOffset;
 import java.time.zone.ZoneRules;
 import java.util.Optional;
 
@@ -32,7 +29,9 @@ public final class LocalZone {
         .orElseThrow(
             () ->
                 new RefusedException(
-                    "cannot read a local time: TZ=" + System.getenv("TZ") + " is not the name of a time zone",
+                    "cannot read a local time: TZ="
+                        + System.getenv("TZ")
+                        + " is not the name of a time zone",
                     "add the offset to the time, as in 2026-12-24T04:00+01:00, or set a name such as TZ=Europe/Berlin"));
   }
 

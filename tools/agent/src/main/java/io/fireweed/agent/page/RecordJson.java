@@ -1,17 +1,16 @@
 package io.fireweed.agent.page;
 
-import org.jspecify.annotations.Nullable;
-import java.io.StringWriter;
-import java.io.IOException;
-import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonFactory;
-import io.fireweed.format.text.Json;
+import com.fasterxml.jackson.core.JsonGenerator;
 import io.fireweed.net.http.HttpAnswer;
+import java.io.IOException;
+import java.io.StringWriter;
 import java.lang.reflect.RecordComponent;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /// Writes nested records as JSON: components under their names, times in milliseconds, enum
 /// constants in lower case, and an empty `Optional` as `null`.

@@ -1,6 +1,5 @@
 package io.fireweed.archive.retention;
 
-import io.fireweed.format.text.HumanText;
 import io.fireweed.archive.catalog.BackupChain;
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.ChainIndex;
@@ -24,11 +23,11 @@ import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.fault.UnavailableException;
+import io.fireweed.format.text.HumanText;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.store.ObjectStore;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -186,7 +185,8 @@ public final class Expiry {
             "nothing expires until it is moved out of plans/");
       }
       try (InputStream in = repository.store().open(plan.name())) {
-        String where = "nothing expires until this file can be read: " + repository.where(plan.name());
+        String where =
+            "nothing expires until this file can be read: " + repository.where(plan.name());
         String text = HumanText.decode(in.readNBytes(MAX_PLAN_BYTES), where);
         ObjectName.PATTERN.matcher(text).results().forEach(name -> planned.add(name.group()));
       } catch (NotFoundException removed) {

@@ -27,7 +27,8 @@ final class CborTree {
   private CborTree() {}
 
   static Node read(Bytes value) {
-    try (CBORParser parser = CBOR.createParser(value.slice(MAGIC.length(), value.length()).toArray())) {
+    try (CBORParser parser =
+        CBOR.createParser(value.slice(MAGIC.length(), value.length()).toArray())) {
       return JsonTree.read(parser, () -> findSpecial(parser), new Budget(), 1);
     } catch (IOException mayQuoteTheValue) {
       throw new CorruptException("not valid CBOR of Kubernetes");
@@ -58,6 +59,7 @@ final class CborTree {
   private static boolean isOutOfRange(CBORParser parser) throws IOException {
     return parser.hasToken(JsonToken.VALUE_NUMBER_INT)
         ? parser.getBigIntegerValue().bitLength() > Long.SIZE
-        : parser.hasToken(JsonToken.VALUE_NUMBER_FLOAT) && !Double.isFinite(parser.getDoubleValue());
+        : parser.hasToken(JsonToken.VALUE_NUMBER_FLOAT)
+            && !Double.isFinite(parser.getDoubleValue());
   }
 }

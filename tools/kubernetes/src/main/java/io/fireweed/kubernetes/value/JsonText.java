@@ -49,7 +49,8 @@ public final class JsonText {
   public static String indented(String valid) {
     StringWriter text = new StringWriter();
     try (JsonParser parser = JSON.createParser(valid);
-        JsonGenerator json = JSON.createGenerator(text).setPrettyPrinter(INDENTED.createInstance())) {
+        JsonGenerator json =
+            JSON.createGenerator(text).setPrettyPrinter(INDENTED.createInstance())) {
       while (parser.nextToken() != null) {
         if (parser.currentToken().isNumeric()) {
           json.writeNumber(parser.getText());

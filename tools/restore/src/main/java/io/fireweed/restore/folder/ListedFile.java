@@ -2,7 +2,6 @@ package io.fireweed.restore.folder;
 
 import io.fireweed.format.text.Printable;
 import io.fireweed.format.wire.Bytes;
-import io.fireweed.host.time.LocalZone;
 import io.fireweed.store.ObjectStore;
 import java.io.IOException;
 import java.nio.file.Files;

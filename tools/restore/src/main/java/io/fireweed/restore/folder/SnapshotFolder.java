@@ -5,7 +5,6 @@ import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.text.Humanize;
 import io.fireweed.format.text.ShellWord;
-import io.fireweed.host.time.LocalZone;
 import io.fireweed.store.Locations;
 import io.fireweed.store.ObjectStore;
 import java.time.Duration;

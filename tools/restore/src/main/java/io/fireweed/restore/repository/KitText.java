@@ -1,21 +1,22 @@
 package io.fireweed.restore.repository;
 
-import io.fireweed.format.fault.RefusedException;
-import java.util.regex.Pattern;
-import java.util.Arrays;
-import java.nio.charset.Charset;
 import static java.nio.charset.StandardCharsets.UTF_16BE;
 import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.text.HumanText;
 import io.fireweed.settings.KitKeys;
 import io.fireweed.settings.WritingKeys;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /// The content of a recovery kit or of an age identity file. It is read once, because it may come
 /// from a pipe.
