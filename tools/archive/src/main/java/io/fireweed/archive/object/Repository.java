@@ -1,5 +1,6 @@
 package io.fireweed.archive.object;
 
+import io.fireweed.host.NamedOutput;
 import io.fireweed.format.checksum.Sha256Trailer;
 import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
@@ -137,6 +138,14 @@ public record Repository(ObjectStore store, Keys keys) {
   /// Opens an object whose stored bytes were fetched ahead.
   public OpenObject open(String folder, ObjectName name, InputStream stored) throws IOException {
     return new OpenObject(stored, name, keys, where(folder + name));
+  }
+
+  /// Writes the body of an object into a new file, and checks it. That of a base is a db snapshot.
+  public void unpack(String folder, ObjectName name, Path file) throws IOException {
+    try (OpenObject object = open(folder, name)) {
+      NamedOutput.copy(object, file);
+      object.finish();
+    }
   }
 
   /// Reads an object and refuses it unless its bytes are those of its name. Needs no key.

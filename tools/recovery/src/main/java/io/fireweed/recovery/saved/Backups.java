@@ -489,10 +489,7 @@ public final class Backups implements BackupView {
   /// {@return a base as a plain snapshot file, onto which a log can be replayed}
   public Path unpack(Folder folder, ObjectName base) throws IOException {
     Path file = scratch.fresh("older.db");
-    try (OpenObject object = repository().open(folder.path(), base)) {
-      NamedOutput.copy(object, file);
-      object.finish();
-    }
+    repository().unpack(folder.path(), base, file);
     return file;
   }
 }

@@ -42,7 +42,7 @@ public sealed interface UsersDecision {
     return new Newest(text.substring(text.indexOf(' ') + 1));
   }
 
-  /// {@return that of a recorded restore, if its users differed from the newest}
+  /// {@return the decision of a recorded restore, if its users differed from the newest}
   static Optional<UsersDecision> find(RestoreRecord restore) {
     return Optional.of(restore.users()).filter(text -> !text.isEmpty()).map(UsersDecision::parse);
   }
@@ -80,10 +80,7 @@ public sealed interface UsersDecision {
                             + ": the full snapshot whose users the plan has chosen has expired or been lost",
                         Advice.of("for a new plan, first: ").run("fireweed recover cancel REPO")));
     Path file = scratch.fresh("users.db");
-    try (OpenObject object = catalog.repository().open(base.getKey().path(), base.getValue())) {
-      NamedOutput.copy(object, file);
-      object.finish();
-    }
+    catalog.repository().unpack(base.getKey().path(), base.getValue(), file);
     try (SnapshotImage image = SnapshotImage.open(scratch.disk(), file);
         ReadTx db = image.db().read()) {
       return Optional.of(AuthRows.of(db));
