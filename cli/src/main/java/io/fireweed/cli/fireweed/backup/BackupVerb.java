@@ -236,7 +236,6 @@ public final class BackupVerb {
             .name("seconds")
             .value(seconds);
         json.name("notes").values(report.notes().stream().map(Advice::text).toList());
-        json.name("problems").values(report.problems().stream().map(Finding::message).toList());
         json.name("findings").beginArray();
         report.problems().forEach(problem -> FindingJson.add(json, problem.withHint("")));
         out.println(json.end().end());
