@@ -98,7 +98,6 @@ public final class RecoverVerb {
             BackFlags.locksFlag(),
             BackFlags.usersFlag(),
             DryRunFlag.flag(),
-            DryRunFlag.synonym(),
             Flag.string(ID, "", "the `plan` to show or to cancel"));
     return new Command(
         "recover",
@@ -238,8 +237,7 @@ public final class RecoverVerb {
                       "history",
                       BackFlags.LOCKS,
                       BackFlags.USERS,
-                      DryRunFlag.NAME,
-                      DryRunFlag.SYNONYM)
+                      DryRunFlag.NAME)
                   .noneMatch(call::isGiven);
       if (hasOnlyDecisions) {
         decide(call, decisions, command.requireOpen(call.now()), printer);

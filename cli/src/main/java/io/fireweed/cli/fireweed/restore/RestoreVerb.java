@@ -117,8 +117,7 @@ public final class RestoreVerb implements Action {
                 "restore what is left of a snapshot whose rows are damaged or missing"),
             BackFlags.locksFlag(),
             BackFlags.usersFlag(),
-            DryRunFlag.flag(),
-            DryRunFlag.synonym()),
+            DryRunFlag.flag()),
         new Command.Body.Leaf(ArgumentCount.exactly(1), PointFlags.unpacking(RestoreVerb::new)));
   }
 

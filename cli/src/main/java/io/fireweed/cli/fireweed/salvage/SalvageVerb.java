@@ -85,8 +85,7 @@ public final class SalvageVerb implements Action {
             uncommittedFlag(),
             Flag.string(VERSION, "", "the `version` that the members ran, such as 3.5.21"),
             walDirFlag(),
-            DryRunFlag.flag(),
-            DryRunFlag.synonym()),
+            DryRunFlag.flag()),
         new Command.Body.Leaf(
             new ArgumentCount.Between(1, MAX_DIRECTORIES), PointFlags.unpacking(SalvageVerb::new)));
   }

@@ -86,7 +86,7 @@ class SecretKeysIT extends SuccessorScenarios {
     drill(" -w json").ends(3, "\"verdict\":\"unreadable\"");
     m1.fireweed("doctor").ends(0, "Secrets were not checked");
     m1.fireweed(
-            "restore @latest --members m1=%s --output-dir %s --plan%s"
+            "restore @latest --members m1=%s --output-dir %s --dry-run%s"
                 .formatted(m1.peerUrl, site.folder.resolve("restored"), identity))
         .ends(3, "warning: " + MISSING);
     String extract = "extract @latest --bump none%s --output %s".formatted(identity, site.folder);
