@@ -140,8 +140,7 @@ record NextCommand(PrintedCommand printed, CallContext facts, Machine machine) {
         && switch (printed.verb()) {
           case "expire" -> false;
           case "recover" ->
-              Stream.of("members", "at", "founder", DryRunFlag.NAME)
-                  .anyMatch(printed::has);
+              Stream.of("members", "at", "founder", DryRunFlag.NAME).anyMatch(printed::has);
           case "node recover", "node restore", "node join" -> true;
           default -> printed.arguments().stream().anyMatch(word -> word.contains("@"));
         };

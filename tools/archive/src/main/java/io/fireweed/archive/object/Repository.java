@@ -1,6 +1,5 @@
 package io.fireweed.archive.object;
 
-import io.fireweed.host.NamedOutput;
 import io.fireweed.format.checksum.Sha256Trailer;
 import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
@@ -8,6 +7,7 @@ import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.wire.Bytes;
+import io.fireweed.host.NamedOutput;
 import io.fireweed.store.ObjectStore;
 import java.io.IOException;
 import java.io.InputStream;

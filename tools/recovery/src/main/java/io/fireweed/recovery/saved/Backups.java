@@ -10,7 +10,6 @@ import io.fireweed.archive.compare.Agreement;
 import io.fireweed.archive.object.Label;
 import io.fireweed.archive.object.ObjectKind;
 import io.fireweed.archive.object.ObjectName;
-import io.fireweed.archive.object.OpenObject;
 import io.fireweed.archive.object.Position;
 import io.fireweed.archive.pin.Pin;
 import io.fireweed.archive.point.PointBuilder;

@@ -33,7 +33,8 @@ import java.util.function.Predicate;
 
 /// A point as a sound file that stays in its place until this is closed, to be copied from.
 public final class PointFile implements AutoCloseable {
-  /// Stands in a restore record for a cluster that does not exist yet. No cluster has this id.
+  /// The cluster id in a restore record whose cluster does not exist yet. No real cluster has this
+  /// id.
   private static final ClusterId UNKNOWN_CLUSTER = new ClusterId(0);
 
   private sealed interface Source {
@@ -244,9 +245,9 @@ public final class PointFile implements AutoCloseable {
     return new Bump.To(ceiling.target());
   }
 
-  /// Tells the repository, if the point is of one, that a snapshot exists from which other tools
-  /// can start a cluster at that revision. Later bumps then go beyond it. The snapshot stands, so a
-  /// store that can only be read fails nothing.
+  /// Records in the point's repository, if it has one, that other tools can start a cluster from a
+  /// snapshot at that revision. Later bumps then go beyond it. The snapshot is already written, so
+  /// a read-only store is no failure.
   ///
   /// @param snapshot the file, by whose keys a cluster is recognized that was bumped again
   /// @return whether it is written down

@@ -40,8 +40,8 @@ import java.util.stream.Stream;
 
 /// The restore of a point, with its bump and token decided and no member written yet.
 ///
-/// Both ways to one take a plan that says who the members are, where they go and what proof is
-/// asked for; its source and bump are replaced. Without a given bump, one is computed.
+/// Both factory methods take a plan that names the members, their directories and the required
+/// checks. They replace the plan's source and bump. Without a given bump, one is computed.
 public final class PointRestore implements AutoCloseable {
   private final PointOpener opener;
   private final RestorePlan plan;
@@ -105,7 +105,7 @@ public final class PointRestore implements AutoCloseable {
       Optional<LaterWrites.Search> search,
       BackOptions options)
       throws IOException {
-    // Mistakes are told before gigabytes are fetched.
+    // Report mistakes before gigabytes are fetched.
     new Restore(opener.disk(), Progress.NONE).requireFree(wanted);
     boolean isBumped = !given.equals(Optional.of(new Bump.None()));
     RepositoryPoint point =
@@ -245,7 +245,7 @@ public final class PointRestore implements AutoCloseable {
     }
   }
 
-  /// It may have lost its quorum, so that no backup reads from it.
+  /// The running member may have lost its quorum, and then no backup has read its last writes.
   private void compareWithRunning(MemberDir place, long restored) throws IOException {
     long revision = revisionOf(place);
     if (revision > restored) {
@@ -274,8 +274,9 @@ public final class PointRestore implements AutoCloseable {
     return saved.map(RepositoryPoint::built);
   }
 
-  /// {@return whether the point was chosen over later backups of its cluster, or of an heir} One
-  /// with losses may have fallen short of them, because they are damaged.
+  /// {@return whether the point was chosen over later backups of its cluster, or of a cluster that
+  /// was restored from it} A point with losses may have missed those backups only because they are
+  /// damaged.
   public boolean passesOverBackups() throws IOException {
     if (saved.isEmpty() || !saved.get().built().losses().isEmpty()) {
       return false;
@@ -303,7 +304,7 @@ public final class PointRestore implements AutoCloseable {
     return execute((_, _) -> {});
   }
 
-  /// Records a restore in the repositories that its own may be a copy of.
+  /// Records a restore in the other repositories, of which the point's repository may be a copy.
   public interface Originals {
     /// @param source of the point
     void record(Catalog source, RestoreRecord restore) throws IOException;
@@ -333,7 +334,7 @@ public final class PointRestore implements AutoCloseable {
     }
   }
 
-  /// The members stand, so a store that can only be read fails nothing.
+  /// The members are already built, so a read-only store is no failure.
   private void record(
       RepositoryPoint point, ReadTx rows, RestoreReport report, Originals originals) {
     try {
