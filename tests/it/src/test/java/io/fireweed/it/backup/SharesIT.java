@@ -10,6 +10,7 @@ import io.fireweed.fixtures.FreePorts;
 import io.fireweed.fixtures.OwnJvm;
 import io.fireweed.fixtures.ProgramRun;
 import io.fireweed.fixtures.Slow;
+import io.fireweed.fixtures.Unencrypted;
 import io.fireweed.it.cluster.Kind;
 import io.fireweed.settings.WritingKeys;
 import java.io.IOException;
@@ -36,7 +37,7 @@ class SharesIT {
                 List.of(words))
             .flatMap(List::stream)
             .toList(),
-        Map.of(),
+        Unencrypted.VARIABLES,
         Duration.ofMinutes(5));
   }
 
