@@ -129,6 +129,19 @@ class RekeyIT extends BackupScene {
   }
 
   @Test
+  void itListsTheSecretsInTheSavedFiles() throws IOException {
+    Files.writeString(configuration.resolveSibling("sa.key"), "-----BEGIN RSA PRIVATE KEY-----");
+    Files.writeString(
+        configuration.resolveSibling("encryption.yaml"),
+        "resources: [{resources: [secrets], providers: [{aescbc: {keys: [{name: k1, secret: %s}]}}]}]"
+            .formatted("A".repeat(32)));
+    onMachine("backup");
+
+    assertThat(run("rekey", "-i", oldKit, "--output", newKit).requireExit(0).out())
+        .contains("the link key, the aescbc key k1 of Secrets, sa.key, every value");
+  }
+
+  @Test
   void aSecondRepositoryThatIsDownDoesNotStopTheChange() throws IOException {
     new LocalDisk().deleteTree(second);
 

@@ -150,7 +150,8 @@ public final class RekeyVerb {
 
   private static void print(Invocation call, WriteOut format, KeyRetirement.Result result) {
     String output = call.text(OUTPUT);
-    String line = "fireweed rekey --recipient " + String.join(",", result.recipients());
+    String line =
+        Advice.toRun("fireweed rekey --recipient " + String.join(",", result.recipients())).text();
     PrintStream out = call.terminal().out();
     if (format == WriteOut.JSON) {
       out.println(

@@ -19,6 +19,7 @@ class ChartIT extends ChartStory {
     ClusterSteps cluster = new ClusterSteps(new Namespace(node, "shop"));
     steps.put("install", cluster::install);
     steps.put("upgrade", cluster::upgrade);
+    steps.put("changeKey", cluster::changeKey);
     steps.put("drain", cluster::drain);
     steps.put("killFireweed", cluster::killFireweed);
     steps.put("loseOneVolume", cluster::loseOneVolume);

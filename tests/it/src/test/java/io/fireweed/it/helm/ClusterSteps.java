@@ -44,6 +44,20 @@ final class ClusterSteps {
     roll();
   }
 
+  /// The later steps recover with the new kit alone. The annotation hastens the kubelet.
+  void changeKey() {
+    namespace.run(
+        """
+        (set -a; . ./storage.env; fireweed rekey --identity recovery-kit.txt --output new-kit.txt)
+        mv new-kit.txt recovery-kit.txt
+        sed -i "s/age1[a-z0-9]*/$(grep -om1 'age1[a-z0-9]*' recovery-kit.txt)/" values.yaml
+        """);
+    namespace.run(UPGRADE);
+    namespace.run("kubectl annotate pods -l " + PODS + " rekeyed=yes");
+
+    namespace.await("kubectl exec etcd-0 -- fireweed status | grep 'destroy the old kit'");
+  }
+
   /// At first the evicted pod has no node to go to, so the other two must stay.
   void drain() {
     String drain = "kubectl drain --delete-emptydir-data --pod-selector " + PODS + " ";

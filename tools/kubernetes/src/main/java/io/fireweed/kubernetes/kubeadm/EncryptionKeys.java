@@ -6,6 +6,7 @@ import io.fireweed.format.wire.Bytes;
 import io.fireweed.kubernetes.cipher.EncryptedValue;
 import io.fireweed.kubernetes.cipher.Provider;
 import io.fireweed.kubernetes.key.ObjectKey;
+import io.fireweed.kubernetes.meta.Encryption;
 import io.fireweed.kubernetes.value.ObjectVersions;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
@@ -84,7 +85,12 @@ public final class EncryptionKeys {
 
   /// {@return whether the file itself holds a key, and not only names a KMS}
   public boolean holdsSecrets() {
-    return all().anyMatch(key -> !key.secret().isEmpty());
+    return !namesOfSecrets().isEmpty();
+  }
+
+  /// {@return the names of the keys that the file itself holds}
+  public List<Encryption> namesOfSecrets() {
+    return all().filter(key -> !key.secret().isEmpty()).map(ListedKey::name).distinct().toList();
   }
 
   /// {@return why no API server starts with this file}

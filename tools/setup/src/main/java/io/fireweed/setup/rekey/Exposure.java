@@ -66,8 +66,8 @@ final class Exposure {
           ? List.of("the password for etcd")
           : List.of();
     }
-    return EncryptionKeys.in(file.content(), file.path()).holdsSecrets()
-        ? List.of("the keys of Secrets in " + name)
-        : List.of();
+    return EncryptionKeys.in(file.content(), file.path()).namesOfSecrets().stream()
+        .map(key -> key.told() + " of Secrets")
+        .toList();
   }
 }
