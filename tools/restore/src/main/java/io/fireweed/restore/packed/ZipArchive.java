@@ -1,5 +1,6 @@
 package io.fireweed.restore.packed;
 
+import io.fireweed.host.PrivateFolder;
 import io.fireweed.format.fault.UnsupportedException;
 import io.fireweed.format.text.RawWords;
 import java.io.FilterInputStream;
@@ -86,14 +87,10 @@ final class ZipArchive {
     if (!RawWords.isGarbled(path.toString())) {
       return new ZipFile(path.toFile(), StandardCharsets.ISO_8859_1);
     }
-    Path folder = Files.createTempDirectory("fireweed");
-    Path link = folder.resolve("zip");
-    try {
-      Files.createSymbolicLink(link, path.toAbsolutePath());
+    try (PrivateFolder folder =
+        PrivateFolder.createIn(Path.of(System.getProperty("java.io.tmpdir")))) {
+      Path link = Files.createSymbolicLink(folder.path().resolve("zip"), path.toAbsolutePath());
       return new ZipFile(link.toFile(), StandardCharsets.ISO_8859_1);
-    } finally {
-      Files.deleteIfExists(link);
-      Files.delete(folder);
     }
   }
 
