@@ -1,5 +1,7 @@
 package io.fireweed.cli.fireweed;
 
+import io.fireweed.archive.files.ParentFolders;
+import io.fireweed.format.disk.FileOwner;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.archive.files.FileSelection;
@@ -93,6 +95,51 @@ class FilesIT extends BackupScene {
         .doesNotContain("secret", "outer");
     assertThat(FireweedRun.of("files", "ls", repo.root + "@latest").requireExit(4).err())
         .contains("--identity");
+  }
+
+  @Test
+  void aKeyComesBackInFoldersThatAreAsClosedAsItsOwnWere() throws IOException {
+    Path pki = key.getParent();
+    Files.setAttribute(key, "unix:mode", 0644);
+    Files.setAttribute(pki, "unix:mode", 0710);
+    Files.setAttribute(etc, "unix:mode", 0751);
+    if (FileOwner.isRoots(pki)) {
+      Files.setAttribute(pki, "unix:uid", 4321);
+      Files.setAttribute(pki, "unix:gid", 4322);
+    }
+    // A folder is either saved with all below it, or is only the parent of a saved file.
+    for (Path listed : List.of(etc, key)) {
+      repo.files = new FileSelection(List.of(listed), List.of(), List.of(), FileSource.UNKNOWN);
+      repo.save(etcd.write(1), "a");
+      assertThat(keyAt("latest", key.toString())).isEqualTo("first secret");
+      assertThat(rights(restored(pki))).isEqualTo(rights(pki));
+      assertThat(rights(restored(etc))).isEqualTo(rights(etc));
+    }
+
+    Files.setAttribute(pki, "unix:mode", 0700);
+    repo.save(etcd.write(1), "a");
+    Files.delete(restored(key));
+    assertThat(repo.run("files restore", "latest", "--root=" + root).requireExit(0).err())
+        .contains(restored(pki) + " was open to more users");
+    assertThat(rights(restored(pki))).isEqualTo(rights(pki));
+  }
+
+  @Test
+  void aFileBehindALinkKeepsTheProtectionOfItsRealFolder() throws IOException {
+    Path closed = Files.createDirectory(folder.resolve("closed"));
+    Files.setAttribute(closed, "unix:mode", 0700);
+    Path real = Files.writeString(closed.resolve("key"), "behind");
+    Files.setAttribute(real, "unix:mode", 0644);
+    Path link = Files.createSymbolicLink(etc.resolve("linked"), real);
+    repo.save(etcd, "a");
+
+    assertThat(keyAt("latest")).isEqualTo("first secret");
+    assertThat(Files.getAttribute(restored(link), "unix:mode")).isEqualTo(0100600);
+    assertThat(rights(restored(etc.resolve("outer")))).isEqualTo(rights(etc.resolve("outer")));
+  }
+
+  private static Map<String, Object> rights(Path path) throws IOException {
+    return Files.readAttributes(path, "unix:mode,uid,gid");
   }
 
   @Test
@@ -277,6 +324,11 @@ class FilesIT extends BackupScene {
                     owner,
                     Bytes.EMPTY),
                 file.apply("/etc/kubernetes/pki/sa.key")),
+            new ParentFolders(
+                List.of(
+                    new SavedFile(Path.of("/etc"), SavedFile.Type.DIRECTORY, 0755, owner, owner, Bytes.EMPTY),
+                    new SavedFile(Path.of("/etc/kubernetes"), SavedFile.Type.DIRECTORY, 0711, owner, owner, Bytes.EMPTY),
+                    new SavedFile(Path.of("/etc/kubernetes/manifests"), SavedFile.Type.DIRECTORY, 0770, owner, owner, Bytes.EMPTY))),
             List.of(),
             new FileSource(
                 Optional.of("m1"),

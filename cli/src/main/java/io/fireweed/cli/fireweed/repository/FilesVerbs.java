@@ -209,7 +209,7 @@ public final class FilesVerbs {
     }
     Read read = read(call);
     PointFiles files = own(call, read.machines());
-    FileRestore restore = new FileRestore(call.pathFlag(ROOT), files.set().source());
+    FileRestore restore = new FileRestore(call.pathFlag(ROOT), files.set());
     List<FileRestore.Item> items =
         restore.survey(
             SavedConfiguration.withKeysOf(
@@ -228,7 +228,7 @@ public final class FilesVerbs {
         (item.state() == FileRestore.State.SAME ? same : written).add(item.target().toString());
       }
     }
-    noteForeignOwners(call, restore);
+    printNotes(call, restore);
     PrintStream out = call.terminal().out();
     if (format == WriteOut.JSON) {
       out.println(
@@ -260,14 +260,8 @@ public final class FilesVerbs {
     return ExitCode.DONE;
   }
 
-  public static void noteForeignOwners(Invocation call, FileRestore restore) {
-    if (!restore.foreignOwners().isEmpty()) {
-      RemarkPrinter.note(
-          call,
-          "only root can give files to "
-              + StoredText.shown(String.join(", ", restore.foreignOwners()))
-              + "; they are this user's");
-    }
+  public static void printNotes(Invocation call, FileRestore restore) {
+    restore.notes().forEach(note -> RemarkPrinter.note(call, StoredText.shown(note)));
   }
 
   /// {@return those of the only machine, or of this one} Each machine has keys of its own.

@@ -71,7 +71,7 @@ record RestoredInit(Invocation call, WriteOut format, String location)
   @Override
   public void restored(MachineRestore.Restored restored) {
     PointFiles files = restored.files();
-    FilesVerbs.noteForeignOwners(call, restored.restore());
+    FilesVerbs.printNotes(call, restored.restore());
     PrintStream out = call.terminal().out();
     if (format == WriteOut.JSON) {
       out.println(

@@ -29,7 +29,7 @@ import javax.crypto.Mac;
 ///
 /// @param files in the order of their paths
 /// @param lacks what could not be saved, and why
-public record FileSet(List<SavedFile> files, List<FileLack> lacks, FileSource source) {
+public record FileSet(List<SavedFile> files, ParentFolders parents, List<FileLack> lacks, FileSource source) {
   /// Fifty times what a control plane has, and little enough for one label.
   static final int MAX_FILES = 2000;
 
@@ -55,10 +55,12 @@ public record FileSet(List<SavedFile> files, List<FileLack> lacks, FileSource so
       files.add(SavedFile.read(line, object, leftBytes));
       leftBytes -= files.getLast().content().length();
     }
+    ParentFolders parents = ParentFolders.read(object, keys);
     object.finish();
     FileSet set =
         new FileSet(
             files,
+ parents,
             object.label().all("lacks").stream().map(FileLack::new).toList(),
             FileSource.of(object.label()));
     if (keys.hasLinkKey() && !set.digest(keys).equals(object.label().bytes("link"))) {
@@ -79,7 +81,7 @@ public record FileSet(List<SavedFile> files, List<FileLack> lacks, FileSource so
     Stream<FileLack> more =
         parts.getOrDefault(true, List.of()).stream().map(file -> FileLack.of(file.path(), reason));
     return new FileSet(
-        parts.getOrDefault(false, List.of()), Stream.concat(lacks.stream(), more).toList(), source);
+        parts.getOrDefault(false, List.of()), parents, Stream.concat(lacks.stream(), more).toList(), source);
   }
 
   /// {@return this, and what an earlier set has of that which this lacks}
@@ -87,7 +89,7 @@ public record FileSet(List<SavedFile> files, List<FileLack> lacks, FileSource so
     SortedMap<Path, SavedFile> all = new TreeMap<>();
     Stream.concat(earlier.files.stream().filter(file -> mayLack(file.path())), files.stream())
         .forEach(file -> all.put(file.path(), file));
-    return new FileSet(List.copyOf(all.values()), lacks, source);
+    return new FileSet(List.copyOf(all.values()), parents.over(earlier.parents), lacks, source);
   }
 
   /// If a manifest is lacking, the files that it names are unknown too.
@@ -127,9 +129,10 @@ public record FileSet(List<SavedFile> files, List<FileLack> lacks, FileSource so
   }
 
   Label into(Label label, Keys keys) {
-    return source
-        .into(label)
-        .with("link", digest(keys))
+    Bytes link = digest(keys);
+    return parents
+        .into(source.into(label), link, keys)
+        .with("link", link)
         .with("verdict", lacks.isEmpty() ? StoredSet.WHOLE : "part")
         .withAll("lacks", lacks.stream().map(FileLack::text).toList())
         .withAll("file", files.stream().map(SavedFile::line).toList());

@@ -1,5 +1,10 @@
 package io.fireweed.archive.files;
 
+import java.nio.file.attribute.PosixFilePermission;
+import java.util.ArrayList;
+import java.util.TreeSet;
+import java.util.SortedSet;
+import java.util.Set;
 import io.fireweed.format.fault.FailureText;
 import io.fireweed.format.wire.Bytes;
 import java.io.IOException;
@@ -60,7 +65,26 @@ final class FileWalk {
         lacks.add(FileLack.of(path, Files.exists(path) ? "no regular file" : "no such file"));
       }
     }
-    return new FileSet(List.copyOf(files.values()), List.copyOf(lacks), selection.source());
+    return new FileSet(List.copyOf(files.values()), parents(), List.copyOf(lacks), selection.source());
+  }
+
+  private ParentFolders parents() {
+    SortedSet<Path> above = new TreeSet<>();
+    for (Path name : files.keySet()) {
+      for (Path at = name.getParent(); at != null && at.getNameCount() > 0; at = at.getParent()) {
+        above.add(at);
+      }
+    }
+    above.removeAll(files.keySet());
+    List<SavedFile> folders = new ArrayList<>();
+    for (Path folder : above) {
+      try {
+        folders.add(entry(folder, SavedFile.Type.DIRECTORY, folder, Bytes.EMPTY));
+      } catch (IOException gone) {
+        // It is restored as a private folder.
+      }
+    }
+    return new ParentFolders(folders);
   }
 
   /// @param name under which it is saved
@@ -147,17 +171,38 @@ final class FileWalk {
     if (files.containsKey(name) || isFull() || !hasRoom(path, content.length())) {
       return;
     }
-    Map<String, Object> found = Files.readAttributes(path, "unix:mode,uid,gid,owner,group");
+    files.put(name, entry(name, type, path, content));
     sizeBytes += content.length();
-    files.put(
+  }
+
+  private static SavedFile entry(Path name, SavedFile.Type type, Path path, Bytes content)
+      throws IOException {
+    Map<String, Object> found = Files.readAttributes(path, "unix:mode,uid,gid,owner,group");
+    int mode = (Integer) Objects.requireNonNull(found.get("mode")) & PERMISSIONS;
+    boolean isFollowed = type != SavedFile.Type.LINK && Files.isSymbolicLink(path);
+    return new SavedFile(
         name,
-        new SavedFile(
-            name,
-            type,
-            (Integer) Objects.requireNonNull(found.get("mode")) & PERMISSIONS,
-            owner(found, "uid", "owner"),
-            owner(found, "gid", "group"),
-            content));
+        type,
+        isFollowed ? mode & ~deniedBehind(path) : mode,
+        owner(found, "uid", "owner"),
+        owner(found, "gid", "group"),
+        content);
+  }
+
+  /// {@return the bits of a mode that the folders around a link's target make useless} The target
+  /// is restored in the place of the link, where those folders no longer protect it.
+  private static int deniedBehind(Path link) throws IOException {
+    Path beside = link.resolveSibling("").toRealPath();
+    int denied = 0;
+    for (Path folder = link.toRealPath().getParent();
+        folder != null && !beside.startsWith(folder);
+        folder = folder.getParent()) {
+      Set<PosixFilePermission> open = Files.getPosixFilePermissions(folder);
+      if (!open.contains(PosixFilePermission.OTHERS_EXECUTE)) {
+        denied |= open.contains(PosixFilePermission.GROUP_EXECUTE) ? 0007 : 0077;
+      }
+    }
+    return denied;
   }
 
   private static SavedFile.Owner owner(Map<String, Object> found, String id, String name) {

@@ -47,6 +47,7 @@ public record Valuables(SortedSet<Path> paths) {
             .filter(
                 file -> file.type() == SavedFile.Type.DIRECTORY || !losses.containsKey(file.path()))
             .toList(),
+        set.parents(),
         Stream.concat(
                 set.lacks().stream(),
                 losses.entrySet().stream()

@@ -40,7 +40,7 @@ public record FileSaver(RunState run) {
     try {
       FileSelection files =
           run.job().machineCheck().findFiles(run.writer().head()).orElse(run.job().files());
-      troubles = files.isEmpty() ? List.of() : save(files);
+      troubles = files.isEmpty() ? files.doubts() : save(files);
     } catch (InterruptedIOException interrupted) {
       throw interrupted;
     } catch (Fault | IOException failure) {
@@ -66,7 +66,7 @@ public record FileSaver(RunState run) {
         String.join(
             " ",
             head.history(),
-            set.digest(keys).toHex(),
+            set.parents().digest(set.digest(keys), keys).toHex(),
             Boolean.toString(set.lacks().isEmpty()),
             keys.findRecipientsDigest().orElse(""));
     List<String> last =

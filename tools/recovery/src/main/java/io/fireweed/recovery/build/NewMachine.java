@@ -1,5 +1,7 @@
 package io.fireweed.recovery.build;
 
+import io.fireweed.format.wire.Bytes;
+import io.fireweed.format.text.Printable;
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.ClusterGeneration;
 import io.fireweed.archive.catalog.ClusterGenerations;
@@ -185,7 +187,7 @@ public record NewMachine(
     KubeadmFolder folder = new KubeadmFolder(set.source().kubeadm().orElseThrow());
     Path last = folder.manifests().resolve(Component.ETCD.fileName());
     Path settings = configuration.toAbsolutePath().normalize();
-    FileRestore restore = new FileRestore(Path.of("/"), set.source());
+    FileRestore restore = new FileRestore(Path.of("/"), set);
     List<FileRestore.Item> items =
         restore.survey(
             files.stream()
@@ -235,6 +237,7 @@ public record NewMachine(
     for (FileRestore.Item item : missing) {
       Optional<Path> _ = restore.write(item);
     }
+    restore.notes().forEach(note -> say.accept("note: " + Printable.text(Bytes.ofUtf8(note))));
     items.stream()
         .filter(item -> item.state() == FileRestore.State.DIFFERENT && !missing.contains(item))
         .forEach(

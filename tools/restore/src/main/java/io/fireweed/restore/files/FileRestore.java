@@ -1,5 +1,11 @@
 package io.fireweed.restore.files;
 
+import io.fireweed.archive.files.FileSet;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import java.util.HashMap;
+import java.util.Map;
 import io.fireweed.archive.files.FileSource;
 import io.fireweed.archive.files.SavedFile;
 import io.fireweed.format.disk.Disk;
@@ -26,11 +32,27 @@ import java.util.TreeSet;
 ///
 /// Nothing is written through a link that leads out of the root. A manifest that the kubelet does
 /// not have goes beside its folder, since it would start a program.
+///
+/// A file may be protected only by the folders above it. So a missing folder is created as it was
+/// saved, or else for this user alone, and an existing one that lets in more users than the saved
+/// one is closed before a file that they could read goes into it.
 public final class FileRestore {
+  /// The bits of a folder's mode by which its group and others enter it.
+  private static final int OTHERS_ENTER = 0011;
+
+  private static final int OTHERS_READ = 0044;
+  private static final int OWNER_ONLY = 0700;
+
   private final Disk disk = LocalDisk.allowingShares();
   private final Path root;
   private final FileSource source;
   private final SortedSet<String> foreignOwners = new TreeSet<>();
+
+  /// The saved folders, by where they go.
+  private final Map<Path, SavedFile> folders = new HashMap<>();
+
+  private final List<Path> privateFolders = new ArrayList<>();
+  private final List<Path> closedFolders = new ArrayList<>();
 
   /// What is at a file's place.
   public enum State {
@@ -42,9 +64,17 @@ public final class FileRestore {
   /// One file and where it goes.
   public record Item(SavedFile file, Path target, State state) {}
 
-  public FileRestore(Path root, FileSource source) {
+  /// @param set of which all or some files are to be written
+  public FileRestore(Path root, FileSet set) {
     this.root = root.toAbsolutePath().normalize();
-    this.source = source;
+    this.source = set.source();
+    Stream.concat(set.parents().folders().stream(), set.files().stream())
+        .filter(file -> file.type() == SavedFile.Type.DIRECTORY)
+        .forEach(
+            folder -> {
+              folders.put(below(folder.path()), folder);
+              findStopped(folder.path()).ifPresent(beside -> folders.putIfAbsent(beside, folder));
+            });
   }
 
   /// Looks at every place, and changes nothing.
@@ -62,13 +92,19 @@ public final class FileRestore {
 
   private Path target(SavedFile file) {
     Path usual = below(file.path());
+    boolean isKubeletsFolder =
+        source.manifests().filter(pods -> file.path().equals(pods.running())).isPresent();
+    return isKubeletsFolder || Files.exists(usual, LinkOption.NOFOLLOW_LINKS)
+        ? usual
+        : findStopped(file.path()).orElse(usual);
+  }
+
+  /// {@return the place beside the kubelet's folder, for a path at or below that folder}
+  private Optional<Path> findStopped(Path path) {
     return source
         .manifests()
-        .filter(
-            pods -> file.path().startsWith(pods.running()) && !file.path().equals(pods.running()))
-        .filter(_ -> !Files.exists(usual, LinkOption.NOFOLLOW_LINKS))
-        .map(pods -> below(pods.stopped().resolve(pods.running().relativize(file.path()))))
-        .orElse(usual);
+        .filter(pods -> path.startsWith(pods.running()))
+        .map(pods -> below(pods.stopped().resolve(pods.running().relativize(path))));
   }
 
   private Path below(Path path) {
@@ -135,6 +171,9 @@ public final class FileRestore {
     // A link of the same set may have been written since the survey.
     requireInside(parent(target));
     makeDirectory(parent(target));
+    if (item.file().type() == SavedFile.Type.FILE && (item.file().mode() & OTHERS_READ) != 0) {
+      closeFoldersAbove(target);
+    }
     Path part = hidden(target, "part");
     disk.deleteTree(part);
     switch (item.file().type()) {
@@ -160,12 +199,38 @@ public final class FileRestore {
   }
 
   private void makeDirectory(Path directory) throws IOException {
-    if (!Files.isDirectory(directory)) {
-      makeDirectory(parent(directory));
-      Files.createDirectory(directory);
-      Files.setAttribute(directory, "unix:mode", directory.equals(root) ? 0700 : 0755);
-      disk.forceDirectory(parent(directory));
+    if (Files.isDirectory(directory)) {
+      return;
     }
+    SavedFile saved = folders.get(directory);
+    if (saved != null) {
+      Optional<Path> _ = write(new Item(saved, directory, State.MISSING));
+      return;
+    }
+    makeDirectory(parent(directory));
+    Files.createDirectory(
+        directory,
+        PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+    disk.forceDirectory(parent(directory));
+    if (!root.startsWith(directory)) {
+      privateFolders.add(directory);
+    }
+  }
+
+  private void closeFoldersAbove(Path target) throws IOException {
+    for (Path folder = parent(target); !root.startsWith(folder); folder = parent(folder)) {
+      SavedFile saved = folders.get(folder);
+      if (saved != null
+          && (modeOf(folder) & ~saved.mode() & OTHERS_ENTER) != 0
+          && folder.toRealPath().startsWith(root.toRealPath())) {
+        own(folder, saved);
+        closedFolders.add(folder);
+      }
+    }
+  }
+
+  private static int modeOf(Path path) throws IOException {
+    return (int) Files.getAttribute(path, "unix:mode") & 07777;
   }
 
   /// A kubelet passes over names that begin with a dot.
@@ -211,10 +276,30 @@ public final class FileRestore {
       // Drop the setuid and setgid bits, which would give the rights of the wrong owner.
       Files.setAttribute(path, "unix:mode", file.mode() & 0777);
     }
+    // Only root can fill a folder with a mode such as 0550.
+    if (file.type() == SavedFile.Type.DIRECTORY && !Files.isWritable(path)) {
+      Files.setAttribute(path, "unix:mode", modeOf(path) | OWNER_ONLY);
+    }
   }
 
-  /// {@return the owners that this user could not give to a file}
-  public List<String> foreignOwners() {
-    return List.copyOf(foreignOwners);
+  /// {@return a sentence for each owner or mode that the operator may not expect}
+  public List<String> notes() {
+    List<String> notes = new ArrayList<>();
+    if (!foreignOwners.isEmpty()) {
+      notes.add(
+          "only root can give files to "
+              + String.join(", ", foreignOwners)
+              + "; they are this user's");
+    }
+    if (!privateFolders.isEmpty()) {
+      notes.add(
+          "the backup has no owner and mode for these folders, so only this user can enter them;"
+              + " open those that a service needs: "
+              + privateFolders.stream().map(Path::toString).collect(Collectors.joining(", ")));
+    }
+    for (Path folder : closedFolders) {
+      notes.add(folder + " was open to more users than in the backup, and is now as it was saved");
+    }
+    return notes;
   }
 }

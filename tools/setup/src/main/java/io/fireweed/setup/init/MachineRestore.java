@@ -91,7 +91,7 @@ public final class MachineRestore {
             .withRepository(request.location())
             .withoutRcloneConf()
             .withVariables(StoreVariables::isOfAStore, variables);
-    FileRestore restore = new FileRestore(Path.of("/"), files.set().source());
+    FileRestore restore = new FileRestore(Path.of("/"), files.set());
     List<FileRestore.Item> items =
         restore.survey(
             Stream.concat(
