@@ -1,12 +1,11 @@
 package io.fireweed.cli.fireweed;
 
-import io.fireweed.archive.files.ParentFolders;
-import io.fireweed.format.disk.FileOwner;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.archive.files.FileSelection;
 import io.fireweed.archive.files.FileSet;
 import io.fireweed.archive.files.FileSource;
+import io.fireweed.archive.files.ParentFolders;
 import io.fireweed.archive.files.SavedFile;
 import io.fireweed.archive.files.StoredSet;
 import io.fireweed.archive.object.Keys;
@@ -16,6 +15,7 @@ import io.fireweed.archive.object.Repository;
 import io.fireweed.archive.retention.Keep;
 import io.fireweed.cli.fireweed.BackedUp.Due;
 import io.fireweed.fixtures.Slow;
+import io.fireweed.format.disk.FileOwner;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.wire.Bytes;
@@ -326,9 +326,22 @@ class FilesIT extends BackupScene {
                 file.apply("/etc/kubernetes/pki/sa.key")),
             new ParentFolders(
                 List.of(
-                    new SavedFile(Path.of("/etc"), SavedFile.Type.DIRECTORY, 0755, owner, owner, Bytes.EMPTY),
-                    new SavedFile(Path.of("/etc/kubernetes"), SavedFile.Type.DIRECTORY, 0711, owner, owner, Bytes.EMPTY),
-                    new SavedFile(Path.of("/etc/kubernetes/manifests"), SavedFile.Type.DIRECTORY, 0770, owner, owner, Bytes.EMPTY))),
+                    new SavedFile(
+                        Path.of("/etc"), SavedFile.Type.DIRECTORY, 0755, owner, owner, Bytes.EMPTY),
+                    new SavedFile(
+                        Path.of("/etc/kubernetes"),
+                        SavedFile.Type.DIRECTORY,
+                        0711,
+                        owner,
+                        owner,
+                        Bytes.EMPTY),
+                    new SavedFile(
+                        Path.of("/etc/kubernetes/manifests"),
+                        SavedFile.Type.DIRECTORY,
+                        0770,
+                        owner,
+                        owner,
+                        Bytes.EMPTY))),
             List.of(),
             new FileSource(
                 Optional.of("m1"),

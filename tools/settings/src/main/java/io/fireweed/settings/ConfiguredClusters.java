@@ -1,5 +1,6 @@
 package io.fireweed.settings;
 
+import io.fireweed.archive.files.FileSelection;
 import io.fireweed.format.fault.Finding;
 import java.io.IOException;
 import java.util.List;
@@ -16,6 +17,9 @@ public record ConfiguredClusters(
     Optional<String> own,
     Optional<ClusterFolder> folder,
     List<ClusterFile> files) {
+  public static final String NAME_OWN_HINT =
+      "move the settings of the cluster that these files belong to into cluster:, or leave files: out";
+
   public ConfiguredClusters {
     listed = List.copyOf(listed);
     files = List.copyOf(files);
@@ -68,10 +72,20 @@ public record ConfiguredClusters(
     return own.filter(other -> !other.equalsIgnoreCase(name)).isPresent();
   }
 
-  /// {@return whether a cluster's backups may hold this machine's files} Without an own cluster,
-  /// all that the configuration lists itself may. Those of the folder never may.
+  /// {@return whether a cluster's backups may hold this machine's files} Only those of its own may.
   public boolean getsFiles(String name) {
-    return !isTenant(name) && listed.stream().anyMatch(one -> one.name().equalsIgnoreCase(name));
+    return own.filter(name::equalsIgnoreCase).isPresent();
+  }
+
+  /// {@return what a cluster's backups get of this machine's files} If the files may be meant for
+  /// the cluster, but nothing says so, its backups get an alarm instead.
+  FileSelection filesFor(String name, FileSelection ofMachine) {
+    if (getsFiles(name)) {
+      return ofMachine;
+    }
+    return own.isEmpty() && listed.stream().anyMatch(one -> one.name().equalsIgnoreCase(name))
+        ? ofMachine.withheld("the configuration does not say whose they are; " + NAME_OWN_HINT)
+        : FileSelection.NONE;
   }
 
   /// {@return these clusters with what the folder has now}

@@ -112,7 +112,7 @@ public record Settings(
         member.filter(_ -> isOwn),
         memberDir.filter(_ -> isOwn),
         kubeadm.filter(_ -> isOwn),
-        configured.getsFiles(name) ? files : FileSelection.NONE,
+        configured.filesFor(name, files),
         accepted,
         agent);
   }

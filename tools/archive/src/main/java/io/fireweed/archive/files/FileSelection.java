@@ -29,6 +29,11 @@ public record FileSelection(
         source);
   }
 
+  /// {@return a selection that saves nothing, and says why if this one has anything to save}
+  public FileSelection withheld(String reason) {
+    return isEmpty() ? this : new FileSelection(List.of(), List.of(), List.of(reason), source);
+  }
+
   public boolean isEmpty() {
     return needed.isEmpty();
   }

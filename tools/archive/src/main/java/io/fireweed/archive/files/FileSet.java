@@ -29,7 +29,8 @@ import javax.crypto.Mac;
 ///
 /// @param files in the order of their paths
 /// @param lacks what could not be saved, and why
-public record FileSet(List<SavedFile> files, ParentFolders parents, List<FileLack> lacks, FileSource source) {
+public record FileSet(
+    List<SavedFile> files, ParentFolders parents, List<FileLack> lacks, FileSource source) {
   /// Fifty times what a control plane has, and little enough for one label.
   static final int MAX_FILES = 2000;
 
@@ -60,7 +61,7 @@ public record FileSet(List<SavedFile> files, ParentFolders parents, List<FileLac
     FileSet set =
         new FileSet(
             files,
- parents,
+            parents,
             object.label().all("lacks").stream().map(FileLack::new).toList(),
             FileSource.of(object.label()));
     if (keys.hasLinkKey() && !set.digest(keys).equals(object.label().bytes("link"))) {
@@ -81,7 +82,10 @@ public record FileSet(List<SavedFile> files, ParentFolders parents, List<FileLac
     Stream<FileLack> more =
         parts.getOrDefault(true, List.of()).stream().map(file -> FileLack.of(file.path(), reason));
     return new FileSet(
-        parts.getOrDefault(false, List.of()), parents, Stream.concat(lacks.stream(), more).toList(), source);
+        parts.getOrDefault(false, List.of()),
+        parents,
+        Stream.concat(lacks.stream(), more).toList(),
+        source);
   }
 
   /// {@return this, and what an earlier set has of that which this lacks}

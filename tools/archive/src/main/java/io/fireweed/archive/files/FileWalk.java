@@ -1,10 +1,5 @@
 package io.fireweed.archive.files;
 
-import java.nio.file.attribute.PosixFilePermission;
-import java.util.ArrayList;
-import java.util.TreeSet;
-import java.util.SortedSet;
-import java.util.Set;
 import io.fireweed.format.fault.FailureText;
 import io.fireweed.format.wire.Bytes;
 import java.io.IOException;
@@ -17,14 +12,19 @@ import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.PosixFilePermission;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SequencedSet;
+import java.util.Set;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /// Reads the files of a selection from this machine.
@@ -65,7 +65,8 @@ final class FileWalk {
         lacks.add(FileLack.of(path, Files.exists(path) ? "no regular file" : "no such file"));
       }
     }
-    return new FileSet(List.copyOf(files.values()), parents(), List.copyOf(lacks), selection.source());
+    return new FileSet(
+        List.copyOf(files.values()), parents(), List.copyOf(lacks), selection.source());
   }
 
   private ParentFolders parents() {

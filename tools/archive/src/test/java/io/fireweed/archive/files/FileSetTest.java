@@ -1,22 +1,22 @@
 package io.fireweed.archive.files;
 
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import io.fireweed.format.fault.CorruptException;
-import io.fireweed.store.open.Stores;
-import io.fireweed.store.ObjectStore;
-import java.util.Map;
-import java.time.Instant;
-import io.fireweed.archive.object.Repository;
-import io.fireweed.archive.object.ObjectKind;
-import io.fireweed.archive.object.Label;
-import io.fireweed.archive.object.Keys;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.fireweed.archive.object.Keys;
+import io.fireweed.archive.object.Label;
+import io.fireweed.archive.object.ObjectKind;
+import io.fireweed.archive.object.Repository;
+import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.wire.Bytes;
+import io.fireweed.store.ObjectStore;
+import io.fireweed.store.open.Stores;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -35,8 +35,11 @@ class FileSetTest {
     SavedFile.Owner root = new SavedFile.Owner(0, "root");
     SavedFile key =
         new SavedFile(Path.of("/pki/a: b.key"), SavedFile.Type.FILE, 0600, root, root, Bytes.EMPTY);
-    FileSet earlier = new FileSet(List.of(key), ParentFolders.UNKNOWN, List.of(), FileSource.UNKNOWN);
-    FileSet later = new FileSet(List.of(), ParentFolders.UNKNOWN, List.of(new FileLack(stored)), FileSource.UNKNOWN);
+    FileSet earlier =
+        new FileSet(List.of(key), ParentFolders.UNKNOWN, List.of(), FileSource.UNKNOWN);
+    FileSet later =
+        new FileSet(
+            List.of(), ParentFolders.UNKNOWN, List.of(new FileLack(stored)), FileSource.UNKNOWN);
 
     assertThat(later.over(earlier).files()).hasSize(filled);
   }
@@ -58,13 +61,19 @@ class FileSetTest {
     FileSet set =
         FileSet.of(new FileSelection(List.of(key), List.of(), List.of(), FileSource.UNKNOWN));
     Keys.Pair pair = Keys.newPair();
-    Keys keys = Keys.NONE.withSecrets(pair.identity() + "\n" + Keys.newLinkKey(), "kit").withRecipient(pair.recipient(), "kit");
+    Keys keys =
+        Keys.NONE
+            .withSecrets(pair.identity() + "\n" + Keys.newLinkKey(), "kit")
+            .withRecipient(pair.recipient(), "kit");
     Label genuine = set.into(Label.of(ObjectKind.FILES, 0, 1, 1, Instant.EPOCH), keys);
     Label forged = genuine.withAll("parent", List.of("directory 777 0 root 0 root 0 " + folder));
-    try (ObjectStore store = Stores.open(Files.createDirectory(folder.resolve("repo")).toString(), Map.of())) {
+    try (ObjectStore store =
+        Stores.open(Files.createDirectory(folder.resolve("repo")).toString(), Map.of())) {
       Repository repository = new Repository(store, keys);
-      StoredSet sound = new StoredSet("a/", repository.put("a/files/", genuine, set.body(), folder).name());
-      StoredSet opened = new StoredSet("b/", repository.put("b/files/", forged, set.body(), folder).name());
+      StoredSet sound =
+          new StoredSet("a/", repository.put("a/files/", genuine, set.body(), folder).name());
+      StoredSet opened =
+          new StoredSet("b/", repository.put("b/files/", forged, set.body(), folder).name());
 
       assertThat(sound.readCompleted(repository, List.of(sound))).isEqualTo(set);
       assertThatThrownBy(() -> opened.verify(repository)).isInstanceOf(CorruptException.class);

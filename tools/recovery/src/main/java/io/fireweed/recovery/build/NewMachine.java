@@ -1,7 +1,5 @@
 package io.fireweed.recovery.build;
 
-import io.fireweed.format.wire.Bytes;
-import io.fireweed.format.text.Printable;
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.ClusterGeneration;
 import io.fireweed.archive.catalog.ClusterGenerations;
@@ -15,7 +13,9 @@ import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.fault.StoredAdvice;
+import io.fireweed.format.text.Printable;
 import io.fireweed.format.text.ShellWord;
+import io.fireweed.format.wire.Bytes;
 import io.fireweed.kubernetes.kubeadm.Component;
 import io.fireweed.kubernetes.kubeadm.KubeadmFolder;
 import io.fireweed.kubernetes.kubeadm.KubeletService;

@@ -2,6 +2,7 @@ package io.fireweed.recovery.settings;
 
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Finding;
+import io.fireweed.settings.ConfiguredClusters;
 import io.fireweed.settings.Settings;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,12 +21,12 @@ public final class OwnClusterCheck {
               "the guard cannot tell which cluster member: belongs to, because the configuration has no section cluster: with one cluster; an old or empty member can start after a recovery",
               "move the settings of this member's cluster into cluster:, and leave the others where they are"));
     }
-    if (!settings.files().isEmpty() && settings.configured().listed().isEmpty()) {
+    if (!settings.files().isEmpty() && settings.configured().own().isEmpty()) {
       flaws.add(
           new Finding(
               Code.FILES_NOT_SAVED,
-              "no files are saved: the configuration has no section cluster:, and the clusters of clusters-dir never get this machine's files",
-              "move the settings of the cluster that these files belong to into cluster:, or leave files: out"));
+              "no files are saved: the configuration has no section cluster: with one cluster, and no other cluster gets this machine's files",
+              ConfiguredClusters.NAME_OWN_HINT));
     }
     return flaws;
   }

@@ -1,11 +1,6 @@
 package io.fireweed.restore.files;
 
 import io.fireweed.archive.files.FileSet;
-import java.nio.file.attribute.PosixFilePermissions;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
-import java.util.HashMap;
-import java.util.Map;
 import io.fireweed.archive.files.FileSource;
 import io.fireweed.archive.files.SavedFile;
 import io.fireweed.format.disk.Disk;
@@ -19,14 +14,19 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.nio.file.attribute.UserPrincipalLookupService;
 import java.nio.file.attribute.UserPrincipalNotFoundException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// Writes saved files below a root, each whole or not at all, with its owner and mode.
 ///

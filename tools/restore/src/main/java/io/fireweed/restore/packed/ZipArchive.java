@@ -1,8 +1,8 @@
 package io.fireweed.restore.packed;
 
-import io.fireweed.host.PrivateFolder;
 import io.fireweed.format.fault.UnsupportedException;
 import io.fireweed.format.text.RawWords;
+import io.fireweed.host.PrivateFolder;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;

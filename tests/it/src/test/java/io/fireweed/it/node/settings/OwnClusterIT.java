@@ -3,15 +3,18 @@ package io.fireweed.it.node.settings;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.agent.status.AgentAlarm;
+import io.fireweed.archive.object.Keys;
 import io.fireweed.fixtures.Slow;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.fault.Code;
 import io.fireweed.it.backup.RunningAgent;
 import io.fireweed.it.node.site.Scenarios;
 import io.fireweed.it.node.site.Site;
+import io.fireweed.settings.WritingKeys;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -117,6 +120,30 @@ class OwnClusterIT extends Scenarios {
                 + "clusters-dir: clusters.d\n"
                 + "files: [start]");
     m1.fireweed("backup -c " + file).ends(0, Code.FILES_NOT_SAVED, "no section cluster:");
+    m1.fireweed("doctor -c " + file).ends(3, Code.FILES_NOT_SAVED, "no section cluster:");
+  }
+
+  @Test
+  void filesGoToNoneOfSeveralListedClustersAndRaiseAnAlarm() throws IOException {
+    WritingKeys keys = new WritingKeys(List.of(Keys.newPair().recipient()), Keys.newLinkKey());
+    m2.start();
+    m2.header();
+    Path file =
+        Files.writeString(
+            m1.home.resolve("several.yaml"),
+            """
+            repository: r
+            machine-id: a
+            backup: {same-disk: accept, work-dir: w}
+            clusters: [{name: prod, endpoints: [%s]}, {name: shop, endpoints: [%s]}]
+            files: [start]
+            %s"""
+                .formatted(m1.clientUrl, m2.clientUrl, keys.yaml()));
+
+    m1.fireweed("backup -c " + file).ends(0, Code.FILES_NOT_SAVED, "into cluster:");
+
+    assertThat(Site.run("find", m1.home.resolve("r"))).contains("base-").doesNotContain("files-");
+    m1.fireweed("points --max-age 2h --cluster shop -c " + file).ends(3, "into cluster:");
     m1.fireweed("doctor -c " + file).ends(3, Code.FILES_NOT_SAVED, "no section cluster:");
   }
 }
