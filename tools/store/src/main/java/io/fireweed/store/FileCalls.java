@@ -34,7 +34,6 @@ public final class FileCalls {
 
   private static final Duration GLANCE = Duration.ofSeconds(2);
   private static final Duration LONGEST_PAUSE = Duration.ofMinutes(15);
-  private static final long SLOWEST_BYTES_PER_SECOND = 32 << 10;
 
   /// The time is counted in such steps, so that it does not run while this process is suspended.
   private static final Duration STEP = Duration.ofMillis(100);
@@ -179,7 +178,7 @@ public final class FileCalls {
       if (isGivenUp) {
         throw new InterruptedIOException("the caller has given up");
       }
-      sign.set(Optional.of(Duration.ofSeconds(nextBytes / SLOWEST_BYTES_PER_SECOND)));
+      sign.set(Optional.of(SlowestTransfer.timeFor(nextBytes)));
     }
 
     /// {@return false if the work has been without progress for the given time}

@@ -11,13 +11,13 @@ import io.fireweed.store.UnusedLock;
 import io.fireweed.store.azure.AzureRemote;
 import io.fireweed.store.file.FileStore;
 import io.fireweed.store.rclone.RcloneRemote;
+import io.fireweed.store.remote.Attempts;
 import io.fireweed.store.remote.RemoteStore;
 import io.fireweed.store.remote.StoreErrors;
 import io.fireweed.store.remote.Variables;
 import io.fireweed.store.s3.S3Remote;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 
@@ -48,7 +48,7 @@ public final class Stores {
               FileStore.at(
                   scheme.isEmpty() ? rest : Locations.pathOfUrl(rest),
                   persistence,
-                  Duration.ofMinutes(5));
+                  Attempts.longestWait(new Variables(environment)));
           case "s3" -> S3Remote.open(location, new Variables(environment), persistence);
           case "azblob" -> AzureRemote.open(location, new Variables(environment), persistence);
           case "rclone" -> RcloneRemote.open(rest, new Variables(environment), persistence);

@@ -14,6 +14,7 @@ import io.fireweed.host.Retry;
 import io.fireweed.host.Waiting;
 import io.fireweed.store.Locations;
 import io.fireweed.store.Persistence;
+import io.fireweed.store.SlowestTransfer;
 import io.fireweed.store.Step;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -37,8 +38,6 @@ public final class Attempts {
 
   /// Without persistence, a store that asks for a longer pause is not tried again.
   private static final Duration LONGEST_BRIEF_PAUSE = Duration.ofSeconds(10);
-
-  private static final long SLOWEST_BYTES_PER_SECOND = 32 << 10;
 
   private static final int MAX_EXPLANATION_LENGTH = 300;
   private static final String SAID = "; its message is \"";
@@ -77,8 +76,12 @@ public final class Attempts {
     this.diagnosis = diagnosis;
     this.persistence = persistence;
     this.redaction = Redaction.of(variables.values());
-    this.longestWait =
-        variables
+    this.longestWait = longestWait(variables);
+  }
+
+  /// {@return how long [Persistence] lasts}
+  public static Duration longestWait(Variables variables) {
+    return variables
             .find(VARIABLE)
             .map(
                 text ->
@@ -103,7 +106,7 @@ public final class Attempts {
   }
 
   static Duration atSlowestPace(long sizeBytes) {
-    return Duration.ofSeconds(sizeBytes / SLOWEST_BYTES_PER_SECOND);
+    return SlowestTransfer.timeFor(sizeBytes);
   }
 
   public <T> T run(String name, Step<T> request) throws IOException {
