@@ -1,5 +1,6 @@
 package io.fireweed.store.file;
 
+import io.fireweed.host.BulkInput;
 import io.fireweed.store.FileCalls;
 import java.io.IOException;
 import java.io.InputStream;
@@ -8,7 +9,7 @@ import java.util.Objects;
 
 /// Reads an open file through [FileCalls]. The other thread fills a buffer of this stream, so that
 /// a read that ends late cannot change the caller's array.
-final class TimedInput extends InputStream {
+final class TimedInput extends BulkInput {
   private static final int MAX_BUFFER_BYTES = 1 << 18;
 
   private final InputStream file;
@@ -31,11 +32,6 @@ final class TimedInput extends InputStream {
     this.calls = calls;
     this.patience = patience;
     this.buffer = new byte[Math.clamp(sizeBytes, 1, MAX_BUFFER_BYTES)];
-  }
-
-  @Override
-  public int read() throws IOException {
-    return fill() ? buffer[position++] & 0xff : -1;
   }
 
   @Override

@@ -82,18 +82,18 @@ public final class Attempts {
   /// {@return how long [Persistence] lasts}
   public static Duration longestWait(Variables variables) {
     return variables
-            .find(VARIABLE)
-            .map(
-                text ->
-                    DurationText.parse(text)
-                        .filter(span -> !span.isNegative())
-                        .orElseThrow(
-                            () ->
-                                new RefusedException(
-                                    VARIABLE
-                                        + ": expected a duration such as 5m, found "
-                                        + Bytes.ofUtf8(text))))
-            .orElse(USUAL_PERSISTENCE);
+        .find(VARIABLE)
+        .map(
+            text ->
+                DurationText.parse(text)
+                    .filter(span -> !span.isNegative())
+                    .orElseThrow(
+                        () ->
+                            new RefusedException(
+                                VARIABLE
+                                    + ": expected a duration such as 5m, found "
+                                    + Bytes.ofUtf8(text))))
+        .orElse(USUAL_PERSISTENCE);
   }
 
   public String location() {
@@ -102,11 +102,7 @@ public final class Attempts {
 
   /// {@return the time that one try has for so many bytes}
   public Duration limit(long sizeBytes) {
-    return timeout.plus(atSlowestPace(sizeBytes));
-  }
-
-  static Duration atSlowestPace(long sizeBytes) {
-    return SlowestTransfer.timeFor(sizeBytes);
+    return timeout.plus(SlowestTransfer.timeFor(sizeBytes));
   }
 
   public <T> T run(String name, Step<T> request) throws IOException {

@@ -1,6 +1,7 @@
 package io.fireweed.store.remote;
 
 import io.fireweed.host.BulkInput;
+import io.fireweed.store.SlowestTransfer;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
@@ -66,7 +67,7 @@ final class PacedInput extends BulkInput {
     end = arrived;
     unfetchedBytes = end < wanted ? 0 : unfetchedBytes - wanted;
     Duration late =
-        delay.plusNanos(System.nanoTime() - beganNanos).minus(Attempts.atSlowestPace(wanted));
+        delay.plusNanos(System.nanoTime() - beganNanos).minus(SlowestTransfer.timeFor(wanted));
     delay = Collections.max(List.of(Duration.ZERO, late));
   }
 
