@@ -15,7 +15,7 @@ import io.fireweed.archive.point.PointBuilder;
 import io.fireweed.archive.point.choose.PointRequest;
 import io.fireweed.archive.point.replay.Scratch;
 import io.fireweed.archive.retention.Keep;
-import io.fireweed.archive.rows.ClusterMetadata;
+import io.fireweed.archive.rows.SegmentMetadata;
 import io.fireweed.archive.rows.SegmentReader;
 import io.fireweed.cli.fireweed.BackedUp.Due;
 import io.fireweed.fixtures.ClusterPlan;
@@ -259,7 +259,7 @@ class RepositoryPointsIT extends BackupScene {
     try (ObjectStore store = Stores.open(first.getParent().toString(), Map.of())) {
       Repository repository = new Repository(store, Keys.NONE);
       Label label;
-      ClusterMetadata around;
+      SegmentMetadata around;
       try (OpenObject object =
           repository.open("", ObjectName.parse(first.getFileName().toString()).orElseThrow())) {
         label = object.label();

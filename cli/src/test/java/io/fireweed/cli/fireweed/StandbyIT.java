@@ -19,6 +19,7 @@ import io.fireweed.archive.standby.StandbyFolder;
 import io.fireweed.backup.job.BackupJob;
 import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.GateCases;
+import io.fireweed.fixtures.Slow;
 import io.fireweed.fixtures.TestTier;
 import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.RefusedException;
@@ -40,6 +41,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -99,6 +101,28 @@ class StandbyIT extends TickScene {
         default -> machine.write(1 + random.nextInt(4));
       }
       if (random.nextInt(3) > 0) {
+        catchUp(standby, repo);
+        requireAsFromTheStore(true);
+      }
+    }
+  }
+
+  @Test
+  @Slow
+  void hasAllLeasesWhenSegmentsHoldOnlyTheirChanges() throws IOException {
+    RecordedCluster etcd = only("etcd").write(2);
+    LongStream.range(1000, 3500)
+        .parallel()
+        .forEach(id -> etcd.client.grantLease(id, Duration.ofHours(1)));
+    List<TickingMachine> machines = List.of(agent(etcd, "a"), agent(etcd, "b"));
+    Standby standby = standby(repo);
+    Standby.State _ = standby.build(catalog(repo));
+    for (int step = 0; step < 24; step++) {
+      // A lease without a key is in no other place than the segment that follows its grant.
+      long _ = etcd.client.grantLease(100 + step, Duration.ofHours(2));
+      etcd.lease(200 + step);
+      machines.get(step % 2).step();
+      if (step % 8 == 7) {
         catchUp(standby, repo);
         requireAsFromTheStore(true);
       }

@@ -6,15 +6,23 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /// The page `/metrics` on a member's client port, for what no call tells.
 public record MemberMetrics(Endpoint endpoint, TlsFiles tls) {
   private static final Duration LIMIT = Duration.ofSeconds(10);
   private static final String QUOTA = "etcd_server_quota_backend_bytes";
+  private static final String RECEIVED_SNAPSHOTS = "etcd_network_snapshot_receive_success";
+  private static final List<String> LEASE_COUNTERS =
+      List.of(
+          "etcd_debugging_lease_granted_total",
+          "etcd_debugging_lease_revoked_total",
+          "process_start_time_seconds");
   private static final Pattern SERVER_ID =
       Pattern.compile("etcd_server_id\\{server_id=\"([0-9a-f]{1,16})\"} .*");
   private static final Pattern HAS_LEADER = Pattern.compile("etcd_server_has_leader 1(\\.0)?");
@@ -49,6 +57,25 @@ public record MemberMetrics(Endpoint endpoint, TlsFiles tls) {
             .setDbSizeInUse(Math.round(inUse.getAsDouble()))
             .setDbSizeQuota(Math.round(find(page, QUOTA).orElse(0)))
             .build());
+  }
+
+  /// {@return a text that changes whenever the member's leases do, if the page is that member's}
+  ///
+  /// The counters begin anew with each process, and miss what a snapshot from the leader brings. So
+  /// the text also has the start of the process, and the number of those snapshots.
+  public Optional<String> findLeaseCounters(long member) {
+    String page = page();
+    if (!findId(page).equals(Optional.of(member))
+        || LEASE_COUNTERS.stream().anyMatch(name -> find(page, name).isEmpty())) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        page.lines()
+            .filter(
+                line ->
+                    line.startsWith(RECEIVED_SNAPSHOTS)
+                        || LEASE_COUNTERS.stream().anyMatch(line::startsWith))
+            .collect(Collectors.joining("\n", Long.toHexString(member) + "\n", "")));
   }
 
   private static OptionalDouble find(String page, String name) {

@@ -168,8 +168,25 @@ class LargeDbProofIT {
               .build(List.of(shortcut.apply(notes::add)));
       assertThat(notes).anyMatch(note -> note.contains(used));
       assertThat(DbContents.of(point.file()).pairs()).isEqualTo(saver.contents("@latest").pairs());
+      assertThat(DbContents.of(point.file()).leases()).isEqualTo(saver.restored().leases());
       return point.provenRevision();
     }
+  }
+
+  @Test
+  void aPointFromAMemberHasTheLeasesOfTheSegmentsThatItSkips() throws IOException {
+    start(Kind.GO_3_5);
+    site.grant(1990, 3600);
+    for (int run = 0; run < 4; run++) {
+      site.client().grant(0, 7200);
+      site.client().put("a", "" + run);
+      saver.backup();
+    }
+    healthyRound();
+
+    long _ = provenFromMember();
+
+    assertThat(saver.restored().leases()).hasSize(1994);
   }
 
   @ParameterizedTest

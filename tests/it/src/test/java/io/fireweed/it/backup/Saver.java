@@ -224,13 +224,13 @@ final class Saver {
     return current().head().orElseThrow();
   }
 
-  /// {@return what the newest segment has beside its rows}
+  /// {@return what the newest segment has beside its rows and leases}
   ClusterMetadata metadata() throws IOException {
     try (ObjectStore opened = Stores.open(location, environment);
         OpenObject segment =
             new Repository(opened, keys)
                 .open(current().path(), current().all(ObjectKind.SEGMENT).getLast())) {
-      return new SegmentReader(segment, keys).metadata();
+      return new SegmentReader(segment, keys).metadata().withoutLeases();
     }
   }
 }

@@ -98,8 +98,8 @@ public final class ObjectsFuzzTarget implements FuzzTarget {
   private static void readRows(OpenObject object) throws IOException {
     RevisionTimes.of(object.label());
     SegmentReader rows = new SegmentReader(object, Keys.NONE);
-    rows.compactRevision();
-    rows.metadata();
+    rows.metadata().withoutLeases();
+    rows.metadata().leases();
     rows.finish(Row::userKey);
   }
 

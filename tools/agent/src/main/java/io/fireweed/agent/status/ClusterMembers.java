@@ -43,7 +43,10 @@ public final class ClusterMembers {
     }
     try (OpenObject object =
         catalog.repository().open(newest.orElseThrow().path(), segment.get())) {
-      return new SegmentReader(object, catalog.repository().keys()).metadata().members();
+      return new SegmentReader(object, catalog.repository().keys())
+          .metadata()
+          .withoutLeases()
+          .members();
     } catch (CorruptException | NotFoundException | RefusedException unread) {
       return List.of();
     }

@@ -26,7 +26,11 @@ public final class Label {
   static final int MAX_BYTES = 1 << 20;
   private static final int FORMAT = 1;
 
-  /// The one kind that has the formats 2 to 4, for steps that earlier releases must refuse.
+  /// The format of a segment that holds only the changes of leases. A release that knows only
+  /// format 1 would take them for all leases.
+  public static final int FORMAT_OF_LEASE_CHANGES = 2;
+
+  /// The kind that has the formats 2 to 4, for steps that earlier releases must refuse.
   private static final String PLAN = "plan";
 
   private static final Pattern FIRST_LINE = Pattern.compile("fireweed (\\d{1,9}) ([a-z]+)\n");
@@ -79,7 +83,7 @@ public final class Label {
           where + ": sha256 of the label expected " + last.group(1) + ", found " + digest.toHex());
     }
     int format = Integer.parseInt(first.group(1));
-    int newest = kind.equals(PLAN) ? 4 : FORMAT;
+    int newest = newestFormat(kind);
     if (format < FORMAT || format > newest) {
       throw new UnsupportedException(
           where
@@ -106,6 +110,13 @@ public final class Label {
       }
     }
     return new Label(format, kind, fields, where, Optional.ofNullable(last.group(2)));
+  }
+
+  private static int newestFormat(String kind) {
+    if (kind.equals(ObjectKind.SEGMENT.word())) {
+      return FORMAT_OF_LEASE_CHANGES;
+    }
+    return kind.equals(PLAN) ? 4 : FORMAT;
   }
 
   private static void requireSeal(Matcher last, Bytes digest, Keys keys, String where) {

@@ -31,7 +31,7 @@ import java.util.function.Function;
 /// @param versions by member id
 /// @param compactRevision 0 if there never was a compaction
 public record ClusterMetadata(
-    SortedMap<Long, Long> leases,
+    LeaseTable leases,
     List<AlarmRow> alarms,
     List<MemberRow> members,
     SortedMap<Long, String> versions,
@@ -40,10 +40,18 @@ public record ClusterMetadata(
   static final int MAX_BYTES = 32 << 20;
 
   public ClusterMetadata {
-    leases = Collections.unmodifiableSortedMap(new TreeMap<>(leases));
     alarms = alarms.stream().sorted(Comparator.comparing(AlarmRow::key)).distinct().toList();
     members = members.stream().sorted(Comparator.comparing(MemberRow::key)).toList();
     versions = Collections.unmodifiableSortedMap(new TreeMap<>(versions));
+  }
+
+  public ClusterMetadata(
+      Map<Long, Long> leases,
+      List<AlarmRow> alarms,
+      List<MemberRow> members,
+      SortedMap<Long, String> versions,
+      long compactRevision) {
+    this(LeaseTable.of(leases), alarms, members, versions, compactRevision);
   }
 
   /// {@return those of a sound db}
@@ -74,7 +82,11 @@ public record ClusterMetadata(
   }
 
   public static ClusterMetadata decode(Bytes bytes, String name) {
-    SortedMap<Long, Long> leases = new TreeMap<>();
+    return decodeWithoutLeases(bytes, name)
+        .withLeases(LeaseTable.decode(bytes, name).with(LeaseTable.EMPTY));
+  }
+
+  static ClusterMetadata decodeWithoutLeases(Bytes bytes, String name) {
     List<AlarmRow> alarms = new ArrayList<>();
     List<MemberRow> members = new ArrayList<>();
     SortedMap<Long, String> versions = new TreeMap<>();
@@ -82,40 +94,29 @@ public record ClusterMetadata(
     ProtoReader reader = new ProtoReader(bytes, name);
     while (reader.next()) {
       switch (reader.field()) {
-        case 1 -> readPair(reader.message(), leases, ProtoReader::varint);
         case 2 ->
             alarms.add(AlarmRow.decode(reader.segment(), Bytes.EMPTY.segment(), reader.origin()));
         case 3 -> members.add(MemberRow.decode(reader.segment(), reader.origin()));
-        case 4 -> readPair(reader.message(), versions, ProtoReader::utf8);
+        case 4 -> readVersion(reader.message(), versions);
         case 5 -> compactRevision = reader.varint();
         default -> reader.skip();
       }
     }
-    return new ClusterMetadata(leases, alarms, members, versions, compactRevision);
+    return new ClusterMetadata(LeaseTable.EMPTY, alarms, members, versions, compactRevision);
   }
 
-  static long compactRevisionIn(Bytes bytes, String name) {
-    for (ProtoReader reader = new ProtoReader(bytes, name); reader.next(); reader.skip()) {
-      if (reader.field() == 5) {
-        return reader.varint();
-      }
-    }
-    return 0;
-  }
-
-  private static <T> void readPair(
-      ProtoReader pair, Map<Long, T> into, Function<ProtoReader, T> value) {
+  private static void readVersion(ProtoReader pair, Map<Long, String> into) {
     long id = 0;
     while (pair.next()) {
       switch (pair.field()) {
         case 1 -> id = pair.varint();
-        case 2 -> into.put(id, value.apply(pair));
+        case 2 -> into.put(id, pair.utf8());
         default -> pair.skip();
       }
     }
   }
 
-  public ClusterMetadata withLeases(SortedMap<Long, Long> others) {
+  public ClusterMetadata withLeases(Map<Long, Long> others) {
     return new ClusterMetadata(others, alarms, members, versions, compactRevision);
   }
 
@@ -131,18 +132,18 @@ public record ClusterMetadata(
 
   public Bytes encode() {
     ProtoWriter out = new ProtoWriter();
-    leases.forEach((id, seconds) -> out.bytes(1, new LeaseRow(id, seconds, 0).value()));
     alarms.forEach(alarm -> out.bytes(2, alarm.key()));
     members.forEach(member -> out.bytes(3, member.value()));
     versions.forEach(
         (id, version) -> out.message(4, new ProtoWriter().varint(1, id).utf8(2, version)));
-    if (out.varint(5, compactRevision).length() > MAX_BYTES) {
+    Bytes all = leases.encode().plus(out.varint(5, compactRevision).toBytes());
+    if (all.length() > MAX_BYTES) {
       throw new UnsupportedException(
           "leases and members take %s bytes, but an incremental backup allows at most %s"
-              .formatted(out.length(), MAX_BYTES),
+              .formatted(all.length(), MAX_BYTES),
           Advice.of("back this cluster up with: ").run("fireweed save FILE"));
     }
-    return out.toBytes();
+    return all;
   }
 
   public Bytes digest() {

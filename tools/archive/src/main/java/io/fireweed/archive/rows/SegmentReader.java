@@ -43,7 +43,11 @@ public final class SegmentReader {
 
   /// {@return a body, as this class reads it}
   public static InputStream body(ClusterMetadata metadata, InputStream rows) {
-    Bytes encoded = metadata.encode();
+    return body(SegmentMetadata.of(metadata), rows);
+  }
+
+  public static InputStream body(SegmentMetadata metadata, InputStream rows) {
+    Bytes encoded = metadata.encoded();
     return new SequenceInputStream(
         new ByteArrayInputStream(
             ByteBuffer.allocate(Integer.BYTES + encoded.length())
@@ -53,13 +57,8 @@ public final class SegmentReader {
         rows);
   }
 
-  public ClusterMetadata metadata() {
-    return ClusterMetadata.decode(metadata, object.where());
-  }
-
-  /// {@return the compact revision in the cluster metadata, without decoding the leases}
-  public long compactRevision() {
-    return ClusterMetadata.compactRevisionIn(metadata, object.where());
+  public SegmentMetadata metadata() {
+    return SegmentMetadata.read(object.label(), metadata, object.where());
   }
 
   /// Hands over the rows up to a revision. {@return where the chain then stands}

@@ -266,7 +266,11 @@ public final class Timeline implements AutoCloseable {
       try (OpenObject object = context.readAhead().open(segment)) {
         segment.folder().requireOwn(object.label(), object.where());
         return Math.max(
-            inBases, new SegmentReader(object, context.repository().keys()).compactRevision());
+            inBases,
+            new SegmentReader(object, context.repository().keys())
+                .metadata()
+                .withoutLeases()
+                .compactRevision());
       } catch (CorruptException | NotFoundException damaged) {
         findings.exclude(segment, damaged);
       }

@@ -221,7 +221,7 @@ final class TimelineReader implements AutoCloseable {
         listener.leases(
             source.isTick()
                 ? LaterLeases.inTick(reader.metadata())
-                : LaterLeases.inSegment(reader::metadata, EndedLeases.of(label)));
+                : LaterLeases.inSegment(reader.metadata(), EndedLeases.of(label)));
         if (isHeld) {
           for (Row row : held) {
             sink.take(row);

@@ -32,6 +32,7 @@ import io.fireweed.backup.job.BackupHints;
 import io.fireweed.backup.prove.HashVerifier;
 import io.fireweed.backup.save.write.BaseFreshness;
 import io.fireweed.backup.save.write.HistoryWriter;
+import io.fireweed.backup.save.write.SavedLeases;
 import io.fireweed.backup.save.write.SlowStoreWork;
 import io.fireweed.backup.state.agent.SnapshotSlots;
 import io.fireweed.backup.state.run.HistoryDecision;
@@ -356,6 +357,12 @@ final class SnapshotSaver {
 
     List<MemberRow> listed = observed.metadata().members();
     observed.takeMetadata(taken.metadata(listed));
+    SavedLeases leases = new SavedLeases(run.workspace());
+    if (isLinked) {
+      leases.continueWith(observed.metadata(), writer.head());
+    } else {
+      leases.beginWith(observed.metadata());
+    }
     LastWrites written = LastWrites.of(run.keys(), taken.ledger(), 0, taken.revision());
     FailedBases failed = new FailedBases(run.workspace());
     failed.tried(run.clock().instant());

@@ -15,13 +15,17 @@ import io.fireweed.format.fault.UnavailableException;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.host.Waiting;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 
 /// One machine's directory for one cluster and repository, locked while a session lasts.
 ///
@@ -31,6 +35,8 @@ import java.util.Optional;
 /// | `adopted` | the history whose head was loaded from the store, until a run has succeeded |
 /// | `ended-<history>` | the last head of each earlier history of this machine |
 /// | `surroundings` | the leases, members and alarms that the last run saw |
+/// | `saved-leases` | the leases that the backups have, to which the next segment adds changes |
+/// | `lease-counters` | a member's counts of granted and ended leases when they were last listed |
 /// | `lease-turn` | the last lease whose TTL was asked for again |
 /// | `files` | a description of the last backup of files |
 /// | `last-row` | the last row of a large saved revision |
@@ -60,6 +66,12 @@ public final class Workspace implements AutoCloseable {
   private final Path root;
   private final DiskFile lock;
   private Optional<String> note;
+
+  /// By name, what large files held when they were last written. An agent's next run finds them
+  /// here, and need not check and decode megabytes of leases again.
+  private final Map<String, Decoded> decoded = new ConcurrentHashMap<>();
+
+  private record Decoded(Bytes checksum, Object value) {}
 
   public Workspace(Path root) throws IOException {
     this.root = root;
@@ -133,6 +145,25 @@ public final class Workspace implements AutoCloseable {
     return find(root.resolve(name));
   }
 
+  /// {@return the value of a file that was kept with one} The file is decoded only if this
+  /// workspace has not written it.
+  public <T> Optional<T> find(String name, Class<T> type, Function<Bytes, T> decoder)
+      throws IOException {
+    Decoded known = decoded.get(name);
+    return known != null && beginsWith(root.resolve(name), known.checksum())
+        ? Optional.of(type.cast(known.value()))
+        : find(name).map(decoder);
+  }
+
+  private static boolean beginsWith(Path file, Bytes checksum) throws IOException {
+    if (!Files.isRegularFile(file)) {
+      return false;
+    }
+    try (InputStream in = Files.newInputStream(file)) {
+      return Bytes.of(in.readNBytes(checksum.length())).equals(checksum);
+    }
+  }
+
   /// Reads a file of the work directory without the lock. The result is empty if the file is
   /// missing or has a wrong checksum.
   static Optional<Bytes> find(Path file) throws IOException {
@@ -160,8 +191,19 @@ public final class Workspace implements AutoCloseable {
   }
 
   public void keep(String name, Bytes content) throws IOException {
+    write(name, Sha256Trailer.of(content.segment()), content);
+  }
+
+  /// Keeps a file, and remembers the immutable value that it encodes.
+  public void keep(String name, Bytes content, Object value) throws IOException {
+    Bytes checksum = Sha256Trailer.of(content.segment());
+    write(name, checksum, content);
+    decoded.put(name, new Decoded(checksum, value));
+  }
+
+  private void write(String name, Bytes checksum, Bytes content) throws IOException {
     try (DiskFile file = fresh(name)) {
-      file.write(Sha256Trailer.of(content.segment()).plus(content).buffer(), 0);
+      file.write(checksum.plus(content).buffer(), 0);
       FileOwner.inherit(file.path());
       disk.replace(file.path(), root.resolve(name));
     }

@@ -6,6 +6,7 @@ import io.fireweed.archive.health.LatestPointLosses;
 import io.fireweed.archive.object.Label;
 import io.fireweed.archive.object.ObjectKind;
 import io.fireweed.archive.object.ObjectName;
+import io.fireweed.archive.rows.SegmentMetadata;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -81,7 +82,7 @@ record ChainRanking(
         accounts,
         read.flatMap(ChainRanking::findAccountsSeen),
         last.kind() == ObjectKind.SEGMENT
-            ? read.flatMap(label -> label.find("content"))
+            ? read.flatMap(SegmentMetadata::findWholeDigest)
             : Optional.empty(),
         accounts.isPresent() && findChange(catalog, chain, accounts.get()).isPresent());
   }

@@ -13,9 +13,9 @@ import io.fireweed.archive.object.Position;
 import io.fireweed.archive.object.Repository;
 import io.fireweed.archive.point.choose.ReplayPlan;
 import io.fireweed.archive.rows.BaseRest;
-import io.fireweed.archive.rows.ClusterMetadata;
 import io.fireweed.archive.rows.Row;
 import io.fireweed.archive.rows.RowLedger;
+import io.fireweed.archive.rows.SegmentMetadata;
 import io.fireweed.archive.rows.SegmentReader;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.NotFoundException;
@@ -40,6 +40,7 @@ import java.util.stream.Stream;
 public final class CatchUpReader {
   private final RowLedger ledger;
   private final Map<ObjectName, Passed> passed = new HashMap<>();
+  private final EarlierSegments earlier = new EarlierSegments();
 
   /// What must be added to the db.
   ///
@@ -48,7 +49,7 @@ public final class CatchUpReader {
   public record Increment(Path rows, Position end, ReplayedMetadata metadata) {}
 
   /// What is remembered of an object that has been read.
-  private record Passed(Label label, ClusterMetadata metadata) {}
+  private record Passed(Label label, SegmentMetadata metadata) {}
 
   /// @param ledger has the rows of the db
   public CatchUpReader(RowLedger ledger) {
@@ -90,7 +91,11 @@ public final class CatchUpReader {
       reading.requireAt(end, folder);
     }
     ReplayedMetadata metadata = new ReplayedMetadata(base, chain.revision());
-    recent.forEach(name -> metadata.pass(name, passed(name).label(), passed(name)::metadata));
+    if (!recent.isEmpty()) {
+      ObjectName first = recent.getFirst();
+      metadata.beginWith(earlier.before(repository, chain, first, passed(first).metadata()));
+    }
+    recent.forEach(name -> metadata.pass(name, passed(name).label(), passed(name).metadata()));
     ticks.forEach(name -> metadata.passTick(passed(name).metadata().leases()));
     passed
         .keySet()

@@ -155,7 +155,7 @@ public final class Replay implements AutoCloseable {
                 .filter(next -> next.kind() == ObjectKind.PROOF)
                 .limit(1)
                 .mapToLong(ObjectName::from)
-                .reduce(metadata.metadata().compactRevision(), Math::min));
+                .reduce(metadata.compactRevision(), Math::min));
         compactedCount = ledger.rowCount();
       }
       progress.update(
@@ -197,7 +197,10 @@ public final class Replay implements AutoCloseable {
           }
         });
     end = Position.of(object.label());
-    metadata.pass(name, object.label(), reader::metadata);
+    if (name.equals(segments.getFirst())) {
+      metadata.beginWith(new EarlierSegments().before(repository, chain, name, reader.metadata()));
+    }
+    metadata.pass(name, object.label(), reader.metadata());
   }
 
   private void compareWitnesses(ObjectName reached) throws IOException {

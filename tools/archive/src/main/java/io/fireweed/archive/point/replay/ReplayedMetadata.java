@@ -4,13 +4,17 @@ import io.fireweed.archive.object.Label;
 import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.rows.BaseRest;
 import io.fireweed.archive.rows.ClusterMetadata;
-import java.util.ArrayDeque;
-import java.util.Deque;
+import io.fireweed.archive.rows.LeaseTable;
+import io.fireweed.archive.rows.SegmentMetadata;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
-import java.util.function.Supplier;
 
 /// Tracks leases, members, alarms and users during a replay, from the base on.
+///
+/// Leases are decoded only when they are asked for, and only from the last segment on that has all
+/// of them.
 public final class ReplayedMetadata {
   /// How many segments' leases are kept. If a lease was saved at all, it is in the segment just
   /// before or just after the revision.
@@ -18,9 +22,20 @@ public final class ReplayedMetadata {
 
   private final BaseRest base;
   private final long revision;
-  private final Deque<ClusterMetadata> recent = new ArrayDeque<>();
   private final Map<Long, Long> tickLeases = new HashMap<>();
+
+  /// The recent segments, and before them those on which their leases build.
+  private final List<SegmentMetadata> passed = new ArrayList<>();
+
+  /// Whether the last of them ends after the chain's revision.
+  private boolean isBeyond;
+
+  /// What [#recent()] returns, or empty until that is called.
+  private List<LeaseTable> recent = List.of();
+
+  /// What was last read at or before the chain's revision. [#metadata()] adds the leases.
   private ClusterMetadata metadata;
+
   private String accounts;
 
   /// The users and roles that the cluster had at the end of the last segment before the point.
@@ -33,22 +48,56 @@ public final class ReplayedMetadata {
     this.metadata = base.metadata();
     this.accounts = base.accounts();
     this.accountsSeen = accounts;
-    recent.add(metadata);
   }
 
-  /// Records the next segment. Only the last [#METADATA_KEPT] segments affect the result.
-  void pass(ObjectName name, Label label, Supplier<ClusterMetadata> around) {
+  /// Records the segments on which the first recorded segment builds, as [EarlierSegments] has
+  /// found them, for a replay that does not begin at the base.
+  void beginWith(List<SegmentMetadata> earlier) {
+    passed.addAll(earlier);
+  }
+
+  /// Records the next segment.
+  void pass(ObjectName name, Label label, SegmentMetadata stored) {
     if (name.from() < revision || name.to() == revision) {
       accounts = label.text("accounts");
-      recent.add(around.get());
-      if (recent.size() > METADATA_KEPT) {
-        recent.remove();
+      passed.add(stored);
+      recent = List.of();
+      if (passed.get(firstRecent()).hasAllLeases()) {
+        passed.subList(0, firstRecent()).clear();
       }
-      if (name.to() <= revision) {
-        metadata = recent.getLast();
+      isBeyond = name.to() > revision;
+      if (!isBeyond) {
+        metadata = stored.withoutLeases();
         accountsSeen = label.find("accounts-seen").orElse(accounts);
       }
     }
+  }
+
+  private int firstRecent() {
+    return Math.max(0, passed.size() - METADATA_KEPT);
+  }
+
+  /// {@return the leases of the base, and then those at the end of each recent segment}
+  private List<LeaseTable> recent() {
+    if (recent.isEmpty()) {
+      LeaseTable leases = base.metadata().leases();
+      List<LeaseTable> tables = new ArrayList<>(List.of(leases));
+      // The changes of hundreds of segments are collected, so that a large table is copied once.
+      Map<Long, Long> changes = new HashMap<>();
+      for (int i = 0; i < passed.size(); i++) {
+        if (passed.get(i).hasAllLeases()) {
+          leases = passed.get(i).leases();
+          changes.clear();
+        } else {
+          changes.putAll(passed.get(i).leases());
+        }
+        if (i >= firstRecent()) {
+          tables.add(leases.with(changes));
+        }
+      }
+      recent = tables;
+    }
+    return recent;
   }
 
   /// Records the TTLs of the leases in a tick, in seconds.
@@ -62,15 +111,17 @@ public final class ReplayedMetadata {
 
   /// {@return the leases, members and alarms that were last read at or before the chain's revision}
   public ClusterMetadata metadata() {
-    return metadata;
+    return metadata.withLeases(recent().get(recent().size() - (isBeyond ? 2 : 1)));
+  }
+
+  /// {@return the compact revision of [#metadata], without decoding any leases}
+  public long compactRevision() {
+    return metadata.compactRevision();
   }
 
   /// {@return the granted seconds of the leases around the chain's revision}
   public Map<Long, Long> knownLeases() {
-    Map<Long, Long> known = new HashMap<>(base.metadata().leases());
-    recent.forEach(around -> known.putAll(around.leases()));
-    known.putAll(tickLeases);
-    return known;
+    return recent().stream().reduce(LeaseTable::with).orElseThrow().with(tickLeases);
   }
 
   /// {@return whether a run had seen other users or roles than the base has, by the chain's

@@ -4,7 +4,8 @@
 /// **5. Replay.** [Replay] reads the [UnpackedBase] and the segments, and [TickRows] reads the
 /// ticks. [Replay] rejects a damaged or forged segment: the segment must link to the object before
 /// it, its label must have the repository's seal (`object.Label`), and its rows must match that
-/// label (`rows.SegmentReader`). [ReplayedMetadata] tracks leases, members and users.
+/// label (`rows.SegmentReader`). [ReplayedMetadata] tracks leases, members and users. A reader that
+/// skips segments gets the changes of leases in them from [EarlierSegments].
 ///
 /// **6. Verify.** [PointVerifier] rejects rows that differ from the hashes which the members
 /// computed, using the [WitnessResults]. Without encryption there is no seal, so only this step can

@@ -39,7 +39,7 @@ public final class SmallBuckets {
     this.compactRevision =
         switch (shape) {
           case WITH_HISTORY -> 0;
-          case AS_IT_WAS -> Math.min(revision, metadata.metadata().compactRevision());
+          case AS_IT_WAS -> Math.min(revision, metadata.compactRevision());
           case COMPACTED -> compactedAt(revision);
         };
     this.leases = new TreeMap<>(metadata.metadata().leases());

@@ -3,6 +3,7 @@ package io.fireweed.backup.check.attempt;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.rows.ClusterMetadata;
+import io.fireweed.archive.rows.LeaseTable;
 import io.fireweed.backup.connect.AnsweringMember;
 import io.fireweed.backup.connect.AuthState;
 import io.fireweed.backup.connect.LinearizableRead;
@@ -20,7 +21,6 @@ import java.io.IOException;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.function.Supplier;
 
 /// Reads a cluster from one member at the beginning of an attempt, and checks what it has read
@@ -56,7 +56,10 @@ public final class ClusterObserver {
             : Optional.empty();
     LeaseTtls leases =
         LeaseTtls.list(
-            cluster, first.now(), former.map(ClusterMetadata::leases).orElse(new TreeMap<>()));
+            cluster,
+            first.now(),
+            former.map(ClusterMetadata::leases).orElse(LeaseTable.EMPTY),
+            run.workspace());
     ClusterMetadata metadata = MetadataQuery.take(cluster, first.now(), former);
     ObservedCluster.Accounts accounts = readAccounts(head, metadata);
     ObservedCluster observed =

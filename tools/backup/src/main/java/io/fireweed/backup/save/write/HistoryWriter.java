@@ -27,6 +27,7 @@ import io.fireweed.archive.rows.LastWrites;
 import io.fireweed.archive.rows.Row;
 import io.fireweed.archive.rows.RowLedger;
 import io.fireweed.archive.rows.RowSource;
+import io.fireweed.archive.rows.SegmentMetadata;
 import io.fireweed.archive.rows.SegmentReader;
 import io.fireweed.archive.tick.OwnTicks;
 import io.fireweed.backup.check.continuity.SavedUsers;
@@ -40,6 +41,7 @@ import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.FailureText;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.RefusedException;
+import io.fireweed.format.schema.KeyValueView;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.host.NamedOutput;
 import io.fireweed.host.Room;
@@ -439,6 +441,8 @@ public final class HistoryWriter {
     Chain chain = new Chain(repository.keys(), before.revision(), before.link());
     Optional<ObjectName> tick = ticks.findBeyond(head(), goal.revision());
     boolean isLinked = tick.filter(last -> ticks.leadTo(last, head())).isPresent();
+    Set<Long> named = new HashSet<>();
+    KeyValueView view = new KeyValueView();
     try (RowLedger piece = new RowLedger();
         DiskFile spool = workspace.fresh("rows")) {
       try (DataOutputStream out =
@@ -447,6 +451,7 @@ public final class HistoryWriter {
             row -> {
               row.writeTo(out);
               piece.add(row);
+              named.add(row.lease(view));
               goal.notes().take(row);
             };
         while (chain.revision() < goal.revision() && out.size() < SEGMENT_BYTES) {
@@ -466,22 +471,26 @@ public final class HistoryWriter {
       Position after = piece.rowCount() == 0 ? before : chain.position();
       ClusterMetadata metadata =
           goal.metadata().of(piece.leases(after.revision())).upTo(after.revision());
-      Label label =
+      Bytes digest = metadata.digest();
+      StatusResponse status = goal.now().member().status();
+      named.remove(0L);
+      SegmentMetadata toStore =
+          new SavedLeases(workspace)
+              .next(
+                  head(),
+                  new SavedLeases.End(
+                      metadata, digest, named, after.revision(), status.getHeader().getRevision()));
+      Label noted =
           goal.notes()
               .takeEndedLeases(metadata)
-              .into(goal.notes().times().into(segmentLabel(before, after, goal)))
-              .with("content", metadata.digest())
-              .with("bytes", spool.size());
+              .into(goal.notes().times().into(segmentLabel(before, after, goal, status)));
+      Label label = toStore.into(noted, digest).with("bytes", spool.size());
       if (piece.rowCount() > 0) {
         workspace.extendLedger(before.link(), piece, after.link());
       }
-      try (InputStream body = SegmentReader.body(metadata, Files.newInputStream(spool.path()))) {
+      try (InputStream body = SegmentReader.body(toStore, Files.newInputStream(spool.path()))) {
         ObjectName name = put(label, body);
-        change(
-            last ->
-                last.after(name, label)
-                    .withTips(chain.tips())
-                    .withMetadata(label.bytes("content")));
+        change(last -> last.after(name, label).withTips(chain.tips()).withMetadata(digest));
         if (repository.keys().hasRecipient() && piece.rowCount() > 0) {
           change(
               LastWrites.of(repository.keys(), piece, before.revision(), after.revision())::into);
@@ -503,10 +512,10 @@ public final class HistoryWriter {
     return isLinked && !chain.link().toHex().startsWith(tick.end().link());
   }
 
-  private Label segmentLabel(Position before, Position after, Goal goal) {
+  /// @param last the member's status after the rows were read
+  private Label segmentLabel(Position before, Position after, Goal goal, StatusResponse last) {
     AnsweringMember member = goal.now().member();
     StatusResponse first = goal.now().status();
-    StatusResponse last = member.status();
     Optional<Long> keys =
         member.isSmall() ? member.findKeyCount(after.revision()) : Optional.empty();
     return after

@@ -3,7 +3,7 @@
 /// [HistoryWriter] stores segments, bases and witnesses, and then the head that names them. It
 /// uploads a base as [SlowStoreWork], so that new revisions are saved meanwhile. [BaseFreshness]
 /// notices the changes that only a new base can record. [ImportedHistory] uses the writer to store
-/// a snapshot that another tool has taken.
+/// a snapshot that another tool has taken. [SavedLeases] decides which leases a segment stores.
 @NullMarked
 package io.fireweed.backup.save.write;
 

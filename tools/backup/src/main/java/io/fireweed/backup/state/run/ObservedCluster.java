@@ -211,13 +211,17 @@ public final class ObservedCluster {
 
   /// Writes the metadata and the raft term to the work directory, for the next run.
   public void keepMetadata() throws IOException {
-    run.workspace().keep(METADATA_FILE, metadata.encode());
+    run.workspace().keep(METADATA_FILE, metadata.encode(), metadata);
+    leases.keepCounters(metadata.leases(), run.workspace());
     run.workspace().keep(TERM, term(now));
   }
 
   /// {@return the metadata that the previous run has kept}
   public static Optional<ClusterMetadata> findKeptMetadata(Workspace workspace) throws IOException {
-    return workspace.find(METADATA_FILE).map(bytes -> ClusterMetadata.decode(bytes, METADATA_FILE));
+    return workspace.find(
+        METADATA_FILE,
+        ClusterMetadata.class,
+        bytes -> ClusterMetadata.decode(bytes, METADATA_FILE));
   }
 
   /// {@return whether a read has the raft term that the previous run has kept}
