@@ -124,10 +124,10 @@ public record RecoveryKit(
   /// {@return what the backups are of, going by the commands that the given kits advise}
   public static Setup setupIn(List<KitText> files) {
     String text = files.stream().map(RecoveryKit::textOf).collect(Collectors.joining());
-    if (text.contains("fireweed node recover")) {
-      return text.contains("fireweed files restore") ? Setup.DISCOVERED : Setup.KUBEADM;
+    if (text.contains("node recover --identity")) {
+      return text.contains("files restore ") ? Setup.DISCOVERED : Setup.KUBEADM;
     }
-    return text.contains("fireweed extract") ? Setup.BACKUP_ONLY : Setup.ANY_ETCD;
+    return text.contains("--output snapshot.db") ? Setup.BACKUP_ONLY : Setup.ANY_ETCD;
   }
 
   private static String textOf(KitText kit) {
