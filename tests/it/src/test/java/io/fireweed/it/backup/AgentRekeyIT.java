@@ -21,7 +21,7 @@ class AgentRekeyIT {
   void whatItStoresAfterwardsNeedsTheNewKit(@TempDir Path folder) throws IOException {
     try (Site site = new Site(folder, Kind.GO_3_4, 1)) {
       Saver saver = new Saver(folder, site.urls());
-      saver.backupSettings = ", every: 2s, tick: 100ms";
+      saver.backupSettings = ", every: 2s, witness: 4s, tick: 100ms";
       String oldKit = folder.resolve("old-kit.txt").toString();
       String newKit = folder.resolve("new-kit.txt").toString();
       saver.fireweed("init", saver.location, "--encrypt", "--output", oldKit).requireSuccess();
