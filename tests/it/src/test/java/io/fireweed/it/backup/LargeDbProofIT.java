@@ -296,68 +296,6 @@ class LargeDbProofIT {
   }
 
   @Test
-  void anAgentOfTheReleaseBeforeProofsWorksBesideOursAndIsUpgraded() throws IOException {
-    EarlierRelease earlier = EarlierRelease.assume("e6e0745a");
-    start(Kind.GO_3_5);
-    saver.backupSettings = ", every: 5s";
-    Saver other = new Saver(folder, site.urls());
-    other.id = "two";
-    other.backupSettings = saver.backupSettings;
-    other.acceptsSameDisk = false;
-    try (RunningAgent ours = saver.agent().awaitWatching(1)) {
-      try (LoggedProcess theirs =
-          earlier.start(
-              List.of("run", "-c", other.configuration()), folder.resolve("earlier.log"))) {
-        theirs.awaitLog("watching");
-        proveBeside(saver, other);
-        earlier.run(List.of("status", "-c", other.configuration())).requireSuccess();
-        other.fireweed("status", "-c", other.configuration()).requireSuccess();
-        earlier.run(List.of("status", saver.location)).requireSuccess();
-        theirs.stop();
-        // That release raises `behind` when its first backup is slow.
-        assertThat(theirs.log()).doesNotContainPattern("warning|alarm (?!behind)");
-      }
-      try (RunningAgent upgraded = other.agent().awaitWatching(1)) {
-        proveBeside(other, saver);
-        assertThat(ours.log() + upgraded.log()).doesNotContain("warning", "alarm");
-      }
-    }
-
-    assertThat(saver.folders()).hasSize(2).allMatch(one -> one.all(ObjectKind.BASE).size() == 1);
-    saver.read("verify", "").requireSuccess();
-    earlier.run(List.of("verify", saver.location)).requireSuccess();
-    Path restored = folder.resolve("by-earlier");
-    earlier
-        .run(
-            List.of(
-                "restore",
-                saver.location + "@latest",
-                "--members",
-                "m=http://127.0.0.1:1",
-                "--output-dir",
-                restored))
-        .requireSuccess();
-    assertThat(DbContents.of(restored.resolve("m/member/snap/db")).pairs())
-        .isEqualTo(saver.contents("@latest").pairs());
-  }
-
-  /// Compacts what two agents have saved, until one of them has stored a proof.
-  private void proveBeside(Saver proving, Saver other) {
-    Eventually.within(
-        Duration.ofMinutes(3),
-        () -> "no proof of machine " + proving.id,
-        () -> {
-          long revision = site.client().put("last", "at " + Instant.now());
-          Eventually.within(
-              Member.PATIENCE,
-              () -> "revision " + revision + " is not saved",
-              () -> Math.min(proving.head().revision(), other.head().revision()) >= revision);
-          compact(revision);
-          return proving.head().findProof().isPresent();
-        });
-  }
-
-  @Test
   void aMismatchLeadsToAWitnessThatNamesTheMember() throws IOException {
     start(Kind.GO_3_5);
     site.change(

@@ -63,9 +63,6 @@ final class Saver {
   /// More of the part `backup:` of its configuration, each setting with a comma before it.
   String backupSettings = "";
 
-  /// The member and the repository are on one disk. 0.5.0 and earlier releases reject the setting.
-  boolean acceptsSameDisk = true;
-
   /// More of the part `cluster:`, likewise.
   String clusterSettings = "";
 
@@ -140,7 +137,7 @@ final class Saver {
                     .collect(Collectors.joining(", ")),
                 clusterSettings,
                 workDir,
-                backupSettings + (acceptsSameDisk ? ", same-disk: accept" : ""),
+                backupSettings + ", same-disk: accept",
                 settings);
     Path file = folder.resolve("fireweed.yaml");
     // An agent reads a file again that was written to.
