@@ -56,11 +56,17 @@ final class TimedInput extends BulkInput {
     }
     if (position == end) {
       isUsable = false;
-      end = calls.run("read", path, patience, _ -> file.read(buffer));
+      end = calls.run("read", path, patience, this::readBuffer);
       position = 0;
       isUsable = true;
     }
     return end > 0;
+  }
+
+  /// A share may return a few bytes at a time, so only a full buffer counts as progress.
+  private int readBuffer(FileCalls.Pulse pulse) throws IOException {
+    pulse.beat(buffer.length);
+    return file.readNBytes(buffer, 0, buffer.length);
   }
 
   /// Closing may hang too, and a reader learns nothing from it.
