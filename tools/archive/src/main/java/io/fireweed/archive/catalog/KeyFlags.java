@@ -1,6 +1,5 @@
 package io.fireweed.archive.catalog;
 
-import io.fireweed.archive.object.Keys;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.store.ObjectStore;
 import java.io.IOException;
