@@ -8,7 +8,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /// The empty files by which `fireweed rekey` records which recipients are retired, and which have
-/// taken their place. Their names hold [ids][Keys#recipientId], and no keys.
+/// taken their place. Each name holds the id of a recipient, and no key.
 ///
 /// Whoever has left may still write to the repository, and has its link key. So these files have no
 /// seal, and they never make a machine use a key, or stop a backup or a recovery.
