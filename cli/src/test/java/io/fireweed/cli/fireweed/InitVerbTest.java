@@ -233,7 +233,7 @@ class InitVerbTest {
       throws IOException {
     String text = isOfWindows ? least().replace("\n", "\r\n") : least();
     Path real = Files.writeString(folder.resolve("real.yaml"), text, Charset.forName(charset));
-    Files.setPosixFilePermissions(real, PosixFilePermissions.fromString("rw-r-----"));
+    Files.setPosixFilePermissions(real, PosixFilePermissions.fromString("rw-r--r--"));
     Path file = Files.createSymbolicLink(folder.resolve("f.yaml"), real);
 
     FireweedRun.of("init", "-c", file, "-o", kit).requireExit(0);

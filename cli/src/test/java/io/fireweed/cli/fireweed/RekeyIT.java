@@ -82,7 +82,9 @@ class RekeyIT extends BackupScene {
   @Test
   void aMachineTakesOnlyTheKeyOfTheLastChange() throws IOException {
     String unused = rekey(folder.resolve("lost.txt"));
-    String key = rekey(newKit);
+    run("rekey", "-i", oldKit, "--output", newKit).requireExit(4, Code.WRONG_RECIPIENTS);
+    run("rekey", "-i", oldKit, "--output", newKit, "--force").requireExit(0);
+    String key = RecoveryKit.keysIn(List.of(KitText.read(newKit))).recipients().getFirst();
     String before = Files.readString(configuration);
 
     assertThat(rekey(newKit)).as("a repeated call").isEqualTo(key);
@@ -109,11 +111,13 @@ class RekeyIT extends BackupScene {
     onMachine("rekey", "--recipient", rekey(newKit)).requireExit(0);
     etcd.write(1);
     onMachine("backup").requireExit(0);
-    run("rekey", "-i", oldKit, "--output", third).requireExit(4, Code.KEYS_NEEDED);
+    run("rekey", "-i", oldKit, "--output", third).requireExit(4);
     assertThat(third).doesNotExist();
 
     run("rekey", "-i", newKit, "--output", third).requireExit(0);
     run("verify", repo.root, "-i", third).requireExit(0);
+    assertThat(run("rekey", "-i", oldKit, "-o", folder.resolve("fourth"), "--force").out())
+        .contains("cannot open some old backups");
   }
 
   @Test
@@ -121,7 +125,7 @@ class RekeyIT extends BackupScene {
     Path beside = configuration.resolveSibling("new-kit.txt");
     rekey(beside);
 
-    onMachine("backup");
+    assertThat(onMachine("backup").err()).contains("a retired key can read this backup");
 
     assertThat(run("files", "ls", repo.root + "@latest", "-i", oldKit).requireExit(0).out())
         .contains("fireweed.yaml")
@@ -161,7 +165,27 @@ class RekeyIT extends BackupScene {
   }
 
   @Test
-  void soHasThatOfABlankMachineOfKubeadm() throws IOException {
+  void aMistypedPublicKeyInTheKitStopsNoRestore() throws IOException {
+    String saved = Files.readString(configuration);
+    Files.writeString(oldKit, Files.readString(oldKit).replace("[age1", "[age1q"));
+    Files.delete(configuration);
+
+    run("files", "restore", repo.root + "@latest", "--root", "/", "-i", oldKit).requireExit(0);
+
+    assertThat(configuration).hasContent(saved);
+  }
+
+  @Test
+  void aKitForTheOperatorsOwnKeySaysThatItLacksIt() {
+    String own = Keys.newPair().recipient();
+
+    assertThat(run("rekey", "-i", oldKit, "-o", newKit, "--recipient", own).requireExit(0).out())
+        .contains("needs your own secret key");
+    assertThat(newKit).content().contains(own, "The secret key is NOT in this file");
+  }
+
+  @Test
+  void aBlankMachineOfKubeadmGetsTheKeyOfTheKit() throws IOException {
     repo.keys = RecoveryKit.keysIn(List.of(KitText.read(oldKit))).parse("the kit");
     FileSource source =
         new FileSource(

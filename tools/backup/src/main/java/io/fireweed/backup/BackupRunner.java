@@ -2,6 +2,7 @@ package io.fireweed.backup;
 
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.Folder;
+import io.fireweed.archive.catalog.KeyFlags;
 import io.fireweed.archive.compare.Lookup;
 import io.fireweed.archive.health.Reach;
 import io.fireweed.archive.object.Alarm;
@@ -26,6 +27,7 @@ import io.fireweed.backup.connect.MemberConnections;
 import io.fireweed.backup.connect.MemberFailure;
 import io.fireweed.backup.connect.MemberListing;
 import io.fireweed.backup.connect.StoppedMember;
+import io.fireweed.backup.job.BackupHints;
 import io.fireweed.backup.job.BackupReport;
 import io.fireweed.backup.job.MachineCheck;
 import io.fireweed.backup.prove.HashVerifier;
@@ -122,6 +124,7 @@ final class BackupRunner implements SlowStoreWork {
     new FileSaver(run).carryOut();
     reportOtherClusters(sameNameCheck);
     publishHead();
+    warnOfRetiredKey();
     cleanUp();
     return run.report();
   }
@@ -152,6 +155,19 @@ final class BackupRunner implements SlowStoreWork {
     ConflictingHistories.check(run);
     new OtherRepositoryAlarm(run).check();
     sameNameCheck.check();
+  }
+
+  /// An agent learns of a retired key from its listing, and raises the alarm.
+  private void warnOfRetiredKey() {
+    try {
+      if (run.findAgentState().isEmpty()
+          && KeyFlags.retiresAny(run.job().repository(), run.job().cluster().name())) {
+        String text = "a retired key can read this backup";
+        run.note(new Finding(Code.WRONG_RECIPIENTS, text, BackupHints.SWITCH_KEYS).printed());
+      }
+    } catch (Fault | IOException unread) {
+      run.noteSkipped("cannot tell whether this machine's key is retired", unread);
+    }
   }
 
   private void publishHead() throws IOException {

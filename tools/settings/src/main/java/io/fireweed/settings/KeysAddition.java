@@ -12,11 +12,15 @@ import java.nio.ByteBuffer;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Map;
+import java.util.Set;
 
 /// A configuration with the keys for writing added, which has not replaced the file yet.
 ///
-/// The file keeps its encoding, line ends, comments, owner and mode.
+/// The file keeps its encoding, line ends, comments, owner and mode, except that other users
+/// can no longer read it: with the link key, they could forge backups.
 public final class KeysAddition {
   private final Path file;
   private final byte[] content;
@@ -94,6 +98,9 @@ public final class KeysAddition {
       Path part = fresh.file().path();
       fresh.file().write(ByteBuffer.wrap(content), 0);
       FileOwner.copyWithMode(file, part);
+      Set<PosixFilePermission> mode = Files.getPosixFilePermissions(part);
+      mode.removeAll(PosixFilePermissions.fromString("------rwx"));
+      Files.setPosixFilePermissions(part, mode);
       fresh.publish();
     }
   }

@@ -29,17 +29,19 @@ public record KitKeys(
 
   public static KitKeys in(String kit) {
     String text = PastedText.plain(kit);
+    List<String> retired =
+        all(MENTION, text).stream().map(word -> word.toLowerCase(Locale.ROOT)).toList();
+    String own = text.contains("recipients:") ? KEYGEN_COMMENT.matcher(text).replaceAll("") : text;
+    // The kit that this one replaces may have been appended to it.
     List<String> recipients =
-        all(
-            RECIPIENT,
-            text.contains("recipients:") ? KEYGEN_COMMENT.matcher(text).replaceAll("") : text);
+        all(RECIPIENT, own).stream().filter(key -> !retired.contains(mention(key))).toList();
     return new KitKeys(
         all(LINK_KEY, text).stream()
             .filter(_ -> !recipients.isEmpty())
             .map(link -> new WritingKeys(recipients, link))
             .findFirst(),
         all(IDENTITY, text),
-        all(MENTION, text).stream().map(word -> word.toLowerCase(Locale.ROOT)).toList());
+        retired);
   }
 
   private static List<String> all(Pattern pattern, String text) {

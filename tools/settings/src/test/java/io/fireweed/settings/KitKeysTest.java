@@ -33,6 +33,14 @@ class KitKeysTest {
     }
   }
 
+  @Test
+  void norDoesItIfBothAreInOneFile() {
+    KitKeys both = KitKeys.in(kitFor(next) + KitKeys.mention(old.recipient()) + "\n" + kitFor(old));
+
+    assertThat(KitKeys.findNewest(List.of(both)).orElseThrow().recipients())
+        .containsExactly(next.recipient());
+  }
+
   private String kitFor(Keys.Pair pair) {
     return new WritingKeys(List.of(pair.recipient()), link).yaml() + pair.identity() + "\n";
   }

@@ -45,7 +45,7 @@ final class KeyChangePrinter {
                 coverage.copied().isPresent()
                     ? "destroy the old kit once the new one passes: "
                     : "if you keep a protected copy, ask fireweed status on its machine. Otherwise destroy the old kit once the new one passes: ")
-            .run("fireweed drill REPO@latest --identity KIT"));
+            .run("fireweed verify REPO --identity KIT"));
   }
 
   static void describe(Json json, KeyChange change) {

@@ -30,6 +30,7 @@ import java.util.stream.Stream;
 public final class RekeyVerb {
   private static final String OUTPUT = "output";
   private static final String RECIPIENT = "recipient";
+  private static final String FORCE = "force";
 
   private static final String DETAILS =
       """
@@ -39,7 +40,8 @@ public final class RekeyVerb {
       needs the new kit instead: fireweed rekey --identity KIT.
       Until all machines have switched, there is an alarm. Old backups are not encrypted again;
       fireweed status says until when they stay.
-      JSON, stable: with --output: output, recipients[], next, exposed[]; else configuration, changed.
+      JSON, stable: with --output: output, recipients[], next, opens_old, opens_new, exposed[]; else
+      configuration, changed.
       Exit codes: 0 done; 4 the keys do not fit, or are retired; 5 no backups in REPO.
       """;
 
@@ -57,6 +59,8 @@ public final class RekeyVerb {
                 RECIPIENT,
                 "",
                 "the new public `key`; with --output, your own in place of a new pair; may be repeated"),
+            Flag.onOff(
+                FORCE, "with --output: go on although a newer kit exists, because that is lost"),
             RepositoryFlags.identityFlag(),
             Configuration.flag()),
         new Command.Body.Leaf(new ArgumentCount.Between(0, 1), RekeyVerb::run));
@@ -87,7 +91,8 @@ public final class RekeyVerb {
       throw usage("--output requires the present recovery kit: --identity FILE");
     }
     KeyRetirement.Request request =
-        new KeyRetirement.Request(kits, call.list(RECIPIENT), call.pathFlag(OUTPUT));
+        new KeyRetirement.Request(
+            kits, call.list(RECIPIENT), call.pathFlag(OUTPUT), call.isOn(FORCE));
     List<String> locations = locations(call, kits);
     try (OpenRepository first = open(call, locations.getFirst(), kits);
         OpenRepository second = locations.size() > 1 ? open(call, locations.get(1), kits) : null) {
@@ -163,21 +168,36 @@ public final class RekeyVerb {
               .values(result.recipients())
               .name("next")
               .value(line)
+              .name("opens_old")
+              .value(result.opensOld())
+              .name("opens_new")
+              .value(result.opensNew())
               .name("exposed")
               .values(result.exposed())
               .end());
       return;
     }
-    out.println(
-        call.isGiven(RECIPIENT)
-            ? output + " opens the old backups; for the new ones, it needs your own secret key too"
-            : output + " opens old and new backups");
-    out.println("next   on each machine, with the public key only: " + line);
+    out.println(output + " " + reach(result));
+    out.println("next   on each machine that backs up, with the public key only: " + line);
     out.println(
         Advice.of("next   on a machine that keeps the kit for drills or a copy, with the new kit: ")
             .runAnywhere("fireweed rekey --identity KIT")
             .text());
     out.println("also   the old kit gave access to: " + String.join(", ", result.exposed()));
+    out.println(
+        "       change those that you can; see docs/backup/change-the-key.md#finish-the-job");
+  }
+
+  private static String reach(KeyRetirement.Result result) {
+    if (result.opensOld() && result.opensNew()) {
+      return "opens old and new backups";
+    }
+    return (result.opensOld()
+            ? "opens the old backups"
+            : "cannot open some old backups, so append their secret key if you have it")
+        + (result.opensNew()
+            ? "; it opens the new ones"
+            : "; for the new ones, it needs your own secret key too");
   }
 
   private static CommandFailure usage(String message) {

@@ -61,7 +61,7 @@ class JsonFieldsIT {
   @ParameterizedTest
   @CsvSource({
     "verify, ~/backup.db; ~/backups; ~/backups@latest",
-    "init, ~/made; ~/made -o ~/kit.txt",
+    "init, ~/made; ~/other -o ~/kit.txt",
     "expire, ~/backups --keep-last 1",
     "doctor, ~/old; ~/without-db",
     "ls, ~/backup.db; ~/backup.db --values",

@@ -1,5 +1,6 @@
 package io.fireweed.archive.catalog;
 
+import io.fireweed.archive.object.Repository;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.store.ObjectStore;
 import java.io.IOException;
@@ -46,6 +47,16 @@ public record KeyFlags(Set<String> paths) {
     for (String id : retiredIds) {
       store.put(folder + RETIRED + id, Bytes.EMPTY);
     }
+  }
+
+  /// {@return whether a cluster's folder says that one of the recipients is retired}
+  public static boolean retiresAny(Repository repository, String cluster) throws IOException {
+    for (String id : repository.keys().recipientIds()) {
+      if (repository.store().exists(cluster + "/" + RETIRED + id)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   public Set<String> retiredIds() {

@@ -42,5 +42,8 @@ public final class GracePeriods {
   /// because a mistake there leaves two clusters running.
   public static final Duration LATE_BACKUP_WHILE_FENCING = Duration.ofSeconds(2);
 
+  /// A machine that has been silent for this long counts as gone. It is longer than a repair.
+  public static final Duration GONE = Duration.ofDays(7);
+
   private GracePeriods() {}
 }

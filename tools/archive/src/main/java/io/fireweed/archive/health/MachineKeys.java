@@ -3,6 +3,7 @@ package io.fireweed.archive.health;
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.Clocks;
 import io.fireweed.archive.catalog.Folder;
+import io.fireweed.archive.compare.GracePeriods;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.ObjectKind;
 import io.fireweed.archive.object.UsedKeys;
@@ -36,9 +37,16 @@ final class MachineKeys {
   MachineKeys(Catalog catalog, List<Clocks.Skew> skews) {
     this.catalog = catalog;
     this.retired = catalog.keyFlags().retiredIds();
+    Instant gone =
+        catalog.folders().stream()
+            .map(Folder::reached)
+            .max(Comparator.naturalOrder())
+            .orElse(Instant.EPOCH)
+            .minus(GracePeriods.GONE);
     this.machines =
         catalog.wanted().stream()
             .filter(folder -> folder.head().filter(head -> !head.isOfImport()).isPresent())
+            .filter(folder -> folder.head().orElseThrow().written().isAfter(gone))
             .filter(folder -> !Alarms.isRetired(folder, catalog, skews))
             .toList();
   }

@@ -9,6 +9,8 @@ import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.RefusedException;
 import java.io.BufferedInputStream;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -72,6 +74,19 @@ public final class AgeFile {
         }
       }
     };
+  }
+
+  /// {@return whether the identities among some keys decrypt what their recipients encrypt}
+  public static boolean canReadOwn(Keys keys) throws IOException {
+    ByteArrayOutputStream sample = new ByteArrayOutputStream();
+    Envelope.encrypting(sample, keys).close();
+    try (InputStream _ =
+        decrypt(
+            new BufferedInputStream(new ByteArrayInputStream(sample.toByteArray())), keys, "")) {
+      return true;
+    } catch (RefusedException otherKey) {
+      return false;
+    }
   }
 
   private static Fault translated(Exception failure, String where) {

@@ -76,7 +76,7 @@ public final class OpenObject extends InputStream {
       throw new RefusedException(
           Code.KEYS_NEEDED,
           where + ": the given secret key cannot decrypt this file",
-          "the recipients may have changed, and a file needs the keys for which it was written. Add the recovery kit of that time, or its age identity; --identity can be repeated");
+          "the key may have been changed. Name the newest recovery kit; if that cannot decrypt it either, add the kit or age identity of that time with another --identity");
     }
   }
 

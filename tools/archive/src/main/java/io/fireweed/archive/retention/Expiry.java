@@ -25,6 +25,7 @@ import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.fault.UnavailableException;
 import io.fireweed.format.text.HumanText;
 import io.fireweed.format.wire.Bytes;
+import io.fireweed.store.Names;
 import io.fireweed.store.ObjectStore;
 import java.io.IOException;
 import java.io.InputStream;
@@ -187,7 +188,11 @@ public final class Expiry {
       try (InputStream in = repository.store().open(plan.name())) {
         String where =
             "nothing expires until this file can be read: " + repository.where(plan.name());
-        String text = HumanText.decode(in.readNBytes(MAX_PLAN_BYTES), where);
+        byte[] content = in.readNBytes(MAX_PLAN_BYTES);
+        String text =
+            isLitter(plan.name())
+                ? HumanText.decodeLeniently(content)
+                : HumanText.decode(content, where);
         ObjectName.PATTERN.matcher(text).results().forEach(name -> planned.add(name.group()));
       } catch (NotFoundException removed) {
         // Any agent may remove a pin at any time.
@@ -380,7 +385,7 @@ public final class Expiry {
     }
     Deque<Label> unwritten = new ArrayDeque<>(change.marks());
     // A record comes before the deletions that it explains. Without it they look like a loss.
-    tryToRecord(change, unwritten);
+    boolean isFull = tryToRecord(change, unwritten);
     if (!change.deleted().isEmpty()) {
       requireWhole(change.folder(), change.relied());
     }
@@ -390,15 +395,24 @@ public final class Expiry {
       if (done == order.size() - 1) {
         deleteBesideObjects(change);
       }
+      if (!isFull && change.deletesWhatItMarks() && opensStretch(change, order.get(done))) {
+        record(change.folder(), unwritten);
+      }
       delete(change.folder(), order, done);
       if (change.deletesWhatItMarks()) {
-        tryToRecord(change, unwritten);
+        isFull = tryToRecord(change, unwritten);
       }
     }
     if (order.isEmpty() && change.scope() == Scope.HISTORY) {
       forget(change.folder());
     }
     record(change.folder(), unwritten);
+  }
+
+  /// {@return whether a file manager or an editor may have left a file, which is then no text}
+  private static boolean isLitter(String path) {
+    String name = path.substring(path.lastIndexOf('/') + 1);
+    return Names.isOfTheSystem(name) || name.equalsIgnoreCase("Thumbs.db");
   }
 
   /// Writes records, and removes them from the queue.
@@ -410,25 +424,36 @@ public final class Expiry {
 
   /// Lets the deletions go on after a failure if they have earlier records, or if the store may be
   /// full. Not every full store says so: some only fail for the moment.
-  private void tryToRecord(Change change, Deque<Label> unwritten) throws IOException {
+  ///
+  /// @return whether the store has said that it is full
+  private boolean tryToRecord(Change change, Deque<Label> unwritten) throws IOException {
     try {
       record(change.folder(), unwritten);
+      return false;
     } catch (Fault | IOException failure) {
-      boolean mayBeFull =
-          failure instanceof UnavailableException
-              || (failure instanceof Fault fault
-                  && fault.code().equals(Optional.of(Code.NOT_ENOUGH_SPACE)));
-      if (change.deletesWhatItMarks() && !mayBeFull) {
+      boolean isFull =
+          failure instanceof Fault fault && fault.code().equals(Optional.of(Code.NOT_ENOUGH_SPACE));
+      if (change.deletesWhatItMarks() && !isFull && !(failure instanceof UnavailableException)) {
         throw failure;
       }
+      return isFull;
     }
+  }
+
+  /// {@return whether an object is the base with which a record begins} Without that base, the same
+  /// command cannot plan the record again. So only a full store loses it before it has the record.
+  private static boolean opensStretch(Change change, ObjectName name) {
+    return name.kind() == ObjectKind.BASE
+        && change.marks().stream().anyMatch(mark -> mark.number("serial") == name.serial());
   }
 
   /// A full store takes the records only after some deletions. The bases go last then, because the
   /// same command plans the same records again for as long as they are there.
   private static List<ObjectName> orderToMakeRoom(Change change) {
     return change.deleted().stream()
-        .sorted(Comparator.comparing(name -> name.kind() == ObjectKind.BASE))
+        .sorted(
+            Comparator.comparing((ObjectName name) -> name.kind() == ObjectKind.BASE)
+                .thenComparing(name -> opensStretch(change, name)))
         .toList();
   }
 

@@ -5,6 +5,7 @@ import io.fireweed.archive.catalog.ChainIndex;
 import io.fireweed.archive.catalog.ClusterGeneration;
 import io.fireweed.archive.catalog.ClusterGenerations;
 import io.fireweed.archive.catalog.Folder;
+import io.fireweed.archive.compare.GracePeriods;
 import io.fireweed.archive.health.Alarms;
 import io.fireweed.archive.health.Gap;
 import io.fireweed.archive.health.RestoreWindows;
@@ -26,8 +27,6 @@ import java.util.stream.Stream;
 ///
 /// @param heir the folder that this machine writes to
 public record Retirement(Catalog catalog, Folder heir) {
-  /// Longer than a repair, since that machine may have had another `keep`.
-  private static final Duration SILENCE = Duration.ofDays(7);
 
   /// {@return those of the heir's generation; none while histories contradict each other}
   public List<Folder> folders() throws IOException {
@@ -53,7 +52,7 @@ public record Retirement(Catalog catalog, Folder heir) {
   /// Its clock may be behind, so the heir must also have had its last revision for that long.
   private boolean hasEnded(Folder folder) {
     Duration missed = Alarms.silence(folder.head().map(Head::every).orElse(Duration.ZERO));
-    Instant limit = heir.reached().minus(Collections.max(List.of(SILENCE, missed)));
+    Instant limit = heir.reached().minus(Collections.max(List.of(GracePeriods.GONE, missed)));
     long end = folder.savedRevision();
     return folder.head().map(Head::written).orElseGet(folder::reached).isBefore(limit)
         && Stream.concat(heir.data().stream(), heir.all(ObjectKind.HISTORY).stream())

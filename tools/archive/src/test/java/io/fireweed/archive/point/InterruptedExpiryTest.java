@@ -11,6 +11,7 @@ import io.fireweed.archive.object.ObjectKind;
 import io.fireweed.archive.retention.Expiry;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.RefusedException;
+import io.fireweed.format.fault.UnavailableException;
 import io.fireweed.format.wire.Bytes;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -73,6 +74,33 @@ class InterruptedExpiryTest {
       assertThatThrownBy(() -> site.expire(1, Expiry.Change::atOnce)).hasMessage("access denied");
 
       assertThat(site.store.names("")).isEqualTo(before);
+    }
+  }
+
+  @Test
+  void afterWritesHaveFailedForAWhileTheSameCommandFinishesTheWork() throws IOException {
+    try (ModelSite site = withThreeChains()) {
+      site.store.beforeWrite =
+          () -> {
+            throw new UnavailableException("slow down");
+          };
+      assertThatThrownBy(() -> site.expire(1, Expiry.Change::atOnce)).hasMessage("slow down");
+
+      site.store.beforeWrite = () -> {};
+      site.expire(1, Expiry.Change::atOnce);
+
+      assertThat(gaps(site)).containsExactly(Gap.Kind.EXPIRED);
+    }
+  }
+
+  @Test
+  void whatAFileManagerLeavesAmongThePlansStopsNothing() throws IOException {
+    try (ModelSite site = withThreeChains()) {
+      site.store.put("plans/.DS_Store", Bytes.fromHex("0000000142756431ff"));
+
+      site.expire(1, Expiry.Change::atOnce);
+
+      assertThat(gaps(site)).containsExactly(Gap.Kind.EXPIRED);
     }
   }
 

@@ -2,6 +2,7 @@ package io.fireweed.restore.files;
 
 import io.fireweed.archive.files.SavedFile;
 import io.fireweed.format.fault.Fault;
+import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.text.Printable;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.settings.KitKeys;
@@ -47,6 +48,11 @@ public final class SavedConfiguration {
       SavedFile file, WritingKeys kit, Consumer<String> note) {
     Optional<SettingsEdit> saved =
         find(file).filter(edit -> !edit.recipients().isEmpty() && !isOfOtherRepository(edit, kit));
+    if (saved.isPresent() && !isUsable(kit)) {
+      note.accept(
+          "a public key in the recovery kit is mistyped, so the saved recipients stay; compare them with the kit");
+      return Optional.empty();
+    }
     Optional<Bytes> changed =
         saved
             .map(edit -> edit.withRecipients(kit.recipients()).content())
@@ -57,6 +63,15 @@ public final class SavedConfiguration {
                 Printable.text(Bytes.ofUtf8(file.path().toString()))
                     + " gets the recipients of the recovery kit, in place of the saved ones"));
     return changed.map(file::withContent);
+  }
+
+  /// A recovery needs only the kit's secret keys, so a mistake beside them must not stop it.
+  private static boolean isUsable(WritingKeys kit) {
+    try {
+      return kit.parse("the recovery kit").hasRecipient();
+    } catch (RefusedException mistyped) {
+      return false;
+    }
   }
 
   private static boolean isOfOtherRepository(SettingsEdit saved, WritingKeys kit) {

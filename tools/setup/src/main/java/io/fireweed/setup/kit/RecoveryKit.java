@@ -13,6 +13,7 @@ import io.fireweed.settings.WritingKeys;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -24,11 +25,13 @@ import java.util.stream.Collectors;
 /// @param keys absent without encryption
 /// @param identities the secret keys; none if the operator has their own
 /// @param retired a [KitKeys#mention] of each public key of the kits that this one replaces
+/// @param opensNew whether one of the secret keys belongs to a recipient
 public record RecoveryKit(
     List<String> locations,
     Optional<WritingKeys> keys,
     List<String> identities,
     List<String> retired,
+    boolean opensNew,
     Setup setup) {
   /// What the backups are of.
   public enum Setup {
@@ -62,7 +65,7 @@ public record RecoveryKit(
   /// The first kit of a repository.
   public RecoveryKit(
       List<String> locations, Optional<WritingKeys> keys, Optional<String> identity, Setup setup) {
-    this(locations, keys, identity.stream().toList(), List.of(), setup);
+    this(locations, keys, identity.stream().toList(), List.of(), identity.isPresent(), setup);
   }
 
   /// {@return the newest secret key}
@@ -90,7 +93,8 @@ public record RecoveryKit(
       return this;
     }
     KitKeys found = KitKeys.in(KitText.read(file).text());
-    return new RecoveryKit(locations, keys, found.identities(), found.retired(), setup);
+    return new RecoveryKit(
+        locations, keys, found.identities(), found.retired(), !found.identities().isEmpty(), setup);
   }
 
   /// {@return whether a file holds this kit, as this release or one without the agent wrote it}
@@ -199,7 +203,12 @@ public record RecoveryKit(
 
   private String encryption(WritingKeys writing, String file) {
     return comments(
-            "Each machine that backs up needs the next lines once. They cannot read a backup:\n"
+            (retired.isEmpty()
+                    ? "Each machine that backs up needs the next lines once. They cannot read a backup:\n"
+                    : """
+                      A machine with the old key is switched by the line that was printed with this kit.
+                      Only a new machine needs the next lines, once. They cannot read a backup:
+                      """)
                 + "  sed -n 's/^#> //p' "
                 + file
                 + " >>/etc/fireweed/fireweed.yaml")
@@ -213,18 +222,19 @@ public record RecoveryKit(
   }
 
   private String secrets(String file) {
-    if (identities.isEmpty()) {
-      return comments(
-          "The secret key is NOT in this file. Before a restore, add that of a recipient:\n  cat KEYFILE >>"
-              + file);
+    List<String> lines = new ArrayList<>();
+    if (!retired.isEmpty()) {
+      lines.add("This kit replaces those with the public keys that end like these:");
+      retired.forEach(mention -> lines.add("  " + mention));
+      lines.add("It holds their secret keys, for the older backups.");
     }
-    String about =
-        retired.isEmpty()
+    lines.add(
+        opensNew
             ? "The only copy of the secret key. Without it nobody can restore."
-            : "This kit replaces those with the public keys that end like these:\n  "
-                + String.join("\n  ", retired)
-                + "\nThe secret keys of the old and the new backups. Without them nobody can restore.";
-    return comments(about) + String.join("\n", identities) + "\n";
+            : "The secret key is NOT in this file. Before a restore, add that of a recipient:\n  cat KEYFILE >>"
+                + file);
+    return comments(String.join("\n", lines))
+        + identities.stream().map(secret -> secret + "\n").collect(Collectors.joining());
   }
 
   private static String comments(String text) {

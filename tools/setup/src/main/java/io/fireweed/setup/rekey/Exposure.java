@@ -48,7 +48,7 @@ final class Exposure {
                 Code.CHECK_SKIPPED,
                 "the list of what the old kit gave access to may lack some files: "
                     + FailureText.of(unread),
-                Advice.of("see them with the new kit: ").run("fireweed files ls REPO@latest")));
+                "count every secret in the files that the machines save"));
       }
     }
     exposed.add("every value in the backups so far");

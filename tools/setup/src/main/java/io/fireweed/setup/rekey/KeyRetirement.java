@@ -3,9 +3,11 @@ package io.fireweed.setup.rekey;
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.catalog.KeyFlags;
+import io.fireweed.archive.object.AgeFile;
 import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.object.ObjectKind;
 import io.fireweed.archive.object.ObjectName;
+import io.fireweed.archive.object.Repository;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.FailureText;
 import io.fireweed.format.fault.Fault;
@@ -21,6 +23,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -37,7 +40,9 @@ import java.util.stream.Stream;
 public final class KeyRetirement {
   /// @param oldKits the present kit, and any further secret keys
   /// @param ownKeys the operator's public keys; if there are none, a new pair is made
-  public record Request(List<KitText> oldKits, List<String> ownKeys, Path output) {
+  /// @param isNewerKitLost whether the operator gives up the backups that only a later kit opens
+  public record Request(
+      List<KitText> oldKits, List<String> ownKeys, Path output, boolean isNewerKitLost) {
     public Request {
       oldKits = List.copyOf(oldKits);
       ownKeys = List.copyOf(ownKeys);
@@ -46,7 +51,10 @@ public final class KeyRetirement {
 
   /// @param recipients the public keys that the machines are to use
   /// @param exposed see [Exposure]
-  public record Result(List<String> recipients, List<String> exposed) {
+  /// @param opensOld whether the new kit opens every full snapshot so far
+  /// @param opensNew false if it lacks the operator's own secret key
+  public record Result(
+      List<String> recipients, List<String> exposed, boolean opensOld, boolean opensNew) {
     public Result {
       recipients = List.copyOf(recipients);
       exposed = List.copyOf(exposed);
@@ -79,19 +87,24 @@ public final class KeyRetirement {
           "name the whole recovery kit; if you use your own age key, add it with another --identity");
     }
     Catalog first = Catalog.readRecent(repositories.getFirst().repository(), "").requireAny();
-    Keys fresh;
-    if (Files.exists(request.output())) {
-      fresh = readNewKit(identities);
-    } else {
-      requireOpens(first);
-      fresh = writeNewKit(identities, first);
+    if (!Files.exists(request.output())) {
+      if (!request.isNewerKitLost()) {
+        requireNewestKit(first);
+      }
+      writeNewKit(identities, first);
     }
+    Keys fresh = readNewKit(identities);
     record(repositories.getFirst(), first, fresh);
     for (OpenRepository other : repositories.subList(1, repositories.size())) {
       recordInSecond(other, fresh);
     }
     List<String> locations = repositories.stream().map(KeyRetirement::location).toList();
-    return new Result(fresh.publicKeys(), Exposure.of(first, locations, warnings));
+    Catalog opened = Catalog.readRecent(new Repository(first.repository().store(), fresh), "");
+    return new Result(
+        fresh.publicKeys(),
+        Exposure.of(opened, locations, warnings),
+        opensAll(opened),
+        AgeFile.canReadOwn(fresh));
   }
 
   private List<String> fromOldKits(Function<KitKeys, List<String>> part) {
@@ -102,32 +115,41 @@ public final class KeyRetirement {
   }
 
   /// The operator destroys the old kit in the end, so the new kit must get every key that counts.
-  private void requireOpens(Catalog catalog) throws IOException {
+  private void requireNewestKit(Catalog catalog) throws IOException {
+    String hint =
+        "name the newest recovery kit with --identity. If that is lost, add --force, which gives up the backups that only it opens";
+    if (!Collections.disjoint(oldKeys.recipientIds(), catalog.keyFlags().retiredIds())) {
+      throw new RefusedException(
+          Code.WRONG_RECIPIENTS,
+          "another recovery kit has already replaced this one; nothing was changed",
+          hint);
+    }
     for (String cluster : catalog.clusters()) {
-      List<Folder> folders =
-          catalog.ofCluster(Optional.of(cluster)).folders().stream()
-              .filter(folder -> !folder.online().all(ObjectKind.BASE).isEmpty())
-              .toList();
       Optional<Folder> newest =
-          folders.stream().max(Comparator.comparing(KeyRetirement::lastBase, ObjectName.BY_TIME));
+          withBases(catalog.ofCluster(Optional.of(cluster)))
+              .max(Comparator.comparing(KeyRetirement::lastBase, ObjectName.BY_TIME));
       if (newest.isPresent() && !opens(catalog, newest.get(), List.of(lastBase(newest.get())))) {
         throw new RefusedException(
             Code.KEYS_NEEDED,
             "the given keys cannot decrypt the newest backup, by %s; nothing was changed"
                 .formatted(Bytes.ofUtf8(newest.get().told())),
-            "name the newest recovery kit with --identity; it may be repeated");
-      }
-      for (Folder folder : folders) {
-        if (!opens(catalog, folder, folder.online().all(ObjectKind.BASE))) {
-          warnings.accept(
-              new Finding(
-                  Code.KEYS_NEEDED,
-                  "the given keys cannot decrypt some backups by %s, and neither can the new kit"
-                      .formatted(Bytes.ofUtf8(folder.told())),
-                  "if you have their secret key, append it to the new kit"));
-        }
+            hint);
       }
     }
+  }
+
+  private static boolean opensAll(Catalog catalog) throws IOException {
+    for (Folder folder : withBases(catalog).toList()) {
+      if (!opens(catalog, folder, folder.online().all(ObjectKind.BASE))) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private static Stream<Folder> withBases(Catalog catalog) {
+    return catalog.folders().stream()
+        .filter(folder -> !folder.online().all(ObjectKind.BASE).isEmpty());
   }
 
   private static ObjectName lastBase(Folder folder) {
@@ -144,7 +166,7 @@ public final class KeyRetirement {
     }
   }
 
-  private Keys writeNewKit(List<String> oldIdentities, Catalog catalog) throws IOException {
+  private void writeNewKit(List<String> oldIdentities, Catalog catalog) throws IOException {
     List<String> identities = new ArrayList<>(oldIdentities);
     List<String> recipients = request.ownKeys();
     if (recipients.isEmpty()) {
@@ -168,14 +190,16 @@ public final class KeyRetirement {
             Stream.concat(
                     fromOldKits(KitKeys::retired).stream(), retired.stream().map(KitKeys::mention))
                 .toList(),
+            AgeFile.canReadOwn(
+                fresh.withSecrets(String.join("\n", identities), "the recovery kit")),
             RecoveryKit.setupIn(request.oldKits()))
         .writeTo(request.output());
-    return fresh;
   }
 
-  /// {@return the keys of the kit that an earlier try has written}
+  /// {@return all keys of the new kit, which this call or an earlier try has written}
   private Keys readNewKit(List<String> oldIdentities) throws IOException {
-    KitKeys found = KitText.read(request.output()).keys();
+    KitText kit = KitText.read(request.output());
+    KitKeys found = kit.keys();
     return found
         .writing()
         .filter(
@@ -189,11 +213,11 @@ public final class KeyRetirement {
                 new RefusedException(
                     request.output() + " already exists, and may hold other keys",
                     "name another with --output"))
-        .parse(request.output().toString());
+        .parse(kit.name())
+        .withIdentityFile(kit.text(), kit.name());
   }
 
-  /// Retires the kit's keys, and those of an earlier try whose kit was never used. Otherwise a
-  /// machine could still be given the line that this try had printed.
+  /// Retires the keys of the old kit, and those of any later kit that was lost.
   private void record(OpenRepository repository, Catalog catalog, Keys fresh) throws IOException {
     KeySwitch.requireNotRetired(fresh, catalog.keyFlags());
     Set<String> retired = new HashSet<>(oldKeys.recipientIds());

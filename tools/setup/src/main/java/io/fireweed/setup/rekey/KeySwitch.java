@@ -109,7 +109,7 @@ public final class KeySwitch {
       throw new RefusedException(
           Code.WRONG_RECIPIENTS,
           "that key is retired; nothing was changed",
-          "use the newest recovery kit, or the line that was printed with it. If nobody of you has retired it, somebody else writes to the repository: change the storage's credentials, and make another key with --output");
+          "use the newest recovery kit, or the line that was printed with it. If nobody of you has retired it, somebody else writes to the repository: change the storage's credentials, and make another key with --output and --force");
     }
   }
 

@@ -53,6 +53,7 @@ public final class FileStore implements ObjectStore {
 
   private static final int BUFFER_BYTES = 1 << 17;
   private static final long LARGE_BYTES = 16 << 20;
+  private static final long MAX_UNFORCED_BYTES = 8 << 20;
   private static final int NAMES_BEFORE_SIFTING = 4096;
 
   private final Disk disk = LocalDisk.allowingShares();
@@ -286,26 +287,44 @@ public final class FileStore implements ObjectStore {
 
   @Override
   public void put(String name, Bytes content) throws IOException {
-    write(name, content.length(), (out, _) -> out.write(content.toArray()), this::replace);
+    write(
+        name,
+        content.length(),
+        (out, _) -> Channels.newOutputStream(out).write(content.toArray()),
+        this::replace);
   }
 
   @Override
   public boolean putIfAbsent(String name, Bytes content) throws IOException {
-    return write(name, content.length(), (out, _) -> out.write(content.toArray()), this::link);
+    return write(
+        name,
+        content.length(),
+        (out, _) -> Channels.newOutputStream(out).write(content.toArray()),
+        this::link);
   }
 
   /// Writes an object from its first byte on, as often as it is asked to.
   private interface Content {
-    void writeTo(OutputStream out, FileCalls.Pulse pulse) throws IOException;
+    void writeTo(FileChannel out, FileCalls.Pulse pulse) throws IOException;
   }
 
-  private static void copy(FileChannel source, OutputStream out, FileCalls.Pulse pulse)
+  /// A share that hangs shows that only when a file is forced, and each force gets the time that
+  /// its bytes may need. So a large file is forced in portions.
+  private static void copy(FileChannel source, FileChannel target, FileCalls.Pulse pulse)
       throws IOException {
     byte[] piece = new byte[Math.clamp(source.size(), 1, BUFFER_BYTES)];
     InputStream in = Channels.newInputStream(source.position(0));
+    OutputStream out = Channels.newOutputStream(target);
+    long unforcedBytes = 0;
     for (int count = in.read(piece); count >= 0; count = in.read(piece)) {
       pulse.beat(count);
       out.write(piece, 0, count);
+      unforcedBytes += count;
+      if (unforcedBytes >= MAX_UNFORCED_BYTES) {
+        pulse.beat(unforcedBytes);
+        target.force(false);
+        unforcedBytes = 0;
+      }
     }
   }
 
@@ -347,9 +366,8 @@ public final class FileStore implements ObjectStore {
         makeFolder(folder);
         try (PartFile part = PartFile.create(folder)) {
           handOver(part.path(), folder);
-          content.writeTo(Channels.newOutputStream(part.channel()), pulse);
-          // The kernel may have kept all of the content in memory until now.
-          pulse.beat(part.channel().position());
+          content.writeTo(part.channel(), pulse);
+          pulse.beat(Math.min(part.channel().position(), MAX_UNFORCED_BYTES));
           part.channel().force(true);
           // A write that was given up must not replace a later one.
           pulse.beat(0);

@@ -321,7 +321,7 @@ public class WrongSettingsIT extends Scenarios {
     m1.fireweed("doctor --identity " + kit).says("the identity opens the newest point");
     assertThat(m1.fireweed("doctor --identity " + other).ends(3, "FAILED   backups").text())
         .containsOnlyOnce("cannot decrypt")
-        .contains("the recipients may have changed", "kit of that time", "can be repeated");
+        .contains("the key may have been changed", "newest recovery kit", "of that time");
     site.settings = "";
     Files.writeString(kit, pair.identity() + "\n" + link + "\n");
     m1.fireweed("doctor --identity " + kit).ends(3, "FAILED   keys");
