@@ -4,7 +4,6 @@ import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.ClusterGeneration;
 import io.fireweed.archive.catalog.ClusterGenerations;
 import io.fireweed.archive.files.SavedFile;
-import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.FailureText;
 import io.fireweed.format.fault.Fault;
