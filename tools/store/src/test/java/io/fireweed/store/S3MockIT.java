@@ -93,7 +93,8 @@ class S3MockIT extends ObjectStoreContract {
           request ->
               request.method().equals("HEAD")
                   ? new FaultyProxy.Pass()
-                  : new FaultyProxy.Answer("<Result><UploadId>1</UploadId></Result>"));
+                  : new FaultyProxy.Answer(
+                      "<Result><UploadId>1</UploadId><ETag>a</ETag></Result>"));
 
       encrypting.put("sealed", large);
       assertThatThrownBy(() -> encrypting.put("clear", large)).hasMessageContaining("confirm sse");

@@ -166,7 +166,7 @@ class KubesprayIT {
         .contains("- /var/lib/volume/keys.yaml\n", "- /etc/systemd/system/apiserver.service\n")
         .doesNotContain("foreign", "inside");
     machine.write(CONFIGURATION, preview.substring(0, preview.indexOf("files:\n")));
-    assertThat(machine.attempt("fireweed init; " + DISCOVER).err())
+    assertThat(machine.attempt("fireweed init --encrypt=false; " + DISCOVER).err())
         .contains("service-account key are not saved, because the repository is not encrypted");
   }
 
