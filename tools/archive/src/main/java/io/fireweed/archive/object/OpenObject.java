@@ -76,7 +76,7 @@ public final class OpenObject extends InputStream {
       throw new RefusedException(
           Code.KEYS_NEEDED,
           where + ": the given secret key cannot decrypt this file",
-          "the key may have been changed. Name the newest recovery kit; if that cannot decrypt it either, add the kit or age identity of that time with another --identity");
+          "the key may have been changed. Name the newest recovery kit; if that fails too, add the kit or age identity of that time with another --identity");
     }
   }
 
