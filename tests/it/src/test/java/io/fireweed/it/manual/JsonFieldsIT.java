@@ -155,7 +155,8 @@ class JsonFieldsIT {
         assertThat(
                 Samples.printed(Fireweed.program(), "recover", "--at=rev:2", "-c", file.toString()))
             .contains("plan");
-        aVerbPrintsItsFields("status", "-c ~/agent.yaml; ~/backups");
+        Files.createFile(folder.resolve("ticked/prod/retired-key-" + "0".repeat(16)));
+        aVerbPrintsItsFields("status", "-c ~/agent.yaml; ~/backups; ~/ticked");
       }
     }
   }
