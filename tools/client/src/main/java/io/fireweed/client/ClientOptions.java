@@ -84,6 +84,17 @@ public record ClientOptions(
     return new ClientOptions(others, callLimit, dialLimit, tls, login, token, wires);
   }
 
+  /// {@return the same at endpoints that were not configured} The login is left out if it has gone
+  /// only over TLS or unix sockets so far, and would now cross a network in plain text.
+  public ClientOptions redirectedTo(List<Endpoint> others) {
+    boolean isSafe = hasPlain(endpoints) || !hasPlain(others);
+    return (isSafe ? this : withoutLogin()).withEndpoints(others);
+  }
+
+  private static boolean hasPlain(List<Endpoint> endpoints) {
+    return endpoints.stream().anyMatch(one -> one.transport() == Endpoint.Transport.PLAIN);
+  }
+
   /// {@return the same with another limit a call}
   public ClientOptions withCallLimit(Duration limit) {
     return new ClientOptions(endpoints, limit, dialLimit, tls, login, token, wires);

@@ -68,23 +68,9 @@ public final class EtcdClient implements AutoCloseable {
     return new EtcdClient(options, Connections.open(options));
   }
 
-  /// {@return one more client, with the same files and limits} It has the same login, unless that
-  /// has gone only over TLS or unix sockets so far and would now cross a network in plain text.
+  /// {@return one more client, as [ClientOptions#redirectedTo] describes it}
   public EtcdClient to(List<Endpoint> others) {
-    boolean isSafe = hasPlain(options.endpoints()) || !hasPlain(others);
-    return open(
-        new ClientOptions(
-            others,
-            options.callLimit(),
-            options.dialLimit(),
-            options.tls(),
-            isSafe ? options.login() : Optional.empty(),
-            isSafe ? options.token() : "",
-            options.wires()));
-  }
-
-  private static boolean hasPlain(List<Endpoint> endpoints) {
-    return endpoints.stream().anyMatch(one -> one.transport() == Endpoint.Transport.PLAIN);
+    return open(options.redirectedTo(others));
   }
 
   /// {@return whether its calls bear a token: a login gets none while authentication is off}

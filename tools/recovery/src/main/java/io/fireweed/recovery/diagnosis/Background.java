@@ -7,6 +7,7 @@ import io.fireweed.backup.workdir.KeptHead;
 import io.fireweed.recovery.evidence.BackupLineage;
 import io.fireweed.recovery.machine.DiskNote;
 import io.fireweed.recovery.machine.Machine;
+import io.fireweed.recovery.probe.MemberRound;
 import io.fireweed.recovery.saved.OtherRepository;
 import io.fireweed.restore.plan.Address;
 import io.fireweed.restore.plan.Peer;

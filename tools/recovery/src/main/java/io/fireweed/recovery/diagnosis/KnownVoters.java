@@ -3,6 +3,7 @@ package io.fireweed.recovery.diagnosis;
 import io.fireweed.archive.object.Head;
 import io.fireweed.recovery.machine.LastSeenMember;
 import io.fireweed.recovery.probe.KnownEndpoint;
+import io.fireweed.recovery.probe.MemberRound;
 import io.fireweed.restore.plan.Address;
 import io.fireweed.restore.plan.Peer;
 import java.util.Comparator;

@@ -10,6 +10,7 @@ import io.fireweed.format.fault.Fault;
 import io.fireweed.host.Errand;
 import io.fireweed.recovery.machine.Machine;
 import io.fireweed.recovery.machine.WorkFiles;
+import io.fireweed.recovery.probe.MemberRound;
 import io.fireweed.recovery.probe.Network;
 import io.fireweed.recovery.probe.SocketNetwork;
 import io.fireweed.recovery.saved.OtherRepository;

@@ -4,7 +4,7 @@
 /// | step | type | job |
 /// |---|---|---|
 /// | 1. Look | [Survey] | makes an [Observation] within a time limit |
-/// | | [MemberRound], [SavedFacts], [PlanFacts], [OwnDisk] | the sources of a survey |
+/// | |  [SavedFacts], [PlanFacts], [OwnDisk] | the sources of a survey |
 /// | | [Background], [KnownVoters], [BackupComparison] | turn those sources into facts |
 /// | 2. Decide | [Triage] | names the [Situation] from plain [Facts] |
 /// | 3. Advise | [Cures] | puts the situation into words and steps: a [Diagnosis] |

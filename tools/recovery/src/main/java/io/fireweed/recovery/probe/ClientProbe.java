@@ -51,7 +51,7 @@ public final class ClientProbe implements AutoCloseable {
 
   private final Network network;
   private final ClientOptions options;
-  private final Network.Session session;
+  private final MemberRound round;
   private final List<Responder> answers = new ArrayList<>();
   private final List<Responder> responders = new ArrayList<>();
   private final Set<Endpoint> asked = new HashSet<>();
@@ -150,11 +150,12 @@ public final class ClientProbe implements AutoCloseable {
 
     /// {@return its member list without the learners}
     public List<Peer> voters() {
-      return members().stream()
-          .filter(member -> !member.getIsLearner())
-          .map(ClientProbe::peerOf)
-          .toList();
+      return votersAmong(members());
     }
+  }
+
+  static List<Peer> votersAmong(List<Member> listed) {
+    return listed.stream().filter(one -> !one.getIsLearner()).map(ClientProbe::peerOf).toList();
   }
 
   public static Peer peerOf(Member member) {
@@ -176,7 +177,7 @@ public final class ClientProbe implements AutoCloseable {
       throws IOException {
     this.network = network;
     this.options = options;
-    this.session = network.connect(options.withCallLimit(LIMIT));
+    this.round = new MemberRound(network, options);
     try {
       ask(Stream.concat(options.endpoints().stream(), endpoints(urls.stream())), wait);
       ask(
@@ -206,7 +207,7 @@ public final class ClientProbe implements AutoCloseable {
   }
 
   private void ask(Stream<Endpoint> wanted, Wait wait) throws IOException {
-    for (Responder responder : session.askStatus(wanted.filter(asked::add).toList(), wait)) {
+    for (Responder responder : round.greet(wanted.filter(asked::add).toList(), wait)) {
       answers.add(responder);
       // A member that has started empty may have the same id as a member of another cluster.
       Optional<Responder> known = find(responder.clusterId(), responder.id());
@@ -246,7 +247,7 @@ public final class ClientProbe implements AutoCloseable {
   public List<Endpoint> tlsFailures() {
     List<Optional<Address>> heard =
         answers.stream().map(responder -> Address.find(responder.endpoint())).toList();
-    return session.tlsFailures().keySet().stream()
+    return round.tlsFailures().keySet().stream()
         .filter(one -> !heard.contains(Address.find(one)))
         .sorted(Comparator.comparing(Endpoint::toString))
         .toList();
@@ -259,7 +260,7 @@ public final class ClientProbe implements AutoCloseable {
   }
 
   public List<String> describeTlsFailures() {
-    return tlsFailures().stream().map(session.tlsFailures()::get).toList();
+    return tlsFailures().stream().map(round.tlsFailures()::get).toList();
   }
 
   /// @param unchecked receives a warning for each member that runs but answers at neither port
@@ -406,6 +407,6 @@ public final class ClientProbe implements AutoCloseable {
 
   @Override
   public void close() {
-    session.close();
+    round.close();
   }
 }

@@ -14,6 +14,7 @@ import io.fireweed.client.Endpoint;
 import io.fireweed.client.Rpc;
 import io.fireweed.format.bbolt.ReadTx;
 import io.fireweed.format.disk.Disk;
+import io.fireweed.format.fault.Fault;
 import io.fireweed.host.Progress;
 import io.fireweed.restore.plan.Address;
 import io.fireweed.restore.plan.Peer;
@@ -70,22 +71,22 @@ public interface Network {
     void save(Disk disk, Path file, Progress progress) throws IOException;
   }
 
-  /// A set of fresh connections, which are not delayed by the backoff of earlier failures.
+  /// A fresh connection to one endpoint, which is not delayed by the backoff of earlier failures.
+  /// Closing it ends the calls that are under way, and fails all later ones.
   interface Session extends AutoCloseable {
-    /// {@return a responder for each endpoint that answers}
-    List<ClientProbe.Responder> askStatus(List<Endpoint> endpoints, ClientProbe.Wait wait)
-        throws IOException;
-
-    /// {@return a warning for each endpoint at which the TLS handshake has failed}
-    default Map<Endpoint, String> tlsFailures() {
-      return Map.of();
-    }
+    /// @throws Fault if the member does not answer
+    ClientProbe.Responder askStatus();
 
     @Override
     void close();
   }
 
-  Session connect(ClientOptions options);
+  Session connect(Endpoint endpoint, ClientOptions options);
+
+  /// Begins a call that may hang.
+  default void runInBackground(Runnable call) {
+    Thread.ofPlatform().daemon().start(call);
+  }
 
   /// {@return the members at some peer URLs}
   ///

@@ -33,7 +33,6 @@ import io.fireweed.host.Waiting;
 import io.fireweed.host.verify.Examination;
 import io.fireweed.restore.plan.Address;
 import java.io.IOException;
-import java.io.InterruptedIOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -42,7 +41,6 @@ import java.net.Socket;
 import java.net.UnknownHostException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
@@ -50,25 +48,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletionService;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutorCompletionService;
-import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /// The network of this machine.
 public final class SocketNetwork implements Network {
-  /// How long to wait for the other members after the first answer, if the caller will ask again
-  /// anyway.
-  private static final Duration STRAGGLER_LIMIT = Duration.ofSeconds(1);
-
-  /// How long to wait for the other members if a login is needed. A member without a quorum answers
-  /// at once, while the others are still checking the password.
-  private static final Duration LOGIN_LIMIT = Duration.ofSeconds(5);
-
   /// Long enough for a second try after a lost packet.
   private static final Duration CONNECT_LIMIT = Duration.ofMillis(2500);
 
@@ -149,89 +134,40 @@ public final class SocketNetwork implements Network {
     }
   }
 
-  private final class ClientSession implements Session {
-    private final List<EtcdClient> clients = new ArrayList<>();
-    private final Map<Endpoint, String> tlsFailures = new ConcurrentHashMap<>();
-    private final Optional<EtcdClient> withoutLogin;
-    private boolean hasAnswer;
-
-    ClientSession(ClientOptions options) {
-      clients.add(EtcdClient.open(options));
-      withoutLogin = options.login().map(_ -> EtcdClient.open(options.withoutLogin()));
-      withoutLogin.ifPresent(clients::add);
-    }
-
+  /// @param guest a client without the configured login, which a member without a leader cannot
+  ///   check
+  private record ClientSession(
+      Endpoint endpoint, EtcdClient client, Optional<EtcdClient> guest, SnapshotCheck bySnapshot)
+      implements Session {
     @Override
-    public Map<Endpoint, String> tlsFailures() {
-      return Map.copyOf(tlsFailures);
-    }
-
-    @Override
-    public List<ClientProbe.Responder> askStatus(List<Endpoint> endpoints, ClientProbe.Wait wait)
-        throws IOException {
-      CompletionService<Optional<ClientProbe.Responder>> calls =
-          new ExecutorCompletionService<>(SocketNetwork::runInBackground);
-      for (Endpoint endpoint : endpoints) {
-        // Each endpoint gets its own client, because an auth token is valid in one cluster only.
-        EtcdClient client = clients.getFirst().to(List.of(endpoint));
-        clients.add(client);
-        Optional<EtcdClient> guest = withoutLogin.map(all -> all.to(List.of(endpoint)));
-        guest.ifPresent(clients::add);
-        Future<?> _ = calls.submit(() -> askStatus(endpoint, client, guest));
-      }
-      List<ClientProbe.Responder> responders = new ArrayList<>();
-      try {
-        for (int i = 0; i < endpoints.size(); i++) {
-          Future<Optional<ClientProbe.Responder>> call =
-              wait == ClientProbe.Wait.FOR_ALL || !hasAnswer
-                  ? calls.take()
-                  : calls.poll(
-                      (withoutLogin.isPresent() ? LOGIN_LIMIT : STRAGGLER_LIMIT).toMillis(),
-                      TimeUnit.MILLISECONDS);
-          if (call == null) {
-            break;
-          }
-          Waiting.on(call).ifPresent(responders::add);
-          hasAnswer |= !responders.isEmpty();
-        }
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-        throw new InterruptedIOException("interrupted while asking the members");
-      }
-      return responders;
-    }
-
-    private Optional<ClientProbe.Responder> askStatus(
-        Endpoint endpoint, EtcdClient client, Optional<EtcdClient> guest) {
-      try {
-        Optional<StatusResponse> leaderless =
-            guest.flatMap(one -> LeaderlessMember.findStatus(endpoint, one));
-        StatusResponse status = leaderless.orElseGet(() -> client.status(endpoint));
-        boolean isGuest = leaderless.isPresent();
-        return Optional.of(
-            new ClientProbe.Responder(
-                new ClientConnection(
-                    isGuest ? guest.orElseThrow() : client, endpoint, status, bySnapshot, isGuest),
-                endpoint,
-                status));
-      } catch (Fault failure) {
-        ClientProbe.requireLoginAccepted(failure);
-        if (CallWords.isDistrusted(failure)) {
-          tlsFailures.put(endpoint, CallWords.toldDistrusted(endpoint, failure));
-        }
-        return Optional.empty();
-      }
+    public ClientProbe.Responder askStatus() {
+      Optional<StatusResponse> leaderless =
+          guest.flatMap(one -> LeaderlessMember.findStatus(endpoint, one));
+      StatusResponse status = leaderless.orElseGet(() -> client.status(endpoint));
+      boolean isGuest = leaderless.isPresent();
+      return new ClientProbe.Responder(
+          new ClientConnection(
+              isGuest ? guest.orElseThrow() : client, endpoint, status, bySnapshot, isGuest),
+          endpoint,
+          status);
     }
 
     @Override
     public void close() {
-      clients.forEach(EtcdClient::close);
+      client.close();
+      guest.ifPresent(EtcdClient::close);
     }
   }
 
+  /// Each endpoint gets its own client, because an auth token is valid in one cluster only.
   @Override
-  public Session connect(ClientOptions options) {
-    return new ClientSession(options);
+  public Session connect(Endpoint endpoint, ClientOptions options) {
+    ClientOptions there = options.redirectedTo(List.of(endpoint));
+    return new ClientSession(
+        endpoint,
+        EtcdClient.open(there),
+        options.login().map(_ -> EtcdClient.open(there.withoutLogin())),
+        bySnapshot);
   }
 
   @Override
@@ -311,9 +247,5 @@ public final class SocketNetwork implements Network {
     } catch (UnknownHostException unknown) {
       return List.of();
     }
-  }
-
-  private static void runInBackground(Runnable task) {
-    Thread.ofPlatform().daemon().start(task);
   }
 }

@@ -119,9 +119,11 @@ public final class MemberCheck {
 
   private boolean answersAgain(MemberListing.Answer earlier) throws IOException {
     try (Network.Session session =
-        network.connect(machine.cluster().client().withCallLimit(ClientProbe.LIMIT))) {
-      return session.askStatus(List.of(earlier.endpoint()), ClientProbe.Wait.FOR_ALL).stream()
-          .anyMatch(member -> member.id() == earlier.member());
+        network.connect(
+            earlier.endpoint(), machine.cluster().client().withCallLimit(ClientProbe.LIMIT))) {
+      return ClientProbe.tryCall(session::askStatus)
+          .filter(member -> member.id() == earlier.member())
+          .isPresent();
     }
   }
 

@@ -37,7 +37,6 @@ import io.fireweed.restore.plan.Address;
 import io.fireweed.restore.plan.Peer;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -57,25 +56,26 @@ record ModelNetwork(ModelMachine from) implements Network {
   }
 
   @Override
-  public Session connect(ClientOptions options) {
+  public Session connect(Endpoint endpoint, ClientOptions options) {
     return new Session() {
       @Override
-      public List<ClientProbe.Responder> askStatus(
-          List<Endpoint> endpoints, ClientProbe.Wait wait) {
-        List<ClientProbe.Responder> responders = new ArrayList<>();
-        for (Endpoint endpoint : endpoints) {
-          reach(endpoint.host())
-              .filter(one -> one.running.isPresent() && one.hasPublished && !one.isLoaded)
-              .map(one -> new Api(from, one, one.running.orElseThrow()))
-              .ifPresent(
-                  api -> responders.add(new ClientProbe.Responder(api, endpoint, api.status())));
-        }
-        return responders;
+      public ClientProbe.Responder askStatus() {
+        return reach(endpoint.host())
+            .filter(one -> one.running.isPresent() && one.hasPublished && !one.isLoaded)
+            .map(one -> new Api(from, one, one.running.orElseThrow()))
+            .map(api -> new ClientProbe.Responder(api, endpoint, api.status()))
+            .orElseThrow(() -> new UnavailableException(endpoint + " does not answer"));
       }
 
       @Override
       public void close() {}
     };
+  }
+
+  /// No call of the model hangs, and a seed must repeat its order.
+  @Override
+  public void runInBackground(Runnable call) {
+    call.run();
   }
 
   @Override

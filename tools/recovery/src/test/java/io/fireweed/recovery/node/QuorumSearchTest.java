@@ -4,23 +4,23 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.client.ClientOptions;
 import io.fireweed.client.Endpoint;
+import io.fireweed.format.fault.UnavailableException;
 import io.fireweed.recovery.probe.ClientProbe;
 import io.fireweed.recovery.probe.Network;
 import io.fireweed.recovery.probe.QuorumSearch;
 import io.fireweed.restore.plan.Address;
 import java.io.IOException;
 import java.util.Collection;
-import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class QuorumSearchTest {
-  /// A network on which every call of the first sessions runs out of time.
+  /// A network on which every call of the first attempts runs out of time.
   private static final class SlowNetwork implements Network {
     private final Network real;
     private final int slowCount;
-    int sessionCount;
+    int attemptCount;
 
     SlowNetwork(Network real, int slowCount) {
       this.real = real;
@@ -28,15 +28,22 @@ class QuorumSearchTest {
     }
 
     @Override
-    public Session connect(ClientOptions options) {
-      if (++sessionCount > slowCount) {
-        return real.connect(options);
+    public void runInBackground(Runnable call) {
+      real.runInBackground(call);
+    }
+
+    @Override
+    public Session connect(Endpoint endpoint, ClientOptions options) {
+      if (endpoint.equals(options.endpoints().getFirst())) {
+        attemptCount++;
+      }
+      if (attemptCount > slowCount) {
+        return real.connect(endpoint, options);
       }
       return new Session() {
         @Override
-        public List<ClientProbe.Responder> askStatus(
-            List<Endpoint> endpoints, ClientProbe.Wait wait) {
-          return List.of();
+        public ClientProbe.Responder askStatus() {
+          throw new UnavailableException(endpoint + " does not answer in time");
         }
 
         @Override
@@ -80,6 +87,6 @@ class QuorumSearchTest {
     try (QuorumSearch search = QuorumSearch.run(network, own.machine().cluster().client())) {
       assertThat(search.serving().isPresent()).isEqualTo(isFound);
     }
-    assertThat(network.sessionCount).isEqualTo(attempts);
+    assertThat(network.attemptCount).isEqualTo(attempts);
   }
 }
