@@ -17,7 +17,8 @@ public final class CommandLine {
   /// The flag of `fireweed` that prints the [CallLog].
   public static final Flag VERBOSE =
       Flag.onOff(
-          "verbose", "print each call to etcd and to the storage, and the causes of a failure");
+          "verbose",
+          "print each safety check, each call to etcd and to the storage, and the causes of a failure");
 
   private static final String HELP = "help";
   private static final String VERSION = "version";

@@ -10,7 +10,8 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// The lines of `--verbose`: each call to etcd or to the storage, and the causes of a failure.
+/// The lines of `--verbose`: each safety check, each call to etcd or to the storage, and the causes
+/// of a failure.
 ///
 /// There is one log for the whole process, because clients and stores are opened in many places and
 /// used by many threads. Callers name the call and its target, and never what it carries.
@@ -37,6 +38,13 @@ public final class CallLog {
 
   public static boolean isOn() {
     return !LISTENERS.isEmpty();
+  }
+
+  /// Logs the start of a step, so that the calls and the failure that follow can be traced to it.
+  public static void began(String step) {
+    if (isOn()) {
+      write(step);
+    }
   }
 
   /// Logs a call that began at a reading of [System#nanoTime].

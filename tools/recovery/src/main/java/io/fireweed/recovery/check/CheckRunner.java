@@ -3,6 +3,7 @@ package io.fireweed.recovery.check;
 import io.fireweed.archive.compare.Lookup;
 import io.fireweed.format.fault.FailureText;
 import io.fireweed.format.fault.UnavailableException;
+import io.fireweed.host.CallLog;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -11,12 +12,16 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /// Runs one named safety check. A check refuses by throwing a `RefusedException`, which always
-/// reaches the caller.
+/// reaches the caller. `--verbose` names each check when it begins.
 @FunctionalInterface
 public interface CheckRunner {
   /// The strict runner ends the command whenever a safety check fails, even for unreadable
   /// evidence.
-  CheckRunner STRICT = (_, check) -> check.run();
+  CheckRunner STRICT =
+      (danger, check) -> {
+        announce(danger);
+        check.run();
+      };
 
   @FunctionalInterface
   interface Check {
@@ -35,7 +40,12 @@ public interface CheckRunner {
   /// Runs a check and returns its answer. No runner skips such a check, because the command cannot
   /// go on without the answer.
   default <T> T ask(String danger, Question<T> question) throws IOException {
+    announce(danger);
     return question.answer();
+  }
+
+  private static void announce(String danger) {
+    CallLog.began("checking for " + danger);
   }
 
   /// Skips each safety check whose evidence cannot be read, and remembers the check's name for a
@@ -46,7 +56,7 @@ public interface CheckRunner {
     @Override
     public void run(String danger, Check check) throws IOException {
       try {
-        check.run();
+        STRICT.run(danger, check);
       } catch (UnavailableException | IOException failure) {
         if (Lookup.isInterruption(failure)) {
           throw failure;
