@@ -1,7 +1,6 @@
 package io.fireweed.cli.fireweed.node;
 
 import io.fireweed.archive.catalog.Catalog;
-import io.fireweed.archive.catalog.ClusterGenerations;
 import io.fireweed.archive.catalog.Moment;
 import io.fireweed.archive.point.replay.Scratch;
 import io.fireweed.cli.command.ArgumentCount;
@@ -24,34 +23,25 @@ import io.fireweed.cli.fireweed.restore.RestoreVerb;
 import io.fireweed.client.ClientOptions;
 import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
+import io.fireweed.format.fault.Finding;
 import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.fault.RefusedException;
-import io.fireweed.format.fault.StoredAdvice;
 import io.fireweed.format.peers.PeerUrl;
 import io.fireweed.recovery.context.OperatorDecisions;
-import io.fireweed.recovery.evidence.SuccessorSearch;
 import io.fireweed.recovery.node.AbandonCommand;
-import io.fireweed.recovery.node.OpenPhase;
 import io.fireweed.recovery.node.PlanCommand;
-import io.fireweed.recovery.node.TimeGap;
 import io.fireweed.recovery.saved.Backups;
 import io.fireweed.recovery.saved.OtherRepository;
-import io.fireweed.recovery.saved.RecentHeads;
 import io.fireweed.restore.cluster.MembersFile;
 import io.fireweed.restore.plan.Peer;
 import io.fireweed.restore.plan.Plan;
-import io.fireweed.restore.plan.PlanDefinition;
 import io.fireweed.restore.plan.Plans;
 import io.fireweed.restore.plan.Step;
-import io.fireweed.restore.point.BackCheck;
-import io.fireweed.restore.point.BackDecisions;
 import io.fireweed.restore.point.BackOptions;
-import io.fireweed.restore.point.PointRemark;
 import io.fireweed.restore.repository.OpenRepository;
 import io.fireweed.restore.salvage.UncommittedTail;
 import io.fireweed.settings.Settings;
 import java.io.IOException;
-import java.io.PrintStream;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -201,9 +191,13 @@ public final class RecoverVerb {
     return ExitCode.DONE;
   }
 
+  private static Optional<Settings> findSettings(Invocation call) throws IOException {
+    return RepositoryFlags.findSettings(call, call.arguments().stream().findFirst());
+  }
+
   private static Optional<ClientOptions> findClient(Invocation call, String cluster)
       throws IOException {
-    return RepositoryFlags.findSettings(call, call.arguments().stream().findFirst()).stream()
+    return findSettings(call).stream()
         .flatMap(settings -> settings.clusters().stream())
         .filter(one -> one.name().equals(cluster))
         .map(Settings.Cluster::client)
@@ -227,7 +221,13 @@ public final class RecoverVerb {
     try (OpenRepository access = RepositoryFlags.open(call)) {
       Catalog catalog = sealable(access);
       Plans plans = plans(access, catalog);
-      PlanCommand command = new PlanCommand(plans);
+      PlanCommand command =
+          new PlanCommand(
+              plans,
+              findClient(call, plans.cluster()),
+              findSettings(call).flatMap(Settings::member).map(Settings.Member::name),
+              warning -> call.terminal().err().println(shown(warning).asWarning()),
+              call.clock());
       boolean hasOnlyDecisions =
           !decisions.isEmpty()
               && Stream.of(
@@ -240,40 +240,40 @@ public final class RecoverVerb {
                       DryRunFlag.NAME)
                   .noneMatch(call::isGiven);
       if (hasOnlyDecisions) {
-        decide(call, decisions, command.requireOpen(call.now()), printer);
+        printer.print(command.decide(decisions));
         return ExitCode.DONE;
       }
-      command.requireNoneOpen(call.now());
-      Drafted drafted = draft(call, catalog, plans);
-      PlanDefinition definition = drafted.draft().definition();
-      decisions.requireFit(definition, List.of());
+      PlanCommand.Drafted drafted = draft(call, catalog, command, request(call, decisions));
       PlanPrinter withJobs = printer.naming(drafted.back().jobs());
       if (DryRunFlag.isOn(call)) {
         withJobs.print(drafted.draft());
       } else {
-        decide(call, decisions, command.write(definition, call.now()), withJobs);
+        withJobs.print(command.write(drafted));
       }
       return drafted.back().losses().isEmpty() ? ExitCode.DONE : ExitCode.DAMAGED;
     }
   }
 
-  private static void decide(
-      Invocation call, OperatorDecisions decisions, Plan plan, PlanPrinter printer)
-      throws IOException {
-    decisions.record(plan);
-    decisions
-        .warnings(plan)
-        .forEach(text ->
-            call.terminal()
-                .err()
-                .println("warning: " + Code.WRONG_MEMBERS.tag(StoredText.shown(text))));
-    printer.print(plan);
+  private static Finding shown(Finding warning) {
+    return new Finding(warning.code(), StoredText.shown(warning.statement()), warning.hint());
   }
 
-  /// A plan that is not written yet, and what going back to its point means.
-  private record Drafted(OpenPhase.Draft draft, BackDecisions back) {}
+  private static PlanCommand.Drafted draft(
+      Invocation call, Catalog recent, PlanCommand command, PlanCommand.Request request)
+      throws IOException {
+    String cluster = command.plans().cluster();
+    Catalog catalog = recent.reaching(request.moment());
+    try (OtherRepository other =
+            AlternateRepository.beside(call, call.arguments().stream().findFirst(), cluster);
+        Scratch scratch = PointFlags.folders(call).newScratch();
+        ProgressLine progress = new ProgressLine(call.terminal(), System::nanoTime)) {
+      Backups backups = new Backups(catalog, cluster, scratch, progress, other, Optional.empty());
+      return command.draft(backups, request, new RemarkPrinter(call.terminal()));
+    }
+  }
 
-  private static Drafted draft(Invocation call, Catalog recent, Plans plans) throws IOException {
+  private static PlanCommand.Request request(Invocation call, OperatorDecisions decisions)
+      throws IOException {
     BackOptions options = BackFlags.options(call);
     String at = call.text("at");
     String word = at.substring(at.lastIndexOf('@') + 1);
@@ -291,88 +291,14 @@ public final class RecoverVerb {
     if (moment instanceof Moment.Latest) {
       BackFlags.refuseLocks(call, "an earlier point in --at");
     }
-    Catalog catalog = recent.reaching(moment);
-    Optional<List<Peer>> members =
-        call.isGiven("members") ? Optional.of(members(call)) : Optional.empty();
-    try (OtherRepository other =
-            AlternateRepository.beside(
-                call, call.arguments().stream().findFirst(), plans.cluster());
-        Scratch scratch = PointFlags.folders(call).newScratch();
-        ProgressLine progress = new ProgressLine(call.terminal(), System::nanoTime)) {
-      Backups backups =
-          new Backups(catalog, plans.cluster(), scratch, progress, other, Optional.empty());
-      OpenPhase.Draft draft =
-          new OpenPhase(backups, plans)
-              .draft(
-                  moment, call.findText("history"), members, call.findText("founder"), call.now());
-      if (moment instanceof Moment.AtTime(Instant time)) {
-        TimeGap gap =
-            new TimeGap(
-                new ClusterGenerations(catalog).choose(moment, call.findText("history")),
-                time,
-                draft.revision());
-        gap.requireCovered(catalog, call.now());
-        gap.findUndated(catalog)
-            .ifPresent(text ->
-                call.terminal()
-                    .err()
-                    .println(Advice.of("warning: ").and(Code.WRITES_MISSING.tag(text))));
-      }
-      draft.losses().stream()
-          .filter(options.excused(moment).negate())
-          .forEach(text ->
-              call.terminal()
-                  .err()
-                  .println(
-                      Advice.of("warning: ").and(Code.WRITES_MISSING.tag(StoredText.shown(text)))));
-      draft
-          .definition()
-          .findUnguarded()
-          .ifPresent(text ->
-              call.terminal()
-                  .err()
-                  .println("warning: " + Code.OLD_CLUSTER_NOT_GUARDED.tag(StoredText.shown(text))));
-      new SuccessorSearch(backups, plans)
-          .findWarning(call.findText("history"), call.now())
-          .ifPresent(warning -> {
-            boolean isWritten = !DryRunFlag.isOn(call);
-            PrintStream err = call.terminal().err();
-            err.println(
-                "warning: "
-                    + warning.code().tag(warning.message())
-                    + (isWritten ? "; this plan goes on all the same" : ""));
-            err.println(Advice.of("hint: ").and(warning.hint()));
-            if (isWritten) {
-              err.println(
-                  Advice.of("hint: if the plan is not wanted, end it first: ")
-                      .run("fireweed recover cancel REPO"));
-            }
-          });
-      if (DryRunFlag.isOn(call)) {
-        RecentHeads.of(catalog, call.now())
-            .wrongSettings()
-            .forEach(wrong ->
-                call.terminal()
-                    .err()
-                    .println(
-                        Advice.of(
-                                "warning: %s machine %s: "
-                                    .formatted(
-                                        wrong.code().tag(), StoredText.shown(wrong.machine())))
-                            .and(StoredAdvice.read(StoredText.shown(wrong.text())))
-                            .and("\nhint: on that machine: ")
-                            .runAnywhere("fireweed doctor")));
-      }
-      if (moment instanceof Moment.Latest) {
-        return new Drafted(draft, BackDecisions.NONE);
-      }
-      RemarkPrinter remarks = new RemarkPrinter(call.terminal());
-      BackDecisions back =
-          backups.compare(
-              draft.definition(), new BackCheck(options, Optional.empty(), remarks, call.now()));
-      back.losses().forEach(text -> remarks.hear(new PointRemark.Missing(text)));
-      return new Drafted(draft.with(back), back);
-    }
+    return new PlanCommand.Request(
+        moment,
+        call.findText("history"),
+        call.isGiven("members") ? Optional.of(members(call)) : Optional.empty(),
+        call.findText("founder"),
+        options,
+        decisions,
+        DryRunFlag.isOn(call));
   }
 
   private static List<Peer> members(Invocation call) throws IOException {

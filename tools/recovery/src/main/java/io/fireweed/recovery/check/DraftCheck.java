@@ -24,6 +24,23 @@ import java.util.Set;
 /// `fireweed recover` and `doctor` run them too.
 public record DraftCheck(BackupView backups, Plans plans) {
 
+  public static void requireNoneOpen(Plans plans, Instant now) throws IOException {
+    Optional<Plan> open = plans.findOpen(now);
+    if (open.isPresent()) {
+      throw alreadyOpen(open.get());
+    }
+  }
+
+  public static RefusedException alreadyOpen(Plan plan) {
+    return new RefusedException(
+        Code.RECOVERY_IN_PROGRESS,
+        "cannot write a new plan: plan " + plan.id() + " is still open",
+        Advice.of("see it with: ")
+            .run("fireweed recover status REPO")
+            .and("; to write another, first: ")
+            .run("fireweed recover cancel REPO"));
+  }
+
   /// Refuses to supersede a plan under way that has expired only by this machine's clock. A backup
   /// from after the expiry confirms that the time has really passed.
   public void requireNoneUnderWay(Instant now) {

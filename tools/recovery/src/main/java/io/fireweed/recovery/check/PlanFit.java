@@ -45,7 +45,7 @@ public record PlanFit(CommandContext context) {
               Advice.of(
                       (addresses.isEmpty()
                               ? ""
-                              : "keep its etcd stopped; if the other machines wait for its address, add there: --lost "
+                              : "stop its etcd, and keep it stopped; if the other machines wait for its address, add there: --lost "
                                   + ShellWord.of(String.join(",", addresses))
                                   + ". ")
                           + "When the cluster runs, here: ")

@@ -18,7 +18,7 @@ import java.util.List;
 public record ReportWait(CommandContext context, Plan plan, List<String> unreported) {
   static final Advice WITHOUT_STORE =
       Advice.of(
-              "If no first member reaches the store: name the copy as repository: on one machine, and there run: ")
+              "If no first member reaches the store: stop etcd on every machine, name the copy as repository: on one machine, and there run: ")
           .runAnywhere("fireweed recover cancel")
           .and("; then: ")
           .run("fireweed node restore --lost NAMES")

@@ -11,6 +11,7 @@
 /// | May a member restart or join while its recovery plan is open? | [OpenPlanCheck] |
 /// | Can a plan be opened or followed in this repository? | [RepositoryCheck] |
 /// | May a drafted plan be written? | [DraftCheck] |
+/// | Do the backups cover the time that a plan goes back to? | [TimeGap] |
 /// | Does a plan fit this machine and its command line? | [PlanFit] |
 /// | Is a recovery plan left from an earlier outage? | [ForgottenPlan] |
 /// | Does an outage meet a plan that goes back in time? | [RewindCheck] |

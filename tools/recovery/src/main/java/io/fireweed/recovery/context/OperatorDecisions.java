@@ -51,7 +51,26 @@ public record OperatorDecisions(
   }
 
   public boolean callsLost(Peer voter) {
-    return lost.contains(voter.name()) || addresses(voter).anyMatch(this::callsLost);
+    return lost.stream().anyMatch(word -> isWordFor(voter, word));
+  }
+
+  /// {@return these decisions, without calling that member lost}
+  public OperatorDecisions sparing(Peer voter) {
+    return new OperatorDecisions(
+        lost.stream().filter(word -> !isWordFor(voter, word)).toList(),
+        without,
+        uncommitted,
+        openCluster);
+  }
+
+  private static boolean isWordFor(Peer voter, String word) {
+    return word.equals(voter.name())
+        || Address.find(word).filter(address -> isAt(voter, address)).isPresent();
+  }
+
+  /// {@return whether a member has an address, however the operator has spelled it}
+  public static boolean isAt(Peer voter, Address typed) {
+    return addresses(voter).anyMatch(typed::isSameAs);
   }
 
   /// {@return a warning for each lost address that the plan does not know}

@@ -3,7 +3,7 @@
 /// [QuorumLossWait] waits until the old cluster cannot have a quorum. [PossibleMembers] lists the
 /// members to ask, [DownSteps] reads which members their own machines report as down, and
 /// [OldQuorum] counts the members that may still run. A member that does not answer counts as
-/// running.
+/// running. [LostMembers] refuses a `--lost` that names a member which runs.
 ///
 /// Outside a plan, [OtherClusters], [LaterCluster] and [SoleCluster] look for a second cluster, and
 /// [LoneVoter] and [ForcedStart] for a member that has become a cluster by itself.

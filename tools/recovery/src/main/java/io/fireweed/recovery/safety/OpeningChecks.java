@@ -13,6 +13,7 @@ import io.fireweed.recovery.check.ServingCluster;
 import io.fireweed.recovery.context.CommandContext;
 import io.fireweed.recovery.context.NodeOptions;
 import io.fireweed.recovery.evidence.SuccessorSearch;
+import io.fireweed.recovery.fence.LostMembers;
 import io.fireweed.recovery.fence.OldQuorum;
 import io.fireweed.recovery.fence.PossibleMembers;
 import io.fireweed.recovery.fence.PossibleMembers.PlanView;
@@ -140,6 +141,7 @@ public record OpeningChecks(CommandContext context) {
       CHECKS.run(
           "a quorum of the old voters",
           () -> oldQuorum(probe).requireNotAlive(amended.oldVoters()));
+      CHECKS.run("a lost member that runs", () -> LostMembers.requireNoneRunning(context, amended));
       CHECKS.run("a move of this member", () -> new MovedMember(context).requireHere(amended));
     }
     CHECKS.run("backups of a clone", new CloneBackups(context)::requireNone);

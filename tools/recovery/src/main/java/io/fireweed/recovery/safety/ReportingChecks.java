@@ -25,6 +25,7 @@ import io.fireweed.recovery.evidence.OldDirectoryCheck;
 import io.fireweed.recovery.evidence.ReportedDirectoryCheck;
 import io.fireweed.recovery.evidence.RestartedMembers;
 import io.fireweed.recovery.evidence.SuccessorSearch;
+import io.fireweed.recovery.fence.LostMembers;
 import io.fireweed.recovery.fence.PossibleMembers;
 import io.fireweed.recovery.fence.PossibleMembers.PlanView;
 import io.fireweed.recovery.probe.ClientProbe;
@@ -86,6 +87,9 @@ public final class ReportingChecks {
     CHECKS.run(
         "a cluster restored since the plan was opened",
         () -> new SuccessorSearch(context).requireNotOvertaken(plan, context.now()));
+    CHECKS.run(
+        "a lost member that runs",
+        () -> LostMembers.requireNoneRunning(context, plan.definition()));
     return CHECKS.ask("another machine's name or directories", current::role);
   }
 
@@ -168,6 +172,9 @@ public final class ReportingChecks {
         && !CHECKS.ask("a quorum that has come back", fence::awaitNoQuorum)) {
       return Optional.empty();
     }
+    CHECKS.run(
+        "a lost member that has come back",
+        () -> LostMembers.requireNoneRunning(context, plan.definition()));
     PlanRole role = CHECKS.ask("another machine's name or directories", current::role);
     Optional<Lack> inProcess =
         CHECKS.ask(

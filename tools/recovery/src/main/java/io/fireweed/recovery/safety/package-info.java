@@ -47,6 +47,7 @@
 ///
 /// | command | checks |
 /// |---|---|
+/// | `fireweed recover` | [PlanningChecks] |
 /// | `node join` without a plan | [OpeningChecks#atTheStart], then [JoiningChecks] |
 /// | `node start` | [StartingChecks], and [WaitingChecks] once etcd runs |
 /// | `node wait` | [WaitingChecks] |

@@ -7,7 +7,10 @@ import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.health.Alarms;
 import io.fireweed.archive.object.Alarm;
 import io.fireweed.archive.object.Head;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
+import io.fireweed.format.fault.Finding;
+import io.fireweed.format.fault.StoredAdvice;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
@@ -25,7 +28,14 @@ public record RecentHeads(SortedMap<String, Head> byMachine, List<Clocks.Skew> s
       Set.of(Code.REPOSITORY_ON_DATA_DISK, Code.OLD_API_KEYS_NOT_SAVED);
 
   /// What the last run of a machine has found wrong in its configuration.
-  public record WrongSetting(String machine, Code code, String text) {}
+  public record WrongSetting(String machine, Code code, String text) {
+    public Finding finding() {
+      return new Finding(
+          code,
+          Advice.of("machine " + machine + ": ").and(StoredAdvice.read(text)),
+          Advice.of("on that machine: ").runAnywhere("fireweed doctor"));
+    }
+  }
 
   public static RecentHeads of(Catalog catalog, Instant now) throws IOException {
     List<Clocks.Skew> skews = Clocks.skewsOf(new ClusterGenerations(catalog).current());

@@ -32,10 +32,17 @@ public record MovedMember(CommandContext context) {
       if (machine.isEmpty() && context.options().history().isEmpty()) {
         machine = MemberHosts.of(context).findLaterHost(own.get(), definition.oldClusters());
       }
+      boolean runsThere =
+          machine.isPresent()
+              && !context.directories().isInUse()
+              && context.network().listens(own.get());
       require(
           machine,
-          Advice.of("If that machine is gone for good, and to lose the writes that only it has: ")
-              .runAnywhere("fireweed node recover --lost " + ShellWord.of(own.get().name())));
+          runsThere
+              ? Advice.of("The member still runs there")
+              : Advice.of(
+                      "If that machine is gone for good, and to lose the writes that only it has: ")
+                  .runAnywhere("fireweed node recover --lost " + ShellWord.of(own.get().name())));
     }
   }
 

@@ -14,6 +14,7 @@ import io.fireweed.it.node.site.Call;
 import io.fireweed.it.node.site.Scenarios;
 import io.fireweed.it.node.site.SilentPorts;
 import io.fireweed.it.node.site.Site;
+import io.fireweed.restore.plan.Step;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -194,8 +195,9 @@ class HintsIT extends Scenarios {
   void aSurvivorThatWasLeftOutIsToldOfBeforeClientsComeIn() throws IOException {
     loseAllButTheFirst();
     site.awaitStaleBackup();
-    m2.fireweed("recover --lost m1 --members m2=%s,m3=%s".formatted(m2.peerUrl, m3.peerUrl))
-        .ends(0);
+    m2.fireweed("recover --members m2=%s,m3=%s".formatted(m2.peerUrl, m3.peerUrl)).ends(0);
+    // This is what `--lost m1` records on a machine from which m1 is cut off.
+    site.plan().note(Step.LOST, "m1");
     site.expectLost("newer");
 
     assertThat(site.onEach(List.of(m2, m3), "recover", 0)).contains("[m1] were not read");

@@ -1,4 +1,4 @@
-package io.fireweed.recovery.node;
+package io.fireweed.recovery.check;
 
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.ClusterGeneration;
@@ -10,6 +10,7 @@ import io.fireweed.archive.object.RestoreRecord;
 import io.fireweed.archive.object.RevisionTimes;
 import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
+import io.fireweed.format.fault.Finding;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.restore.compare.RestoreGraph;
 import java.io.IOException;
@@ -76,12 +77,12 @@ public record TimeGap(ClusterGeneration generation, Instant time, long revision)
   }
 
   /// {@return what follows `--at` for a revision of a generation}
-  static String point(Catalog catalog, ClusterGeneration generation, long at) {
+  private static String point(Catalog catalog, ClusterGeneration generation, long at) {
     return "rev:" + at + catalog.historyFlag(generation, at);
   }
 
   /// {@return a warning if revisions that were saved later may have been written before the time}
-  public Optional<Advice> findUndated(Catalog catalog) throws IOException {
+  public Optional<Finding> findUndated(Catalog catalog) throws IOException {
     if (wasWatched(catalog)) {
       return Optional.empty();
     }
@@ -90,13 +91,15 @@ public record TimeGap(ClusterGeneration generation, Instant time, long revision)
         .min(ObjectName.BY_TIME)
         .filter(next -> next.kind() != ObjectKind.TICK && next.to() > revision + 1)
         .map(next ->
-            Advice.of(
-                    "revisions %d to %d were first saved at %s, and are left out, though some may be older than --at\nhint: see them, and name one with --at rev:N: "
-                        .formatted(
-                            revision + 1,
-                            next.to(),
-                            next.timeOrEpoch().truncatedTo(ChronoUnit.SECONDS)))
-                .run("fireweed changes REPO"));
+            new Finding(
+                Code.WRITES_MISSING,
+                "revisions %d to %d were first saved at %s, and are left out, though some may be older than --at"
+                    .formatted(
+                        revision + 1,
+                        next.to(),
+                        next.timeOrEpoch().truncatedTo(ChronoUnit.SECONDS)),
+                Advice.of("see them, and name one with --at rev:N: ")
+                    .run("fireweed changes REPO")));
   }
 
   /// {@return whether the segment with the next revision says when that was written}
