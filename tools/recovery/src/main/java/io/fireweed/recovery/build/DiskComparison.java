@@ -19,7 +19,7 @@ import io.fireweed.recovery.context.CommandContext;
 import io.fireweed.recovery.context.DbOperations;
 import io.fireweed.recovery.directory.Directories;
 import io.fireweed.recovery.directory.NearbyDirectories;
-import io.fireweed.recovery.evidence.PreRestoreDirectory;
+import io.fireweed.recovery.disks.PreRestoreDirectory;
 import io.fireweed.recovery.probe.ClientProbe;
 import io.fireweed.recovery.saved.Backups;
 import io.fireweed.recovery.saved.FormerAddresses;

@@ -136,11 +136,6 @@ public record LocalDbOperations(
   }
 
   @Override
-  public Optional<Long> findRevision(MemberDir place, UncommittedTail tail) throws IOException {
-    return findIn(place, tail, HashKv::currentRevision);
-  }
-
-  @Override
   public Optional<Revisions> findExtent(MemberDir place, UncommittedTail tail) throws IOException {
     return findIn(place, tail, Revisions::of);
   }
@@ -266,14 +261,10 @@ public record LocalDbOperations(
   }
 
   @Override
-  public Later later(Plan plan, RecoveryPoint recoveryPoint) {
-    return new DiskComparison.WithPoint(this, plan, recoveryPoint, Optional.empty());
-  }
-
-  @Override
-  public Later later(Plan plan, RecoveryPoint recoveryPoint, ClientProbe.Responder serving) {
+  public Later later(
+      Plan plan, RecoveryPoint recoveryPoint, Optional<ClientProbe.Responder> standIn) {
     return new DiskComparison.WithPoint(
-        this, plan, recoveryPoint, Optional.of(new ClusterSnapshot(backups, serving)));
+        this, plan, recoveryPoint, standIn.map(serving -> new ClusterSnapshot(backups, serving)));
   }
 
   @Override
@@ -330,7 +321,7 @@ public record LocalDbOperations(
       return false;
     }
     Optional<UsersDecision> chosen = plan.definition().findUsers();
-    try (Later point = later(plan, recoveryPoint)) {
+    try (Later point = later(plan, recoveryPoint, Optional.empty())) {
       Optional<AuthRows> given =
           chosen.isPresent()
               ? chosen.get().findRows(backups.catalog(), backups.scratch())

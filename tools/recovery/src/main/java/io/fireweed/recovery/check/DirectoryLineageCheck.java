@@ -13,7 +13,6 @@ import io.fireweed.recovery.saved.OtherRepository;
 import io.fireweed.restore.plan.Plan;
 import io.fireweed.restore.plan.Plans;
 import io.fireweed.restore.plan.Roster;
-import io.fireweed.restore.salvage.UncommittedTail;
 import java.io.IOException;
 import java.util.Collections;
 import java.util.Comparator;
@@ -29,10 +28,11 @@ import java.util.Optional;
 /// - was restored before later backups, or from another history than `--history` names;
 /// - was built by a plan with `--at` that was cancelled before any member had joined;
 /// - was written by `fireweed restore`, while this machine's spool has later writes.
-public record DirectoryLineageCheck(CommandContext context) {
+public record DirectoryLineageCheck(CommandContext context, StoppedMember member) {
   /// Refuses to start a member of a cluster that a restored cluster has replaced. The guard misses
   /// this case, because it reads only recovery plans, and `fireweed restore` writes no plan.
-  public void requireNotReplaced(long cluster) throws IOException {
+  public void requireNotReplaced() throws IOException {
+    long cluster = member.cluster();
     Catalog catalog = context.backups().catalog();
     OtherRepository other = context.backups().other();
     List<Folder> own = foldersOf(catalog, cluster);
@@ -46,7 +46,7 @@ public record DirectoryLineageCheck(CommandContext context) {
       throw new Finding(
               Code.DATA_DIR_OUTDATED,
               "%s belongs to cluster %s, whose place a restored cluster has taken"
-                  .formatted(context.machine().place().dataDir(), new ClusterId(cluster)),
+                  .formatted(member.directory().path(), new ClusterId(cluster)),
               own.isEmpty()
                   ? Advice.of(
                       "only the other repository knows that; run the command " + other.switching())
@@ -88,7 +88,8 @@ public record DirectoryLineageCheck(CommandContext context) {
 
   /// Refuses to start a cluster that does not continue the backups. The check after the start would
   /// reject the cluster too, but clients could write to it in the meantime.
-  public void requireOfTheBackups(long cluster) throws IOException {
+  public void requireOfTheBackups() throws IOException {
+    long cluster = member.cluster();
     Optional<String> against = BackupLineage.of(context).findObjectionById(cluster);
     if (against.isEmpty()) {
       against = findTooLow(cluster);
@@ -96,11 +97,11 @@ public record DirectoryLineageCheck(CommandContext context) {
       throw new Finding(
               Code.DATA_DIR_OF_OTHER_CLUSTER,
               "%s belongs to cluster %s, which was restored from the other repository, and is unknown in this one"
-                  .formatted(context.machine().place().dataDir(), new ClusterId(cluster)),
+                  .formatted(member.directory().path(), new ClusterId(cluster)),
               "run the command " + context.backups().other().switching())
           .refusal();
     }
-    requireNone(against, cluster);
+    requireNone(against);
   }
 
   /// Objects to a db from before the cluster's recovery, and to a cluster's only voter if it is
@@ -120,22 +121,21 @@ public record DirectoryLineageCheck(CommandContext context) {
     if (!isAlone || lineage.findSavedBeyond(cluster, db.get().revision()).isEmpty()) {
       return Optional.empty();
     }
-    Optional<Long> withLog =
-        context.dbOperations().findRevision(context.machine().place(), UncommittedTail.KEEP);
+    Optional<Long> withLog = member.directory().findRevision();
     return withLog.isEmpty() ? Optional.empty() : lineage.findSavedBeyond(cluster, withLog.get());
   }
 
-  public void requireNothingSpooled(long cluster) throws IOException {
-    requireNone(BackupLineage.of(context).findSpooled(cluster), cluster);
+  public void requireNothingSpooled() throws IOException {
+    requireNone(BackupLineage.of(context).findSpooled(member.cluster()));
   }
 
-  private void requireNone(Optional<String> against, long cluster) {
+  private void requireNone(Optional<String> against) {
     if (against.isPresent()) {
       throw new Finding(
               Code.DATA_DIR_OF_OTHER_CLUSTER,
               "%s belongs to cluster %s, and does not continue the backups: %s"
                   .formatted(
-                      context.machine().place().dataDir(), new ClusterId(cluster), against.get()),
+                      member.directory().path(), new ClusterId(member.cluster()), against.get()),
               Advice.of("if the cluster of the backups runs: ")
                   .run("fireweed node join")
                   .and(". If it is lost, on each machine: ")

@@ -5,6 +5,7 @@ import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.StoredAdvice;
 import io.fireweed.recovery.context.CommandContext;
+import io.fireweed.recovery.disks.MissingWrites;
 import io.fireweed.restore.plan.Plan;
 import java.io.IOException;
 import java.io.InterruptedIOException;

@@ -1,17 +1,15 @@
 package io.fireweed.recovery.check;
 
 import io.fireweed.archive.object.Head;
-import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Finding;
 import io.fireweed.recovery.context.CommandContext;
+import io.fireweed.recovery.disks.MovedAside;
 import io.fireweed.recovery.evidence.BackupLineage;
-import io.fireweed.recovery.evidence.MovedAside;
 import io.fireweed.recovery.saved.FormerAddresses;
 import io.fireweed.restore.plan.Peer;
 import io.fireweed.restore.plan.Roster;
-import io.fireweed.restore.salvage.UncommittedTail;
 import java.io.IOException;
 import java.util.Collections;
 import java.util.Comparator;
@@ -21,7 +19,7 @@ import java.util.stream.Stream;
 
 /// Refuses to start a member on an outdated data directory while its cluster is down. Members on
 /// such directories could form a quorum, and overwrite the later writes of the others.
-public record OldCopyCheck(CommandContext context) {
+public record OldCopyCheck(CommandContext context, StoppedMember member) {
   private static final Advice INSTEAD_OF_OLD_COPY =
       Advice.of("if most members have their own directories, start those first, then here: ")
           .run("fireweed node join")
@@ -31,7 +29,7 @@ public record OldCopyCheck(CommandContext context) {
           .run("fireweed node start --accept-other-history");
 
   public void requireNoNewerDirectory() throws IOException {
-    new MovedAside(context)
+    new MovedAside(context, member.disks())
         .requireNoneNewer(
             Advice.of("To start this one all the same, and give up what only that has: ")
                 .run("fireweed node start --accept-other-history"));
@@ -41,24 +39,24 @@ public record OldCopyCheck(CommandContext context) {
   /// `--force-new-cluster` has removed do not know of their removal, and would form a quorum of
   /// their own. A member that was added since the last backup may start, because no backup has seen
   /// its address.
-  public void requireNotRemoved(long cluster, List<Peer> voters) throws IOException {
+  public void requireNotRemoved() throws IOException {
     String name = context.machine().name();
     List<Head> heads =
         BackupLineage.of(context).allHeads().stream()
-            .filter(head -> head.clusterId() == cluster)
+            .filter(head -> head.clusterId() == member.cluster())
             .sorted(Comparator.comparing(Head::reached))
             .toList();
     List<String> last = heads.isEmpty() ? List.of() : heads.getLast().notes(Head.VOTER);
-    List<String> seenAt = FormerAddresses.urls(heads.stream(), cluster);
+    List<String> seenAt = FormerAddresses.urls(heads.stream(), member.cluster());
     boolean wasSeen =
-        voters.stream()
+        member.voters().stream()
             .filter(voter -> voter.name().equals(name))
             .anyMatch(own -> !Collections.disjoint(own.clientUrls(), seenAt));
     if (!last.isEmpty() && !last.contains(name) && wasSeen) {
       throw new Finding(
               Code.DATA_DIR_OUTDATED,
               "%s is outdated: the last backup saw only %s, so %s was removed, as by --force-new-cluster, and may lack the writes since"
-                  .formatted(context.machine().place().dataDir(), String.join(", ", last), name),
+                  .formatted(member.directory().path(), String.join(", ", last), name),
               Advice.of("start those, then here: ")
                   .run("fireweed node join")
                   .and(". If they are lost, on each machine: ")
@@ -72,24 +70,23 @@ public record OldCopyCheck(CommandContext context) {
   /// Refuses a directory that is below the revision at which a backup saw the same member, because
   /// it must be an old copy or damaged. Members on old copies could hold an election and outvote
   /// the up-to-date members.
-  public void requireNoOldCopy(long cluster) throws IOException {
-    long member = context.directories().findWholeIdentity().orElseThrow().nodeId();
+  public void requireNoOldCopy() throws IOException {
+    long id = member.directory().findIdentity().orElseThrow().nodeId();
     long seen =
-        BackupLineage.of(context).seenMembers(cluster).stream()
-            .mapToLong(one -> one.revisionOf(member))
+        BackupLineage.of(context).seenMembers(member.cluster()).stream()
+            .mapToLong(one -> one.revisionOf(id))
             .max()
             .orElse(0);
     long inDb = context.directories().findRoster().map(Roster::revision).orElse(1L);
     if (inDb >= seen) {
       return;
     }
-    MemberDir place = context.machine().place();
-    long here = context.dbOperations().findRevision(place, UncommittedTail.KEEP).orElse(inDb);
+    long here = member.directory().findRevision().orElse(inDb);
     if (here < seen) {
       throw new Finding(
               Code.DATA_DIR_OUTDATED,
               "%s is an old copy, or damaged: a backup saw %s at revision %d, but the directory is at revision %d, and could outvote the members that have the later writes"
-                  .formatted(place.dataDir(), context.machine().name(), seen, here),
+                  .formatted(member.directory().path(), context.machine().name(), seen, here),
               INSTEAD_OF_OLD_COPY)
           .refusal();
     }
@@ -99,23 +96,24 @@ public record OldCopyCheck(CommandContext context) {
   /// voters could form a quorum apart from a quorum of the voters that the last backup saw. Such a
   /// member must not run even once: each start adds log entries, until the index no longer shows
   /// that it is behind.
-  public void requireNoQuorumOfItsOwn(long cluster, List<Peer> voters) throws IOException {
+  public void requireNoQuorumOfItsOwn() throws IOException {
     Optional<Head> last =
-        BackupLineage.of(context).heads(cluster).stream()
+        BackupLineage.of(context).heads(member.cluster()).stream()
             .max(Comparator.comparingLong(Head::revision).thenComparingLong(Head::appliedIndex));
+    List<Peer> voters = member.voters();
     if (last.isEmpty() || voters.isEmpty()) {
       return;
     }
     if (!canFormSeparateQuorum(voters, last.get().notes(Head.VOTER))) {
       return;
     }
-    long end = context.directories().logEnd();
+    long end = member.directory().logEnd();
     if (end < last.get().appliedIndex()) {
       throw new Finding(
               Code.DATA_DIR_OUTDATED,
               "%s seems to be an old copy: a backup saw raft index %d, but its log ends at %d, and its voters %s could serve without the later entries"
                   .formatted(
-                      context.machine().place().dataDir(),
+                      member.directory().path(),
                       last.get().appliedIndex(),
                       end,
                       String.join(", ", Peer.names(voters))),

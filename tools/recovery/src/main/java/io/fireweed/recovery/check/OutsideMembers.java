@@ -5,7 +5,8 @@ import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Finding;
-import io.fireweed.recovery.evidence.LeftoverDirectory;
+import io.fireweed.format.wal.WalMetadata;
+import io.fireweed.recovery.disks.WriteComparison;
 import io.fireweed.recovery.fence.LoneVoter;
 import io.fireweed.recovery.probe.ClientProbe;
 import io.fireweed.recovery.probe.HashAgreement.Result.Pending;
@@ -102,12 +103,10 @@ public record OutsideMembers(WaitContext context) {
         || !Files.isReadable(place.walDir())) {
       return false;
     }
-    return context
-            .directories()
-            .findIdentity()
-            .filter(own -> own.clusterId() == serving.clusterId())
-            .isPresent()
+    Optional<WalMetadata> own = context.directories().findIdentity();
+    return own.filter(ids -> ids.clusterId() == serving.clusterId()).isPresent()
         && context.directories().isRecent(place, now)
-        && LeftoverDirectory.mayBeForced(context.directories(), place, serving.voters());
+        && WriteComparison.mayBeForced(
+            own, context.directories().findVoters(place), serving.voters());
   }
 }

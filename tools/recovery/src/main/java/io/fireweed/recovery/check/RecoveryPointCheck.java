@@ -6,7 +6,7 @@ import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.text.ListText;
 import io.fireweed.recovery.context.CommandContext;
-import io.fireweed.recovery.evidence.DiskReporter;
+import io.fireweed.recovery.disks.DiskReporter;
 import io.fireweed.recovery.evidence.EarlierReports;
 import io.fireweed.restore.plan.Candidate;
 import io.fireweed.restore.plan.Plan;

@@ -3,37 +3,28 @@ package io.fireweed.recovery.check;
 import io.fireweed.archive.object.Head;
 import io.fireweed.backup.workdir.KeptHead;
 import io.fireweed.recovery.context.CommandContext;
+import io.fireweed.recovery.disks.Disks;
+import io.fireweed.recovery.disks.SeenDirectory;
 import io.fireweed.recovery.probe.ClientProbe;
 import io.fireweed.recovery.saved.FormerAddresses;
 import io.fireweed.restore.plan.Peer;
 import java.io.IOException;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.Stream;
 
 /// The stopped member whose data directory is examined before a start.
-public final class StoppedMember {
-  private final CommandContext context;
-  private final long cluster;
-  private Optional<List<Peer>> knownVoters = Optional.empty();
+///
+/// @param cluster the id of the cluster to which the directory belongs
+public record StoppedMember(
+    CommandContext context, long cluster, Disks disks, SeenDirectory directory) {
 
-  /// @param cluster the id of the cluster to which the directory belongs
-  public StoppedMember(CommandContext context, long cluster) {
-    this.context = context;
-    this.cluster = cluster;
+  public static StoppedMember of(CommandContext context, long cluster) {
+    Disks disks = new Disks(context);
+    return new StoppedMember(context, cluster, disks, disks.own());
   }
 
-  public long cluster() {
-    return cluster;
-  }
-
-  /// The directory's voters are read on first use, so that a failure to read them skips only the
-  /// checks that need them.
   public List<Peer> voters() throws IOException {
-    if (knownVoters.isEmpty()) {
-      knownVoters = Optional.of(context.directories().findVoters(context.machine().place()));
-    }
-    return knownVoters.get();
+    return directory.voters();
   }
 
   /// Probes the members at their current and former addresses. A member started with

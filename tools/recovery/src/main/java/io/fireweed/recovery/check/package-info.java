@@ -7,7 +7,6 @@
 /// | Is a running cluster the cluster that this machine should belong to? | [ClusterCheck] |
 /// | Was the cluster rolled back during a gap in the backups? | [GapComparison] |
 /// | What is the advice if a recovery finds the cluster running? | [ServingCluster] |
-/// | Would a join lose writes that only this machine has? | [JoinCheck] |
 /// | May a member restart or join while its recovery plan is open? | [OpenPlanCheck] |
 /// | Can a plan be opened or followed in this repository? | [RepositoryCheck] |
 /// | May a drafted plan be written? | [DraftCheck] |
@@ -25,7 +24,6 @@
 /// | May the chosen restore point be fixed? | [RecoveryPointCheck] |
 /// | Which machines were left out of that choice? | [AbsentMachines] |
 /// | Has the old cluster come back since? | [ReturnedCluster] |
-/// | Which writes does a plan's restore point lack? | [MissingWrites] |
 /// | Where may `restore` or `extract` miss later writes? | [RestoreSources], for `PointCheck` |
 ///
 /// These classes check a new member, which a plan describes as a [PlannedMember]:
@@ -44,7 +42,6 @@
 /// | question | decided by |
 /// |---|---|
 /// | Would etcd use the data directory, and is its log sound? | [OwnDirectoryCheck] |
-/// | Was the directory restored from an extract? | [ExtractedDirectory] |
 /// | Does it continue the backups? | [DirectoryLineageCheck] |
 /// | Would it start as a cluster of one? | [LoneStartCheck] |
 /// | Is it an old copy? | [OldCopyCheck] |

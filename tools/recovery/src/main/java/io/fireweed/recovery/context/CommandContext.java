@@ -1,7 +1,6 @@
 package io.fireweed.recovery.context;
 
 import io.fireweed.archive.catalog.ClusterGeneration;
-import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.object.Head;
 import io.fireweed.backup.workdir.KeptHead;
 import io.fireweed.client.ClientOptions;
@@ -123,20 +122,6 @@ public record CommandContext(
                     .flatMap(seen ->
                         Stream.concat(Stream.of(seen.place()), LinkTargets.find(head).stream())))
             .toList());
-  }
-
-  /// {@return false if the cluster has run on for a week since a directory was last written}
-  ///
-  /// The operator has then evidently given that directory up. The week is measured up to the last
-  /// backup, so that a long outage or a clock that is ahead does not count.
-  public boolean isRecent(MemberDir other) throws IOException {
-    return directories.isRecent(
-        other,
-        backups.catalog().folders().stream()
-            .map(Folder::reached)
-            .max(Comparator.naturalOrder())
-            .filter(now()::isAfter)
-            .orElse(now()));
   }
 
   /// {@return the backups that a plan restores}

@@ -55,7 +55,9 @@ public interface DbOperations {
 
   /// Finds the revision that a directory reaches when its log is replayed. The result is empty if
   /// the directory cannot be read.
-  Optional<Long> findRevision(MemberDir place, UncommittedTail tail) throws IOException;
+  default Optional<Long> findRevision(MemberDir place, UncommittedTail tail) throws IOException {
+    return findExtent(place, tail).map(Revisions::revision);
+  }
 
   /// {@return whether a directory has a sound db and all of its log}
   boolean isWhole(MemberDir place) throws IOException;
@@ -75,11 +77,10 @@ public interface DbOperations {
   Optional<Misfit> findMisfit(MemberDir place) throws IOException;
 
   /// Prepares to compare directories with the restore point that a plan has chosen.
-  Later later(Plan plan, RecoveryPoint recoveryPoint);
-
-  /// Prepares to compare directories with a plan's restore point, by reading what is left of the
-  /// point in the running cluster that was built from it.
-  Later later(Plan plan, RecoveryPoint recoveryPoint, ClientProbe.Responder serving);
+  ///
+  /// @param standIn a member of the cluster that was built from the point. What is left of the
+  ///   point in that cluster is then read instead.
+  Later later(Plan plan, RecoveryPoint recoveryPoint, Optional<ClientProbe.Responder> standIn);
 
   /// Prepares to compare directories with a running cluster.
   ///

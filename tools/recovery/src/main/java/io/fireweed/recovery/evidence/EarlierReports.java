@@ -30,7 +30,7 @@ public record EarlierReports(CommandContext context, Plan plan) {
   ///
   /// A machine without an intact log also considers the earlier reports of machines that the
   /// current plan leaves out.
-  Report orBest(Report now, String nameInPlan) throws IOException {
+  public Report orBest(Report now, String nameInPlan) throws IOException {
     long revision = now.whole().revision();
     Optional<UnusedReport> best =
         reportsOfThisGeneration().stream()

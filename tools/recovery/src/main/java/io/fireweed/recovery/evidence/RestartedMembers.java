@@ -121,7 +121,7 @@ public record RestartedMembers(CommandContext context, Plan plan) {
   }
 
   /// Finds evidence that the old cluster was backed up after its members were reported as stopped.
-  Optional<String> findBackedUp() throws IOException {
+  public Optional<String> findBackedUp() throws IOException {
     Optional<String> byTime = findBackupAfterReport();
     return byTime.isPresent() ? byTime : findBackupBeyondLogs();
   }

@@ -1,4 +1,4 @@
-/// Finds out which writes exist in backups, spools, standbys, disk reports and old directories.
+/// Finds out which writes exist in backups, spools, standbys and disk reports.
 ///
 /// | question | decided by |
 /// |---|---|
@@ -11,15 +11,6 @@
 /// | Does the standby have more than the cluster? | [StandbyCheck] |
 /// | Without backups, is this the cluster that the machine remembers? | [CachedClusterState] |
 /// | Has a newer cluster succeeded the backups? | [SuccessorSearch], [UnsavedClusters] |
-/// | Which directory does this machine contribute to a recovery? | [OldDirectory] |
-/// | Which cluster and revision does a directory have? | [DirectoryReader] |
-/// | May the cluster of that directory be recovered? | [OldDirectoryCheck] |
-/// | Does the member have more writes in another directory? | [NeighbourSearch], [NeighbourCheck] |
-/// | Has a running member lost its files? | [DeletedFiles] |
-/// | What does this machine report of its disk? | [DiskReporter] |
-/// | Does the disk have more than was reported? | [ReportedDirectoryCheck] |
-/// | Is a directory that was moved aside newer than the data directory? | [MovedAside] |
-/// | Which writes does only an old directory have? | [LeftoverDirectory], [PreRestoreDirectory] |
 /// | Do other backups have more than the restore point? | [LocalBackups], [RemoteBackups] |
 /// | Did a disk report more writes to an earlier plan? | [EarlierReports] |
 /// | Have old members run again since they were reported as stopped? | [RestartedMembers] |

@@ -8,7 +8,7 @@ import io.fireweed.format.fault.RefusedException;
 import io.fireweed.recovery.context.CommandContext;
 import io.fireweed.recovery.context.NodeOptions;
 import io.fireweed.recovery.context.OperatorDecisions;
-import io.fireweed.recovery.evidence.LeftoverDirectory;
+import io.fireweed.recovery.disks.WriteComparison;
 import io.fireweed.recovery.evidence.RestartedMembers;
 import io.fireweed.recovery.machine.LastSeenMember;
 import io.fireweed.recovery.machine.Waiter;
@@ -177,7 +177,7 @@ public final class QuorumLossWait {
     }
     // A member that was started with `--force-new-cluster` lists only itself, and the other members
     // may still serve without it.
-    if (LeftoverDirectory.mayBeForced(plan.first().oldVoters(), plan.definition().oldVoters())) {
+    if (WriteComparison.mayBeForced(plan.first().oldVoters(), plan.definition().oldVoters())) {
       voterSets.add(count.of(plan.first().oldVoters()));
     }
     OldQuorum.Status status =

@@ -15,7 +15,7 @@ import io.fireweed.recovery.check.FormerMember;
 import io.fireweed.recovery.check.OpenPlanCheck;
 import io.fireweed.recovery.context.CommandContext;
 import io.fireweed.recovery.control.MemberProcess;
-import io.fireweed.recovery.evidence.MovedAside;
+import io.fireweed.recovery.disks.MovedAside;
 import io.fireweed.recovery.machine.Machine;
 import io.fireweed.recovery.machine.Waiter;
 import io.fireweed.recovery.probe.ClientProbe;

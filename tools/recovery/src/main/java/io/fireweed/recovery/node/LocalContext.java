@@ -14,7 +14,6 @@ import io.fireweed.recovery.machine.Machine;
 import io.fireweed.recovery.machine.Waiter;
 import io.fireweed.recovery.machine.WorkFiles;
 import io.fireweed.recovery.probe.SocketNetwork;
-import io.fireweed.recovery.safety.StartingChecks;
 import io.fireweed.recovery.saved.Backups;
 import io.fireweed.restore.plan.Plans;
 import io.fireweed.restore.salvage.UncommittedTail;
@@ -28,7 +27,7 @@ public final class LocalContext {
   private LocalContext() {}
 
   /// {@return the checks of this machine's directory before its member starts}
-  public static StartingChecks startingChecks(
+  public static StartPhase startingChecks(
       Machine machine,
       Optional<String> history,
       NodeOptions.ClusterChoice clusterChoice,
@@ -47,8 +46,7 @@ public final class LocalContext {
             List.of(),
             NodeOptions.Access.SHARED,
             clusterChoice);
-    return new StartingChecks(
-        open(new LocalDisk(), machine, options, backups, plans, waiter, clock));
+    return new StartPhase(open(new LocalDisk(), machine, options, backups, plans, waiter, clock));
   }
 
   /// {@return the context of a command on this machine}

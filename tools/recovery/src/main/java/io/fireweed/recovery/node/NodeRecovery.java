@@ -118,6 +118,10 @@ public final class NodeRecovery {
 
   private RecoveryOutcome joinOrRecover() throws IOException {
     checks.atTheStart();
+    if (options.verb() != NodeOptions.Verb.JOIN
+        && options.directory() != NodeOptions.Directory.IGNORE) {
+      new ExtractedDirectory(context).claim();
+    }
     Optional<Plan> plan = findPlan();
     while (plan.isEmpty() && options.verb() == NodeOptions.Verb.JOIN) {
       Optional<RecoveryOutcome> joined = new JoinCommand(context).tryJoin();

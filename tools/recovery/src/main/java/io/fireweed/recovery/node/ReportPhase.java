@@ -5,7 +5,7 @@ import io.fireweed.host.FireweedRelease;
 import io.fireweed.recovery.check.CurrentPlan;
 import io.fireweed.recovery.check.RewindCheck;
 import io.fireweed.recovery.context.CommandContext;
-import io.fireweed.recovery.evidence.DiskReporter;
+import io.fireweed.recovery.disks.DiskReporter;
 import io.fireweed.recovery.evidence.EarlierReports;
 import io.fireweed.recovery.evidence.RestartedMembers;
 import io.fireweed.recovery.fence.PossibleMembers;

@@ -11,9 +11,10 @@
 /// and [MemberStarter] to start the member. [StartedMember] asks that member what clients will
 /// find, and the [RecoveryOutcome] lists any problem.
 ///
-/// [MemberSwitch] is `node stop` and `node start`, which runs the [StartPreflight] first.
-/// [MemberWait] waits until clients may come in, and [CatchUp] compares the members for it.
-/// [PlanCommand] and [AbandonCommand] write and give up a plan for the operator.
+/// [MemberSwitch] is `node stop` and `node start`, which runs the [StartPreflight] and the
+/// [StartPhase] first. That phase and a recovery both claim an [ExtractedDirectory]. [MemberWait]
+/// waits until clients may come in, and [CatchUp] compares the members for it. [PlanCommand] and
+/// [AbandonCommand] write and give up a plan for the operator.
 ///
 /// The checks that guard all these steps are listed in `recovery.safety`.
 ///

@@ -3,7 +3,6 @@ package io.fireweed.recovery.safety;
 import io.fireweed.recovery.check.CheckRunner;
 import io.fireweed.recovery.check.CloneBackups;
 import io.fireweed.recovery.check.DraftCheck;
-import io.fireweed.recovery.check.ExtractedDirectory;
 import io.fireweed.recovery.check.ForgottenPlan;
 import io.fireweed.recovery.check.MachinePreflight;
 import io.fireweed.recovery.check.OpenClusterCheck;
@@ -52,9 +51,6 @@ public record OpeningChecks(CommandContext context) {
     CHECKS.run("a wrong member.release", new IdentityCheck(context)::requireReleaseOfRunningMember);
     if (context.options().verb() == NodeOptions.Verb.JOIN) {
       CHECKS.run("flags or certificates that keep peers away", preflight::requireFitForPeers);
-    } else if (context.options().directory() != NodeOptions.Directory.IGNORE) {
-      // This refuses nothing. It lets the later checks recognise the directory's cluster.
-      CHECKS.run("a directory restored from an extract", new ExtractedDirectory(context)::claim);
     }
   }
 

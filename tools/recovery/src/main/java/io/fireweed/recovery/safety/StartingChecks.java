@@ -4,8 +4,6 @@ import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.format.wal.WalMetadata;
 import io.fireweed.recovery.check.CheckRunner;
 import io.fireweed.recovery.check.DirectoryLineageCheck;
-import io.fireweed.recovery.check.ExtractedDirectory;
-import io.fireweed.recovery.check.JoinCheck;
 import io.fireweed.recovery.check.LocalMember;
 import io.fireweed.recovery.check.LoneStartCheck;
 import io.fireweed.recovery.check.MembershipCheck;
@@ -16,6 +14,7 @@ import io.fireweed.recovery.check.StoppedMember;
 import io.fireweed.recovery.context.CommandContext;
 import io.fireweed.recovery.context.NodeOptions;
 import io.fireweed.recovery.directory.Directories;
+import io.fireweed.recovery.disks.JoinCheck;
 import io.fireweed.recovery.fence.ForcedStart;
 import io.fireweed.recovery.guard.EmptyStartCheck;
 import io.fireweed.recovery.machine.Machine;
@@ -32,7 +31,7 @@ import java.util.Optional;
 
 /// The checks of `fireweed node start` after the guard has allowed the start, in their order. They
 /// refuse a data directory that would overwrite the cluster's writes, or lose its own. `doctor`
-/// examines the directory with the same checks, through [#requireContained].
+/// examines the directory with the same checks.
 ///
 /// Some conflicts show only once the cluster has a quorum, and [WaitingChecks] finds those. If this
 /// member has completed that quorum, `node start` stops it again.
@@ -60,44 +59,27 @@ public record StartingChecks(CommandContext context) {
     }
   }
 
-  /// Examines the data directory, and fails if any check cannot read its evidence.
-  public void requireContained() throws IOException {
-    ifTheMemberIsStopped(CheckRunner.STRICT);
+  /// This list and the next are left out with `--accept-other-history`.
+  public void ifTheMemberIsStopped(CheckRunner checks) throws IOException {
+    checks.run(
+        "another directory in member.start", new OwnDirectoryCheck(context)::requireStartedHere);
   }
 
-  /// Runs all checks that can read their evidence, and names the others in a warning. A storage or
-  /// a peer that fails must not keep a healthy member down.
-  public void runSkippingUnreadable() throws IOException {
-    CheckRunner.Skipping checks = new CheckRunner.Skipping();
-    try {
-      checks.run("any problem with the data directory", () -> ifTheMemberIsStopped(checks));
-    } finally {
-      checks.report(context.waiter()::warnSkipped);
-    }
+  public void afterClaimingAnExtract(CheckRunner checks, StoppedMember member) throws IOException {
+    DirectoryLineageCheck lineage = new DirectoryLineageCheck(context, member);
+    checks.run("a cluster that has replaced this one", lineage::requireNotReplaced);
+    checks.run("a conflict with the backups", lineage::requireOfTheBackups);
+    checks.run(
+        "voters lost since a recovery", new LoneStartCheck(context, member)::requireVotersOfPlan);
+    checks.run("damage in the log", new OwnDirectoryCheck(context)::requireOwnLog);
   }
 
-  private void ifTheMemberIsStopped(CheckRunner checks) throws IOException {
-    Optional<WalMetadata> own = context.directories().findWholeIdentity();
-    if (own.isEmpty() || context.directories().isInUse()) {
-      return;
-    }
-    long cluster = own.get().clusterId();
-    StoppedMember member = new StoppedMember(context, cluster);
-    if (mustMatchBackups()) {
-      OwnDirectoryCheck directory = new OwnDirectoryCheck(context);
-      DirectoryLineageCheck lineage = new DirectoryLineageCheck(context);
-      checks.run("another directory in member.start", directory::requireStartedHere);
-      checks.run("a restored export", new ExtractedDirectory(context)::claim);
-      checks.run("a cluster that has replaced this one", () -> lineage.requireNotReplaced(cluster));
-      checks.run("a conflict with the backups", () -> lineage.requireOfTheBackups(cluster));
-      checks.run(
-          "voters lost since a recovery", new LoneStartCheck(context, member)::requireVotersOfPlan);
-      checks.run("damage in the log", directory::requireOwnLog);
-    }
-    checks.run("an old copy or a conflict with other members", () -> askTheMembers(checks, member));
+  public void askTheMembers(CheckRunner checks, StoppedMember member) throws IOException {
+    checks.run(
+        "an old copy or a conflict with other members", () -> probeAndChoose(checks, member));
   }
 
-  private void askTheMembers(CheckRunner checks, StoppedMember member) throws IOException {
+  private void probeAndChoose(CheckRunner checks, StoppedMember member) throws IOException {
     try (ClientProbe probe = member.probeAllKnownAddresses()) {
       Optional<ClientProbe.Responder> serving = probe.findServing(id -> id == member.cluster());
       if (serving.isPresent()) {
@@ -134,10 +116,11 @@ public record StartingChecks(CommandContext context) {
     LoneStartCheck lone = new LoneStartCheck(context, member);
     SecondClusterCheck second = new SecondClusterCheck(context);
     checks.run("voters lost since the last backup", lone::requireVotersOfBackups);
-    checks.run("a newer directory nearby", new OldCopyCheck(context)::requireNoNewerDirectory);
+    checks.run(
+        "a newer directory nearby", new OldCopyCheck(context, member)::requireNoNewerDirectory);
     checks.run(
         "later writes in the spool",
-        () -> new DirectoryLineageCheck(context).requireNothingSpooled(cluster));
+        new DirectoryLineageCheck(context, member)::requireNothingSpooled);
     lookForAnOldCopy(checks, member);
     checks.run("a second cluster", () -> second.requireNoSecondCluster(member));
     checks.run("the old cluster still running", () -> second.requireOldClusterDown(cluster));
@@ -154,7 +137,7 @@ public record StartingChecks(CommandContext context) {
   /// [BuildingChecks] runs this shorter list before it restarts the cluster of an open plan, which
   /// is known to be the intended cluster.
   void ifThePlansClusterIsDown(long cluster) throws IOException {
-    StoppedMember member = new StoppedMember(context, cluster);
+    StoppedMember member = StoppedMember.of(context, cluster);
     LoneStartCheck lone = new LoneStartCheck(context, member);
     CHECKS.run("voters lost since a recovery", lone::requireVotersOfPlan);
     CHECKS.run("voters lost since the last backup", lone::requireVotersOfBackups);
@@ -162,15 +145,13 @@ public record StartingChecks(CommandContext context) {
   }
 
   private void lookForAnOldCopy(CheckRunner checks, StoppedMember member) throws IOException {
-    long cluster = member.cluster();
-    OldCopyCheck copy = new OldCopyCheck(context);
-    checks.run(
-        "the removal of this member", () -> copy.requireNotRemoved(cluster, member.voters()));
+    OldCopyCheck copy = new OldCopyCheck(context, member);
+    checks.run("the removal of this member", copy::requireNotRemoved);
     checks.run(
         "a move of this member",
-        () -> new MovedMember(context).requireStartable(cluster, member.voters()));
-    checks.run("an outdated db", () -> copy.requireNoOldCopy(cluster));
-    checks.run("an outdated log", () -> copy.requireNoQuorumOfItsOwn(cluster, member.voters()));
+        () -> new MovedMember(context).requireStartable(member.cluster(), member.voters()));
+    checks.run("an outdated db", copy::requireNoOldCopy);
+    checks.run("an outdated log", copy::requireNoQuorumOfItsOwn);
   }
 
   /// Refuses a start that would make a second cluster. This runs only if the member is stopped.

@@ -1,6 +1,6 @@
 /// Shows which checks guard which step of a recovery. Each class lists the named checks of one
 /// phase, with one method for each moment. The phases in `recovery.node` call these methods, and
-/// the classes of `check`, `evidence`, `settings` and `fence` do the work.
+/// the classes of `check`, `disks`, `evidence`, `settings` and `fence` do the work.
 ///
 /// This is what `fireweed node recover` does on each machine:
 ///

@@ -97,18 +97,8 @@ record ModelWorkshop(CommandContext context, ModelMachine machine) implements Db
                 machine.world.revisions::get, Integer::toHexString, (_, later) -> later));
   }
 
-  @Override
-  public Optional<Long> findRevision(MemberDir place, UncommittedTail tail) {
-    return findHolding(place).map(Holding::revision);
-  }
-
   private Optional<Holding> findHolding(MemberDir place) {
     return Optional.ofNullable(machine.folders.get(place.dataDir())).map(folder -> folder.holding);
-  }
-
-  @Override
-  public Later later(Plan plan, RecoveryPoint recoveryPoint) {
-    return later(backups().of(recoveryPoint.candidate()));
   }
 
   @Override
@@ -118,8 +108,12 @@ record ModelWorkshop(CommandContext context, ModelMachine machine) implements Db
   }
 
   @Override
-  public Later later(Plan plan, RecoveryPoint recoveryPoint, ClientProbe.Responder serving) {
-    return later(ModelNetwork.holdingOf(serving));
+  public Later later(
+      Plan plan, RecoveryPoint recoveryPoint, Optional<ClientProbe.Responder> standIn) {
+    return later(
+        standIn
+            .map(ModelNetwork::holdingOf)
+            .orElseGet(() -> backups().of(recoveryPoint.candidate())));
   }
 
   private Later later(Holding state) {
@@ -246,6 +240,6 @@ record ModelWorkshop(CommandContext context, ModelMachine machine) implements Db
 
   @Override
   public Optional<Revisions> findExtent(MemberDir place, UncommittedTail tail) {
-    return findRevision(place, tail).map(revision -> new Revisions(revision, 1));
+    return findHolding(place).map(holding -> new Revisions(holding.revision(), 1));
   }
 }

@@ -20,8 +20,8 @@ enum PlansMutant {
           "if (false && before.isPresent()\n")),
   A_FURTHER_DIRECTORY_IS_PASSED_OVER(
       Edit.returning(
-          "evidence.NeighbourCheck",
-          "requireNotFurther(MemberDir other, long reached) throws IOException {",
+          "disks.NeighbourCheck",
+          "requireNotFurther(SeenDirectory other, long reached) throws IOException {",
           "")),
   A_JOIN_BELIEVES_THE_NAME(
       new Edit("safety.JoiningChecks", "identity.requireOwn(own, members)", "{}")),
@@ -42,14 +42,14 @@ enum PlansMutant {
           "Optional.empty();\n    if (isOfTheBackups()) {",
           "Optional.empty();\n    if (false) {")),
   A_JOIN_READS_NO_DIRECTORY(
-      Edit.returning("check.JoinCheck", "void require() throws IOException {", "")),
+      Edit.returning("disks.JoinCheck", "void require() throws IOException {", "")),
   A_WAIT_TAKES_ANY_CLUSTER(
       new Edit("node.MemberWait", "boolean isChecked =", "boolean isChecked = false &&")),
   WHAT_A_JOIN_PUT_ASIDE_IS_FORGOTTEN(
       new Edit(
-          "evidence.NeighbourSearch",
-          "isSettled(MemberDir other) throws IOException {",
-          "isSettled(MemberDir other) throws IOException { if (NearbyDirectories.findTag(other).equals(Optional.of(Directories.JOIN_TAG))) return true;")),
+          "disks.NeighbourSearch",
+          "isSettled(SeenDirectory other) throws IOException {",
+          "isSettled(SeenDirectory other) throws IOException { if (other.findTag().equals(Optional.of(Directories.JOIN_TAG))) return true;")),
   ANY_CLUSTER_IS_WORTH_HEALING(
       new Edit(
           "check.ServingCluster",
@@ -73,16 +73,16 @@ enum PlansMutant {
       Edit.returning("probe.ClientProbe", "findSplit(long cluster) {", "Optional.empty()")),
   A_JOIN_DOES_NOT_COMPARE_WRITES(
       Edit.returning(
-          "check.JoinCheck",
-          "requireContained(Optional<MemberDir> place) throws IOException {",
-          "")),
+          "disks.ClusterTarget",
+          "findLoss(SeenDirectory directory) throws IOException {",
+          "Optional.empty()")),
   A_JOIN_STARTS_A_FORCED_MEMBER(
       Edit.returning(
-          "check.JoinCheck", "requireNotForced(WalMetadata own) throws IOException {", "")),
+          "disks.JoinCheck", "requireNotForced(WalMetadata own) throws IOException {", "")),
   OTHER_WRITES_ARE_NOT_MISSING(
       Edit.returning(
-          "check.MissingWrites",
-          "findOtherWrites(MemberDir place) throws IOException {",
+          "disks.PointTarget",
+          "findOtherWrites(SeenDirectory directory) throws IOException {",
           "Optional.empty()")),
   THE_GUARD_REMEMBERS_NOTHING(
       new Edit(

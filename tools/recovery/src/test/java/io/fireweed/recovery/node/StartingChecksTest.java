@@ -8,7 +8,6 @@ import io.fireweed.format.fault.RefusedException;
 import io.fireweed.recovery.context.NodeOptions;
 import io.fireweed.recovery.context.OperatorDecisions;
 import io.fireweed.recovery.machine.Waiter;
-import io.fireweed.recovery.safety.StartingChecks;
 import io.fireweed.restore.plan.Plans;
 import io.fireweed.restore.salvage.UncommittedTail;
 import java.io.IOException;
@@ -30,7 +29,7 @@ class StartingChecksTest {
   }
 
   /// {@return the check on a machine where the examination of the log fails}
-  private StartingChecks checkOf(ModelMachine machine, IOException failure) throws IOException {
+  private StartPhase checkOf(ModelMachine machine, IOException failure) throws IOException {
     NodeOptions options =
         new NodeOptions(
             NodeOptions.Verb.JOIN,
@@ -42,7 +41,7 @@ class StartingChecksTest {
             NodeOptions.Access.SHARED,
             NodeOptions.ClusterChoice.OF_THE_BACKUPS);
     machine.logFailure = Optional.of(failure);
-    return new StartingChecks(
+    return new StartPhase(
         machine.context(
             options,
             new Plans(world.repository, ModelWorld.CLUSTER),

@@ -171,6 +171,7 @@ public class OutdatedEvidenceIT extends Scenarios {
     m1.start();
     m1.header();
     site.etcdFlags = "";
-    m2.node("join --peer-urls " + m2.peerUrl).ends(4, "lacks changes of users or roles");
+    m2.node("join --peer-urls " + m2.peerUrl)
+        .ends(4, "has changes of users or roles that the cluster lacks");
   }
 }

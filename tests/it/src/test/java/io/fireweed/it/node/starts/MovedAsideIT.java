@@ -282,7 +282,7 @@ class MovedAsideIT extends Scenarios {
     Path old = m1.data;
     m1.data = restored;
 
-    m1.node("start").ends(4, old.toString(), "was restored from 9");
+    m1.node("start").ends(4, old.toString(), "was restored from revision 9");
   }
 
   @Test

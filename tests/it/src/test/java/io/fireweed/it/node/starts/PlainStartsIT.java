@@ -250,7 +250,7 @@ class PlainStartsIT extends Scenarios {
     startOldCopies(images);
     IntStream.range(0, 30).forEach(_ -> m2.noteCommitted());
 
-    m1.node("start --timeout 5s").ends(4, "lacks changes of users");
+    m1.node("start --timeout 5s").ends(4, "has changes of users or roles that the cluster lacks");
     assertThat(m1.findPid()).isEmpty();
   }
 

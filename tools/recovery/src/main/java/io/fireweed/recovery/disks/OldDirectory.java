@@ -1,11 +1,12 @@
-package io.fireweed.recovery.evidence;
+package io.fireweed.recovery.disks;
 
-import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.recovery.context.CommandContext;
 import io.fireweed.recovery.context.NodeOptions;
 import io.fireweed.recovery.directory.Directories;
+import io.fireweed.restore.plan.Peer;
 import io.fireweed.restore.plan.Plan;
 import io.fireweed.restore.plan.RecoveryPoint;
+import io.fireweed.restore.plan.Report;
 import io.fireweed.restore.plan.Step;
 import java.io.IOException;
 import java.util.Optional;
@@ -14,15 +15,14 @@ import java.util.Optional;
 /// whether the plan wants those writes. [NeighbourSearch] finds the member's other directories.
 ///
 /// @param memberName the name under which the plan knows this machine
-public record OldDirectory(
-    CommandContext context, Plan plan, String memberName, DirectoryReader reader) {
+public record OldDirectory(CommandContext context, Plan plan, String memberName, Disks disks) {
   public OldDirectory(CommandContext context, Plan plan, String memberName) {
-    this(context, plan, memberName, new DirectoryReader(context));
+    this(context, plan, memberName, new Disks(context));
   }
 
-  /// Returns a copy that uses another member name, and shares the reader with its caches.
+  /// Returns a copy that uses another member name, and shares the replays.
   public OldDirectory as(String other) {
-    return new OldDirectory(context, plan, other, reader);
+    return new OldDirectory(context, plan, other, disks);
   }
 
   /// {@return whether this recovery uses the writes on this machine's disk at all}
@@ -41,59 +41,62 @@ public record OldDirectory(
   /// Returns whether the recovery wants a directory's writes, because the directory may belong to a
   /// cluster that the plan replaces. A db without its WAL has no cluster id, so it may belong to
   /// any cluster.
-  public boolean counts(Optional<MemberDir> place) throws IOException {
-    Optional<Long> cluster = reader.findCluster(place);
-    if (!isWanted() || place.isEmpty()) {
-      return false;
-    }
-    if (cluster.isPresent()) {
-      return isOldCluster(cluster.get());
-    }
-    return context.directories().hasRemains(place.get());
+  boolean counts(SeenDirectory directory) throws IOException {
+    return isWanted()
+        && (directory.findCluster().isPresent()
+            ? isOfOldCluster(directory)
+            : context.directories().hasRemains(directory.place()));
   }
 
   /// Returns whether the data directory holds a stopped member of the recovered cluster that has
   /// accepted writes since the recovery.
   public boolean hasRunIn(long cluster, long startRevision) throws IOException {
-    MemberDir place = context.machine().place();
-    return reader.findCluster(Optional.of(place)).equals(Optional.of(cluster))
-        && !context.directories().isInUse()
-        && reader.findRevision(place).orElse(0L) > startRevision;
+    SeenDirectory own = disks.own();
+    return own.isOf(cluster) && !own.isInUse() && own.findRevision().orElse(0L) > startRevision;
   }
 
   /// Finds the data directory whose writes this machine reports to the recovery plan.
   ///
   /// A member that an earlier plan built but never used has a high revision and no writes of its
   /// own. The directory that the earlier plan set aside is reported instead.
-  Optional<MemberDir> find() throws IOException {
+  Optional<SeenDirectory> find() throws IOException {
     Directories directories = context.directories();
-    Optional<MemberDir> place = directories.findRemains();
+    Optional<SeenDirectory> found = disks.findRemains();
     Optional<String> interrupted =
         directories
             .findNote()
             .filter(note -> !note.unstarted().isEmpty())
             .map(Directories.Note::plan);
     for (Plan earlier : context.plans().all().reversed()) {
-      if (isLeftUnusedBy(earlier, place, interrupted)) {
-        place = directories.findMovedAside(earlier.id());
+      if (isLeftUnusedBy(earlier, found, interrupted)) {
+        found = directories.findMovedAside(earlier.id()).map(disks::at);
       }
     }
-    return place;
+    return found;
+  }
+
+  /// {@return the cluster of the directory that [#find] returns}
+  Optional<Long> findCluster() throws IOException {
+    return findClusterOf(find());
+  }
+
+  private static Optional<Long> findClusterOf(Optional<SeenDirectory> found) throws IOException {
+    return found.isEmpty() ? Optional.empty() : found.get().findCluster();
   }
 
   /// Returns whether an earlier recovery plan has set the real data directory aside, and has left
   /// nothing, or only a member without writes, in its place.
   private boolean isLeftUnusedBy(
-      Plan earlier, Optional<MemberDir> place, Optional<String> interruptedPlan)
+      Plan earlier, Optional<SeenDirectory> found, Optional<String> interruptedPlan)
       throws IOException {
-    Optional<Long> cluster = reader.findCluster(place);
+    Optional<Long> cluster = findClusterOf(found);
     if (cluster.isPresent()) {
-      return cluster.equals(earlier.findClusterId()) && wasNeverUsed(earlier, place.orElseThrow());
+      return cluster.equals(earlier.findClusterId()) && wasNeverUsed(earlier, found.orElseThrow());
     }
     if (interruptedPlan.equals(Optional.of(earlier.id()))) {
       return true;
     }
-    return place.isEmpty() && isCancelledRewind(earlier);
+    return found.isEmpty() && isCancelledRewind(earlier);
   }
 
   /// Returns whether a recovery plan with `--at` was cancelled before its cluster had backups. Such
@@ -104,24 +107,23 @@ public record OldDirectory(
         && context.findUnsaved().map(Plan::id).equals(Optional.of(earlier.id()));
   }
 
-  private boolean wasNeverUsed(Plan earlier, MemberDir built) throws IOException {
+  private boolean wasNeverUsed(Plan earlier, SeenDirectory built) throws IOException {
     if (earlier.hasReplaced() && !earlier.has(Step.CANCELLED, "")) {
       return false;
     }
     // A member that never had a quorum may still have accepted writes, if it was started with
     // `--force-new-cluster`.
-    Optional<Long> revision = reader.findRevision(built);
+    Optional<Long> revision = built.findRevision();
     if (revision.isEmpty()) {
       return !earlier.hasReplaced();
     }
     return revision.equals(earlier.findRecoveryPoint().map(RecoveryPoint::startRevision))
-        && !reader.hasChangedUsers(earlier, built);
+        && !disks.hasChangedUsers(built, earlier);
   }
 
-  /// Finds the abandoned recovery plan that created a directory's cluster. The result is empty if
-  /// the current plan restores that cluster's backups.
-  Optional<Plan> findGivenUp(Optional<MemberDir> place) throws IOException {
-    Optional<Long> cluster = reader.findCluster(place);
+  /// Finds the abandoned recovery plan that created a cluster. The result is empty if the current
+  /// plan restores that cluster's backups.
+  Optional<Plan> findGivenUp(Optional<Long> cluster) throws IOException {
     Optional<Plan> maker = context.plans().findAbandoned(cluster);
     if (maker.isEmpty()) {
       return Optional.empty();
@@ -130,6 +132,25 @@ public record OldDirectory(
         context.generationOf(plan).folders().stream()
             .anyMatch(folder -> folder.findClusterId().equals(cluster));
     return isBeingRestored ? Optional.empty() : maker;
+  }
+
+  Optional<Report> findReport() throws IOException {
+    return Optional.ofNullable(plan.reports().get(memberName));
+  }
+
+  /// {@return the voter of the replaced cluster whose log a directory has}
+  Optional<Peer> findOldVoterOf(SeenDirectory directory) throws IOException {
+    return directory
+        .findIdentity()
+        .filter(ids -> isOldCluster(ids.clusterId()))
+        .flatMap(ids ->
+            plan.definition().oldVoters().stream()
+                .filter(voter -> voter.id() == ids.nodeId())
+                .findFirst());
+  }
+
+  boolean isOfOldCluster(SeenDirectory directory) throws IOException {
+    return directory.findCluster().filter(this::isOldCluster).isPresent();
   }
 
   boolean isOldCluster(long cluster) {

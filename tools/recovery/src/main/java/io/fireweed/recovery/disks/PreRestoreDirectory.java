@@ -1,4 +1,4 @@
-package io.fireweed.recovery.evidence;
+package io.fireweed.recovery.disks;
 
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.Folder;

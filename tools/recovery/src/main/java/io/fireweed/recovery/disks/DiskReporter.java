@@ -1,9 +1,9 @@
-package io.fireweed.recovery.evidence;
+package io.fireweed.recovery.disks;
 
 import io.fireweed.format.datadir.MemberDir;
-import io.fireweed.format.wal.WalMetadata;
 import io.fireweed.recovery.context.CommandContext;
 import io.fireweed.recovery.context.NodeOptions;
+import io.fireweed.recovery.evidence.EarlierReports;
 import io.fireweed.recovery.saved.BackupView;
 import io.fireweed.restore.plan.Peer;
 import io.fireweed.restore.plan.Plan;
@@ -15,7 +15,8 @@ import java.util.Optional;
 
 /// Makes the disk report of this machine's stopped member from the usable directory with the most
 /// writes. That may be a directory which `node join` or an unsuccessful plan has moved aside.
-public final class DiskReporter {
+public record DiskReporter(CommandContext context, Plan plan, OldDirectory old) {
+
   /// Names the field in which a disk report records the last revision of its intact log, if the
   /// temporary increments go further.
   public static final String BEFORE_TICKS = "before-ticks";
@@ -26,25 +27,13 @@ public final class DiskReporter {
   /// @param stopped the name of the old cluster's voter that ran on this machine
   public record Salvaged(Optional<MemberDir> place, Optional<String> stopped, Report report) {}
 
-  private final OldDirectory old;
-  private final CommandContext context;
-  private final Plan plan;
-  private final String memberName;
-  private final DirectoryReader reader;
-  private final NeighbourSearch search;
-
   public DiskReporter(OldDirectory old) {
-    this.old = old;
-    this.context = old.context();
-    this.plan = old.plan();
-    this.memberName = old.memberName();
-    this.reader = old.reader();
-    this.search = new NeighbourSearch(old);
+    this(old.context(), old.plan(), old);
   }
 
   /// Reads the member's own directory, and uploads the writes that the backups lack.
   public Salvaged salvage(Optional<String> stopped) throws IOException {
-    Optional<MemberDir> place = old.find();
+    Optional<MemberDir> place = old.find().map(SeenDirectory::place);
     return new Salvaged(place, stopped, context.dbOperations().report(plan, place, stopped));
   }
 
@@ -55,9 +44,9 @@ public final class DiskReporter {
   /// cluster that had started empty.
   public Report compareWithNeighbours(Salvaged own) throws IOException {
     Report best = own.report();
-    for (MemberDir other : search.neighbours()) {
-      if (!isCoveredBy(own.report(), own.place(), other)) {
-        best = withNeighbour(best, other, own.report(), own.stopped());
+    for (SeenDirectory other : new NeighbourSearch(old).neighbours()) {
+      if (!isCoveredBy(own, other)) {
+        best = withNeighbour(best, other, own);
       }
     }
     return best;
@@ -65,7 +54,7 @@ public final class DiskReporter {
 
   /// Adds to a report the writes that were reported to an earlier plan, if they go further.
   public Report withEarlierReports(Report best) throws IOException {
-    return old.isWanted() ? new EarlierReports(context, plan).orBest(best, memberName) : best;
+    return old.isWanted() ? new EarlierReports(context, plan).orBest(best, old.memberName()) : best;
   }
 
   /// Finds the last revision of a voter's undamaged directory, if it lacks only writes that the
@@ -78,60 +67,53 @@ public final class DiskReporter {
     if (!endsWithTicks || !isOnlyBehind || !old.isWanted()) {
       return Optional.empty();
     }
-    Optional<MemberDir> place = old.find();
-    if (place.isEmpty() || !belongsTo(place.get(), voter)) {
+    Optional<SeenDirectory> own = old.find();
+    if (own.isEmpty() || !belongsTo(own.get(), voter)) {
       return Optional.empty();
     }
-    return reader
-        .findRevision(place.get())
+    return own.get()
+        .findRevision()
         .filter(end -> end >= saved.membersRevision() && end < saved.revision());
   }
 
   /// Returns whether a nearby directory can add nothing to a disk report, because it is the
   /// reported directory, or its log ends within the reported log of the same cluster.
-  private boolean isCoveredBy(Report own, Optional<MemberDir> reported, MemberDir other)
-      throws IOException {
-    if (reported.equals(Optional.of(other))) {
+  private boolean isCoveredBy(Salvaged own, SeenDirectory other) throws IOException {
+    if (own.place().equals(Optional.of(other.place()))) {
       return true;
     }
-    if (own.witness().isEmpty()) {
-      return false;
-    }
-    return reader.findCluster(reported).equals(reader.findCluster(Optional.of(other)))
-        && context.directories().logEnd(other) <= own.logEnd();
+    // An intact log is always that of a directory.
+    return own.report().witness().isPresent()
+        && old.disks().at(own.place().orElseThrow()).findCluster().equals(other.findCluster())
+        && other.logEnd() <= own.report().logEnd();
   }
 
-  private Report withNeighbour(Report best, MemberDir other, Report own, Optional<String> stopped)
-      throws IOException {
+  private Report withNeighbour(Report best, SeenDirectory other, Salvaged own) throws IOException {
     long reached = best.whole().revision();
     if (context.options().directory() == NodeOptions.Directory.ASK
-        && isRecentButUnreadable(other)) {
+        && other.isRecent()
+        && other.findRevision().isEmpty()) {
       return best.told(
-          best.disk(), List.of(other.dataDir() + " cannot be read, and may have later revisions"));
+          best.disk(), List.of(other.path() + " cannot be read, and may have later revisions"));
     }
-    if (!search.isPutAside(other)) {
+    if (!new NeighbourSearch(old).isPutAside(other)) {
       new NeighbourCheck(old).requireNotFurther(other, reached);
       return best;
     }
-    if (reader.findRevision(other).orElse(0L) <= reached) {
+    if (other.findRevision().orElse(0L) <= reached) {
       return best;
     }
-    Report kept = context.dbOperations().report(plan, Optional.of(other), stopped);
+    Report kept = context.dbOperations().report(plan, Optional.of(other.place()), own.stopped());
     if (kept.whole().revision() > reached) {
-      return kept.told(StoredSentences.keptAs(other.dataDir(), kept.disk()), own.doubts());
+      return kept.told(StoredSentences.keptAs(other.path(), kept.disk()), own.report().doubts());
     }
-    return best.told(best.disk(), List.of(other.dataDir() + " " + StoredSentences.UNUSED));
+    return best.told(best.disk(), List.of(other.path() + " " + StoredSentences.UNUSED));
   }
 
-  private boolean isRecentButUnreadable(MemberDir other) throws IOException {
-    return context.isRecent(other) && reader.findRevision(other).isEmpty();
-  }
-
-  private boolean belongsTo(MemberDir place, Peer oldVoter) throws IOException {
-    Optional<WalMetadata> identity = context.directories().findIdentity(place);
-    if (identity.isEmpty()) {
-      return false;
-    }
-    return identity.get().nodeId() == oldVoter.id() && old.isOldCluster(identity.get().clusterId());
+  private boolean belongsTo(SeenDirectory directory, Peer oldVoter) throws IOException {
+    return directory
+        .findIdentity()
+        .filter(ids -> ids.nodeId() == oldVoter.id() && old.isOldCluster(ids.clusterId()))
+        .isPresent();
   }
 }

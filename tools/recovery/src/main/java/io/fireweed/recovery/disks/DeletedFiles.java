@@ -1,4 +1,4 @@
-package io.fireweed.recovery.evidence;
+package io.fireweed.recovery.disks;
 
 import io.fireweed.format.fault.Advice;
 import io.fireweed.recovery.context.CommandContext;

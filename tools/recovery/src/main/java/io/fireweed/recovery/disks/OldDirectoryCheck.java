@@ -1,4 +1,4 @@
-package io.fireweed.recovery.evidence;
+package io.fireweed.recovery.disks;
 
 import io.fireweed.archive.object.RestoreRecord;
 import io.fireweed.backup.job.RecoveryRecords;
@@ -7,21 +7,17 @@ import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.schema.ClusterId;
 import io.fireweed.recovery.context.CommandContext;
+import io.fireweed.recovery.evidence.RestartedMembers;
 import io.fireweed.restore.plan.Plan;
 import java.io.IOException;
 import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 
 /// Refuses to recover from a data directory whose cluster may not be the one that counts.
-public final class OldDirectoryCheck {
-  private final OldDirectory old;
-  private final CommandContext context;
-  private final DirectoryReader reader;
+public record OldDirectoryCheck(CommandContext context, OldDirectory old) {
 
   public OldDirectoryCheck(OldDirectory old) {
-    this.old = old;
-    this.context = old.context();
-    this.reader = old.reader();
+    this(old.context(), old);
   }
 
   /// Unless `--at` or `--directory` is given, refuses the directory of a recovered cluster without
@@ -32,7 +28,7 @@ public final class OldDirectoryCheck {
     if (maker.isEmpty() || !old.mustAskOperator()) {
       return;
     }
-    if (!reader.findCluster(old.find()).equals(maker.get().findClusterId())) {
+    if (!old.findCluster().equals(maker.get().findClusterId())) {
       return;
     }
     if (new RestartedMembers(context, maker.get()).findBackedUp().isEmpty()) {
@@ -40,17 +36,15 @@ public final class OldDirectoryCheck {
     }
     throw new RefusedException(
         Code.DATA_DIR_OF_OTHER_CLUSTER,
-        context.machine().place().dataDir()
-            + " belongs to the cluster of plan "
-            + maker.get().id()
-            + ", but there is a later backup of the cluster that it replaced; both may have taken writes",
+        "%s belongs to the cluster of plan %s, but there is a later backup of the cluster that it replaced; both may have taken writes"
+            .formatted(context.machine().place().dataDir(), maker.get().id()),
         "for the cluster of the backups, run the command again with --directory ignore, which leaves this directory's writes out; for this directory's, with --directory use, which loses the other's");
   }
 
   /// Refuses to recover from the directory of a cluster that the operator has abandoned, unless
   /// `--at` or `--directory` is given.
   public void requireNotGivenUp() throws IOException {
-    Optional<Plan> maker = old.findGivenUp(old.find());
+    Optional<Plan> maker = old.findGivenUp(old.findCluster());
     if (maker.isPresent() && old.mustAskOperator()) {
       throw new RefusedException(
           Code.DATA_DIR_OF_OTHER_CLUSTER,
@@ -70,25 +64,21 @@ public final class OldDirectoryCheck {
   /// the plan does not replace, unless `--at` or `--directory` is given.
   public void requireNoUnknownClusterAhead(Optional<MemberDir> place, long savedRevision)
       throws IOException {
-    Optional<Long> unknown = reader.findCluster(place).filter(id -> !old.isOldCluster(id));
-    if (unknown.isEmpty() || !old.mustAskOperator()) {
+    if (place.isEmpty() || !old.mustAskOperator()) {
       return;
     }
-    long revision = reader.findRevision(place.orElseThrow()).orElse(0L);
-    if (revision > savedRevision) {
+    SeenDirectory directory = old.disks().at(place.get());
+    Optional<Long> unknown = directory.findCluster().filter(id -> !old.isOldCluster(id));
+    long revision = unknown.isEmpty() ? 0 : directory.findRevision().orElse(0L);
+    if (unknown.isPresent() && revision > savedRevision) {
       Optional<RestoreRecord> restore =
           RecoveryRecords.Restored.find(context.backups().catalog(), unknown.get())
               .map(RecoveryRecords.Restored::record);
       throw new RefusedException(
           Code.DATA_DIR_OF_OTHER_CLUSTER,
-          "these backups reach revision "
-              + savedRevision
-              + ", but "
-              + place.orElseThrow().dataDir()
-              + " belongs to another cluster, "
-              + new ClusterId(unknown.get())
-              + " at revision "
-              + revision
+          "these backups reach revision %d, but %s belongs to another cluster, %s at revision %d"
+                  .formatted(
+                      savedRevision, directory.path(), new ClusterId(unknown.get()), revision)
               + restore
                   .map(one ->
                       ", which was restored from revision %d at %s, and has no backups"

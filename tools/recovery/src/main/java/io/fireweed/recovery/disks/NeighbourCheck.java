@@ -1,41 +1,29 @@
-package io.fireweed.recovery.evidence;
+package io.fireweed.recovery.disks;
 
-import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.recovery.context.CommandContext;
 import io.fireweed.recovery.context.NodeOptions;
 import io.fireweed.recovery.directory.NearbyDirectories;
 import io.fireweed.recovery.directory.StrayDb;
-import io.fireweed.restore.plan.Plan;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
 
 /// Refuses to ignore a directory, log or db of this member that is ahead of both the data directory
 /// and the backups, until the operator passes `--directory`.
-public final class NeighbourCheck {
-  private final OldDirectory old;
-  private final CommandContext context;
-  private final Plan plan;
-  private final String memberName;
-  private final DirectoryReader reader;
-  private final NeighbourSearch search;
+public record NeighbourCheck(CommandContext context, OldDirectory old) {
 
   public NeighbourCheck(OldDirectory old) {
-    this.old = old;
-    this.context = old.context();
-    this.plan = old.plan();
-    this.memberName = old.memberName();
-    this.reader = old.reader();
-    this.search = new NeighbourSearch(old);
+    this(old.context(), old);
   }
 
   /// Refuses to report an empty data directory if a nearby directory or WAL of this member may have
   /// more writes than the backups. `--at` and `--directory` turn this check off.
   public void requireNoneElsewhere(long savedRevision) throws IOException {
-    if (reader.findCluster(old.find()).isEmpty()) {
-      for (MemberDir other : search.neighbours()) {
+    if (old.findCluster().isEmpty()) {
+      NeighbourSearch search = new NeighbourSearch(old);
+      for (SeenDirectory other : search.neighbours()) {
         if (!search.isPutAside(other)) {
           requireNotFurther(other, savedRevision);
         }
@@ -56,7 +44,7 @@ public final class NeighbourCheck {
     if (!old.mustAskOperator()) {
       return;
     }
-    Optional<StrayDb> stray = context.directories().findStray(plan.definition().oldVoters());
+    Optional<StrayDb> stray = context.directories().findStray(old.plan().definition().oldVoters());
     if (stray.isPresent() && stray.get().revision() > reached) {
       throw new RefusedException(
           Code.NEWER_DATA_DIR_NEARBY,
@@ -67,29 +55,26 @@ public final class NeighbourCheck {
     }
   }
 
-  void requireNotFurther(MemberDir other, long reached) throws IOException {
+  void requireNotFurther(SeenDirectory other, long reached) throws IOException {
     if (context.options().directory() != NodeOptions.Directory.ASK) {
       return;
     }
-    if (NearbyDirectories.isLoneLog(other)
-        && context.isRecent(other)
-        && reader.findCluster(old.find()).isEmpty()) {
-      throw misplacedLog(other.walDir());
+    if (NearbyDirectories.isLoneLog(other.place())
+        && other.isRecent()
+        && old.findCluster().isEmpty()) {
+      throw misplacedLog(other.place().walDir());
     }
-    long revision = reader.findRevision(other).orElse(0L);
+    long revision = other.findRevision().orElse(0L);
     if (revision > reached) {
       throw new RefusedException(
           Code.NEWER_DATA_DIR_NEARBY,
-          "member.data-dir is not the newest directory of "
-              + memberName
-              + ": "
-              + other.dataDir()
-              + " is at revision "
-              + revision
-              + ", and "
-              + context.machine().place().dataDir()
-              + " and the backups give only "
-              + reached,
+          "member.data-dir is not the newest directory of %s: %s is at revision %d, and %s and the backups give only %d"
+              .formatted(
+                  old.memberName(),
+                  other.path(),
+                  revision,
+                  context.machine().place().dataDir(),
+                  reached),
           "if that is this member's, set member.data-dir as etcd's --data-dir, or move it back. Else run the command again with --directory use, which loses the writes that only it holds");
     }
   }
@@ -98,7 +83,7 @@ public final class NeighbourCheck {
     return new RefusedException(
         Code.NEWER_DATA_DIR_NEARBY,
         "%s has no log of %s, but there is one in %s, which may have the newest writes"
-            .formatted(context.machine().place().walDir(), memberName, found),
+            .formatted(context.machine().place().walDir(), old.memberName(), found),
         "move it back, and run the command again; or add --directory use, which loses the writes that only it holds");
   }
 }

@@ -1,4 +1,4 @@
-package io.fireweed.recovery.check;
+package io.fireweed.recovery.node;
 
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.object.RestoreRecord;
@@ -17,11 +17,11 @@ import java.util.Optional;
 
 /// Recognises a data directory that etcd's own tool has restored from a snapshot which `fireweed
 /// extract` wrote.
-public record ExtractedDirectory(CommandContext context) {
+record ExtractedDirectory(CommandContext context) {
   private static final Disk DISK = new LocalDisk();
 
   /// Links the cluster of such a directory to the backups, which do not know its cluster id yet.
-  public void claim() throws IOException {
+  void claim() throws IOException {
     Catalog catalog = context.backups().catalog();
     Path db = context.machine().place().db();
     if (catalog.restores().values().stream().noneMatch(RestoreRecord::isExtract)
