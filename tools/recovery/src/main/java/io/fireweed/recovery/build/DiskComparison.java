@@ -11,14 +11,13 @@ import io.fireweed.archive.rows.Users;
 import io.fireweed.client.Rpc;
 import io.fireweed.format.bbolt.ReadTx;
 import io.fireweed.format.datadir.MemberDir;
-import io.fireweed.format.fault.Code;
 import io.fireweed.format.schema.SnapshotImage;
 import io.fireweed.format.schema.hash.HashKv;
-import io.fireweed.format.wal.WalMetadata;
 import io.fireweed.recovery.context.CommandContext;
 import io.fireweed.recovery.context.DbOperations;
 import io.fireweed.recovery.directory.Directories;
 import io.fireweed.recovery.directory.NearbyDirectories;
+import io.fireweed.recovery.disks.Disks;
 import io.fireweed.recovery.disks.PreRestoreDirectory;
 import io.fireweed.recovery.probe.ClientProbe;
 import io.fireweed.recovery.saved.Backups;
@@ -57,10 +56,12 @@ import java.util.Optional;
 abstract sealed class DiskComparison implements DbOperations.Later {
   final LocalDbOperations dbOperations;
   final Backups backups;
+  final CommandContext context;
 
   private DiskComparison(LocalDbOperations dbOperations) {
     this.dbOperations = dbOperations;
     this.backups = dbOperations.backups();
+    this.context = dbOperations.context();
   }
 
   /// Decides whether the later of two open dbs has all writes of the earlier db.
@@ -99,11 +100,8 @@ abstract sealed class DiskComparison implements DbOperations.Later {
 
     private Judgement judgementOf(MemberDir place) throws IOException {
       long pointRevision = recoveryPoint.candidate().revision();
-      ClusterGeneration saved = dbOperations.context().generationOf(plan);
-      CommandContext context = dbOperations.context();
-      long start =
-          context.startOf(
-              context.directories().findIdentity(place).map(WalMetadata::clusterId).orElse(0L));
+      ClusterGeneration saved = context.generationOf(plan);
+      long start = new Disks(context).at(place).start().revision();
       return (tx, later, passwords) -> {
         long revision = HashKv.currentRevision(tx);
         // A restored directory without later writes is ahead only by its revision bump, so only its
@@ -181,14 +179,11 @@ abstract sealed class DiskComparison implements DbOperations.Later {
         // Only `node start` compares a directory without any backups, and a lack of room for the
         // snapshot must not keep the member from starting.
         if (backups.catalog().folders().isEmpty() && !snapshot.fits()) {
-          dbOperations
-              .context()
+          context
               .waiter()
-              .warn(
-                  Code.CHECK_SKIPPED,
-                  "TMPDIR has no room for a snapshot, so "
-                      + place.dataDir()
-                      + " is not compared with the cluster");
+              .warnSkipped(
+                  "TMPDIR has no room for a snapshot, so %s is not compared with the cluster"
+                      .formatted(place.dataDir()));
           return Optional.of(Ancestry.UNSHOWN);
         }
       }
@@ -225,11 +220,9 @@ abstract sealed class DiskComparison implements DbOperations.Later {
     private boolean acceptsUsersByAuthRevision(ReadTx tx) throws IOException {
       boolean isEnough = !snapshot.fits() && mayAskForAuthStatus() && hasReachedAuthRevisionOf(tx);
       if (isEnough) {
-        dbOperations
-            .context()
+        context
             .waiter()
-            .warn(
-                Code.CHECK_SKIPPED,
+            .warnSkipped(
                 "TMPDIR has no room for a snapshot, so users are compared only by the count of their changes");
       }
       return isEnough;

@@ -268,8 +268,7 @@ final class DiskContinuity {
     long count = areKeysCounted ? 0 : tail.vanishedKeyCount();
     areKeysCounted = true;
     if (count > 0) {
-      waiter.warn(
-          Code.CHECK_SKIPPED,
+      waiter.warnSkipped(
           "the data directory no longer has %d of the keys in the last backup. It is used, because deletes and expired leases before a compaction explain that. The backups keep those keys at revision %d"
               .formatted(count, point.revision()));
     }

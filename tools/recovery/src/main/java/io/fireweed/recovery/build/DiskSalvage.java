@@ -19,14 +19,12 @@ import io.fireweed.format.fault.UnsupportedException;
 import io.fireweed.format.schema.ClusterId;
 import io.fireweed.format.schema.DbMembers;
 import io.fireweed.format.schema.EtcdRelease;
-import io.fireweed.format.schema.MemberRow;
 import io.fireweed.format.schema.SnapshotImage;
 import io.fireweed.format.schema.hash.HashKv;
 import io.fireweed.format.wal.WalMetadata;
 import io.fireweed.recovery.context.CommandContext;
-import io.fireweed.recovery.context.DbOperations;
 import io.fireweed.recovery.context.NodeOptions;
-import io.fireweed.recovery.directory.Directories;
+import io.fireweed.recovery.directory.DiskDirectories;
 import io.fireweed.recovery.machine.Waiter;
 import io.fireweed.recovery.saved.Backups;
 import io.fireweed.restore.plan.Candidate;
@@ -71,9 +69,8 @@ final class DiskSalvage {
   private static final String DOUBTFUL_BASE =
       "its db is lost, so its log was replayed on a backup that may not be the state it goes on from; check its last writes";
 
+  private final CommandContext context;
   private final Backups backups;
-  private final Directories directories;
-  private final DbOperations dbOperations;
   private final Plan plan;
   private final BuiltPoint point;
   private final NodeOptions.Directory trust;
@@ -84,8 +81,7 @@ final class DiskSalvage {
   private final Optional<Long> rewound;
 
   private final Disk disk;
-  private final Salvage salvage;
-  private final LogBase bases;
+
   private final List<String> doubts = new ArrayList<>();
   private String summary = "no data directory";
   private final Candidate saved;
@@ -109,9 +105,8 @@ final class DiskSalvage {
   /// @param point the restore point that the backups yield without any member's disk
   DiskSalvage(CommandContext context, Backups backups, Plan plan, BuiltPoint point)
       throws IOException {
+    this.context = context;
     this.backups = backups;
-    this.directories = context.directories();
-    this.dbOperations = context.dbOperations();
     this.plan = plan;
     this.point = point;
     this.trust = context.options().directory();
@@ -120,8 +115,7 @@ final class DiskSalvage {
         context.findUnsaved().filter(earlier -> earlier.definition().at().isPresent());
     this.rewound = back.isPresent() ? back.get().findClusterId() : Optional.empty();
     this.disk = backups.scratch().disk();
-    this.salvage = salvage(backups);
-    this.bases = new LogBase(context, backups);
+
     this.saved = Candidate.of(point, point.storeTicks(plan.tailPrefix(), backups.scratch()));
     this.committed = saved;
     this.whole = committed;
@@ -151,7 +145,7 @@ final class DiskSalvage {
       throws IOException {
 
     Optional<WalMetadata> identity =
-        place.isPresent() ? directories.findIdentity(place.get()) : Optional.empty();
+        place.isPresent() ? context.directories().findIdentity(place.get()) : Optional.empty();
     cluster = identity.map(WalMetadata::clusterId).orElse(0L);
     if (place.isPresent()) {
       salvageIfWanted(place.get(), identity, now);
@@ -199,7 +193,7 @@ final class DiskSalvage {
 
   private void noteOtherCluster(MemberDir place) throws IOException {
     String other = "its directory " + StoredSentences.OTHER_CLUSTER + ", " + new ClusterId(cluster);
-    if (dbOperations.findRevision(place, UncommittedTail.KEEP).equals(Optional.of(1L))) {
+    if (context.dbOperations().findRevision(place, UncommittedTail.KEEP).equals(Optional.of(1L))) {
       summary = other + ", which never had a key";
     } else {
       leaveUnused(other);
@@ -212,20 +206,21 @@ final class DiskSalvage {
   }
 
   private void examine(MemberDir place, long member, Instant now) throws IOException {
+    LogBase bases = new LogBase(context, backups);
     Inquest known = bases.of(place);
     known.requireKnownEncoding();
-    isBaseExact =
-        known.snapshot().isPresent() && bases.context().plans().findMaker(cluster).isPresent();
+    isBaseExact = known.snapshot().isPresent() && context.plans().findMaker(cluster).isPresent();
     Inquest inquest = bases.orGuess(known, point);
     DiskContinuity continuity =
         new DiskContinuity(
-            bases.context(),
+            context,
             backups,
             point,
             new DiskContinuity.Examined(
                 place.dataDir(), cluster, member, rewound.equals(Optional.of(cluster))),
             doubts::add);
-    try (Salvage.Trial trial = salvage.trial(inquest, backups.scratch().fresh("salvaged.db"))) {
+    try (Salvage.Trial trial =
+        salvage(backups).trial(inquest, backups.scratch().fresh("salvaged.db"))) {
       examine(inquest, trial, continuity, now);
     }
   }
@@ -470,10 +465,8 @@ final class DiskSalvage {
     // members are voters.
     List<Long> voting =
         inquest.survivors().getFirst().isWitness() ? how.electorate().voters() : List.of();
-    return tail.members().stream()
-        .filter(row -> row.role() == MemberRow.Role.VOTER && !row.name().isEmpty())
-        .filter(row -> voting.isEmpty() || voting.contains(row.id().value()))
-        .map(Peer::of)
+    return DiskDirectories.votersOf(tail.members()).stream()
+        .filter(voter -> voting.isEmpty() || voting.contains(voter.id()))
         .toList();
   }
 

@@ -64,7 +64,7 @@ record KubernetesReview(
           .findIn(late.get(), UncommittedTail.KEEP, tx -> beyond(tx, revision))
           .ifPresent(lines ->
               lines.forEach(text -> lost.add("only in " + late.get().dataDir() + ": " + text)));
-    } else if (!hasQuorumOfLogs()) {
+    } else if (!plan.hasQuorumOfLogs()) {
       lost.add(
           "whatever was written after revision "
               + revision
@@ -78,11 +78,6 @@ record KubernetesReview(
               + "; no backup or disk shows any such write");
     }
     return new ClientNotes(lost, warnings, next(), new Units(folder).findAgentAdvice());
-  }
-
-  private boolean hasQuorumOfLogs() throws IOException {
-    return RecoveryPoint.hasQuorumOfLogs(
-        plan.reports().values(), plan.definition().oldVoters().size());
   }
 
   private List<String> next() {

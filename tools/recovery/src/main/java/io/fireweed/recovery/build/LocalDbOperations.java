@@ -208,9 +208,7 @@ public record LocalDbOperations(
   private void warnUnreadable(MemberDir place, Fault cause) {
     context
         .waiter()
-        .warn(
-            Code.CHECK_SKIPPED,
-            "what " + place.dataDir() + " holds is not known: " + FailureText.of(cause));
+        .warnSkipped("what " + place.dataDir() + " holds is not known: " + FailureText.of(cause));
   }
 
   interface Reading<T> {
@@ -335,8 +333,7 @@ public record LocalDbOperations(
     } catch (CorruptException | NotFoundException | RefusedException unbuilt) {
       context
           .waiter()
-          .warn(
-              Code.CHECK_SKIPPED,
+          .warnSkipped(
               "the users in %s were not compared with those that plan %s gave it: %s"
                   .formatted(built.dataDir(), plan.id(), FailureText.of(unbuilt)));
       return false;

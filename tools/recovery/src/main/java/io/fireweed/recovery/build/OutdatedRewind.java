@@ -69,8 +69,7 @@ record OutdatedRewind(CommandContext context, Backups backups, Plan plan, Rewind
     } catch (Fault | IOException failure) {
       context
           .waiter()
-          .warn(
-              Code.CHECK_SKIPPED,
+          .warnSkipped(
               "users may have changed since the plan was written: "
                   + LaterBackups.whyUnread(failure));
       return;

@@ -51,8 +51,7 @@ record SecretsReview(CommandContext context, Backups backups, PlanDb planDb) {
     } catch (Fault | IOException unread) {
       context
           .waiter()
-          .warn(
-              Code.CHECK_SKIPPED,
+          .warnSkipped(
               "Kubernetes' Secrets, if there are any, were not checked: " + FailureText.of(unread));
       return Optional.empty();
     }

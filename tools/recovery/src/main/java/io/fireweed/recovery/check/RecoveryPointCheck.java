@@ -85,9 +85,7 @@ public final class RecoveryPointCheck {
           Code.PLAN_OUTDATED,
           "plan %s would lose writes: the reports end at revision %d, but the backups reach %d now"
               .formatted(plan.id(), candidate.revision(), saved),
-          Advice.of("the next plan has those writes: ")
-              .run("fireweed recover cancel REPO")
-              .and("; then this command on each machine"));
+          Plan.howToBeginAgain("the next plan has those writes: "));
     }
   }
 
@@ -119,9 +117,7 @@ public final class RecoveryPointCheck {
           Code.PLAN_OUTDATED,
           "plan %s could lose writes: the backups ended at revision %d when the disks reported, and reach %d now; the disk of %s has not been compared with those writes, and may have others"
               .formatted(plan.id(), compared.get(), saved, source),
-          Advice.of("the next plan compares them: ")
-              .run("fireweed recover cancel REPO")
-              .and("; then this command on each machine"));
+          Plan.howToBeginAgain("the next plan compares them: "));
     }
   }
 

@@ -14,7 +14,6 @@ import io.fireweed.recovery.control.Clients;
 import io.fireweed.recovery.control.MemberProcess;
 import io.fireweed.recovery.directory.Directories;
 import io.fireweed.recovery.directory.LinkTargets;
-import io.fireweed.recovery.directory.Revisions;
 import io.fireweed.recovery.guard.Guard;
 import io.fireweed.recovery.machine.LastSeenMember;
 import io.fireweed.recovery.machine.Machine;
@@ -127,11 +126,6 @@ public record CommandContext(
   /// {@return the backups that a plan restores}
   public ClusterGeneration generationOf(Plan plan) throws IOException {
     return plan.generationIn(backups.catalog());
-  }
-
-  /// {@return the revision at which a cluster began}
-  public long startOf(long cluster) throws IOException {
-    return Revisions.atStartOf(cluster, backups.catalog()).revision();
   }
 
   public RestoreGraph restores() throws IOException {

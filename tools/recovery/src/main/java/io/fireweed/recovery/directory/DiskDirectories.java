@@ -11,7 +11,6 @@ import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.datadir.RecoveryMark;
 import io.fireweed.format.disk.AtomicFile;
 import io.fireweed.format.disk.Disk;
-import io.fireweed.format.disk.DiskFile;
 import io.fireweed.format.disk.FileOwner;
 import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
@@ -103,13 +102,13 @@ public final class DiskDirectories implements Directories {
 
   @Override
   public boolean isLogHeld() throws IOException {
-    return !segments(disk, place).isEmpty()
+    return !segments(place).isEmpty()
         && MemberDir.of(place.walDir(), place.walDir()).inUse(disk) instanceof InUse.Held;
   }
 
   @Override
   public boolean isInUse(MemberDir at) throws IOException {
-    return (disk.exists(at.memberDir()) || !segments(disk, at).isEmpty())
+    return (disk.exists(at.memberDir()) || !segments(at).isEmpty())
         && at.inUse(disk) instanceof InUse.Held;
   }
 
@@ -120,7 +119,7 @@ public final class DiskDirectories implements Directories {
 
   @Override
   public Optional<WalMetadata> findIdentity(MemberDir at) throws IOException {
-    for (Path file : segments(disk, at).reversed()) {
+    for (Path file : segments(at).reversed()) {
       Optional<WalMetadata> found =
           LenientWal.findMetadata(disk, file)
               .or(() -> LenientWal.scanSegment(disk, file, _ -> {}).metadata());
@@ -203,7 +202,7 @@ public final class DiskDirectories implements Directories {
   public boolean isRecent(MemberDir at, Instant time) throws IOException {
     Path written =
         NearbyDirectories.isLoneLog(at)
-            ? segments(disk, at).stream().max(Comparator.naturalOrder()).orElse(at.db())
+            ? segments(at).stream().max(Comparator.naturalOrder()).orElse(at.db())
             : at.db();
     return !Files.exists(written)
         || Files.getLastModifiedTime(written)
@@ -215,15 +214,13 @@ public final class DiskDirectories implements Directories {
   @Override
   public List<Instant> logTimes() throws IOException {
     List<Instant> times = new ArrayList<>();
-    for (Path file : disk.exists(place.walDir()) ? disk.list(place.walDir()) : List.<Path>of()) {
-      if (file.toString().endsWith(".wal")) {
-        try {
-          BasicFileAttributes attributes = Files.readAttributes(file, BasicFileAttributes.class);
-          times.add(attributes.creationTime().toInstant());
-          times.add(attributes.lastModifiedTime().toInstant());
-        } catch (NoSuchFileException purged) {
-          // The running member has just purged this segment.
-        }
+    for (Path file : segments(place)) {
+      try {
+        BasicFileAttributes attributes = Files.readAttributes(file, BasicFileAttributes.class);
+        times.add(attributes.creationTime().toInstant());
+        times.add(attributes.lastModifiedTime().toInstant());
+      } catch (NoSuchFileException purged) {
+        // The running member has just purged this segment.
       }
     }
     // A file system that does not record creation times may report 1970.
@@ -246,7 +243,7 @@ public final class DiskDirectories implements Directories {
       for (Path file : Files.isDirectory(folder) ? disk.list(folder) : List.<Path>of()) {
         if (String.valueOf(file.getFileName()).matches(".*\\p{XDigit}{16}-\\p{XDigit}{16}.*")
             && !file.toString().endsWith(".snap")
-            && !segments(disk, place).contains(file)) {
+            && !segments(place).contains(file)) {
           return Optional.of(file);
         }
       }
@@ -264,7 +261,7 @@ public final class DiskDirectories implements Directories {
     RecoveryMark.delete(disk, place);
   }
 
-  private static List<Path> segments(Disk disk, MemberDir at) throws IOException {
+  private List<Path> segments(MemberDir at) throws IOException {
     return Files.isDirectory(at.walDir())
         ? disk.list(at.walDir()).stream().filter(file -> file.toString().endsWith(".wal")).toList()
         : List.of();
@@ -272,7 +269,7 @@ public final class DiskDirectories implements Directories {
 
   @Override
   public long logEnd(MemberDir at) throws IOException {
-    List<Path> segments = segments(disk, at);
+    List<Path> segments = segments(at);
     return segments.isEmpty() ? 0 : logEnds.of(at.walDir(), segments);
   }
 
@@ -303,7 +300,7 @@ public final class DiskDirectories implements Directories {
 
   @Override
   public boolean hasRemains(MemberDir at) throws IOException {
-    return !segments(disk, at).isEmpty() || (disk.exists(at.db()) && !isDbUnused(at));
+    return !segments(at).isEmpty() || (disk.exists(at.db()) && !isDbUnused(at));
   }
 
   /// An etcd that finds no cluster to join leaves a db in which nothing was ever written.
@@ -404,7 +401,7 @@ public final class DiskDirectories implements Directories {
       Path oldWal = sibling(place.walDir(), BEFORE + tag);
       Ownership.copy(
           disk,
-          segments(disk, place).isEmpty() && disk.exists(oldWal) ? oldWal : place.walDir(),
+          segments(place).isEmpty() && disk.exists(oldWal) ? oldWal : place.walDir(),
           stage.walDir());
       putAside(
               place.walDir(),
@@ -416,7 +413,7 @@ public final class DiskDirectories implements Directories {
         .ifPresent(kept::addFirst);
     move(List.of(stage.memberDir()), place.dataDir());
     if (hasSeparateWalDir()) {
-      move(segments(disk, stage), place.walDir());
+      move(segments(stage), place.walDir());
     }
     return kept;
   }
@@ -530,14 +527,10 @@ public final class DiskDirectories implements Directories {
   }
 
   public static void overwrite(Disk disk, Path path, Bytes content) throws IOException {
-    Path part = path.resolveSibling(path.getFileName() + AtomicFile.PART);
-    disk.delete(part);
-    try (DiskFile file = disk.create(part)) {
-      file.write(content.buffer(), 0);
-      file.force();
+    try (AtomicFile file = AtomicFile.replacing(disk, path)) {
+      file.file().write(content.buffer(), 0);
+      file.publish();
     }
-    disk.replace(part, path);
-    disk.forceDirectory(path.resolveSibling(""));
   }
 
   @Override

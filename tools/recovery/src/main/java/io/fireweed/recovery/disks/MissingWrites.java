@@ -194,7 +194,7 @@ public final class MissingWrites {
   /// Looks for missing writes in another member's directory, which may have been copied to this
   /// machine.
   private Optional<Advice> findOfOtherMember(SeenDirectory other) throws IOException {
-    if (other.findTag().isPresent() || target.hasQuorumOfLogs()) {
+    if (other.findTag().isPresent() || plan.hasQuorumOfLogs()) {
       return Optional.empty();
     }
     Optional<String> member =

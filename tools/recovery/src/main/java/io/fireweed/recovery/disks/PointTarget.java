@@ -46,11 +46,6 @@ record PointTarget(
     return loss.isEmpty() && other.isRecent() ? findOtherWrites(other) : loss;
   }
 
-  boolean hasQuorumOfLogs() throws IOException {
-    return RecoveryPoint.hasQuorumOfLogs(
-        plan.reports().values(), plan.definition().oldVoters().size());
-  }
-
   /// Finds writes in an old directory that the operator could not know of when choosing `--at`. A
   /// member whose machine took no part in the plan may have accepted them since.
   Optional<DiskLoss> findUnknownToPlan(SeenDirectory directory) throws IOException {
@@ -82,7 +77,7 @@ record PointTarget(
       return directory.findLossIn(gapsAfterPointOf(first, directory));
     }
     // A majority of intact logs has every committed write, whatever an unreadable directory holds.
-    if (isLate && !hasQuorumOfLogs() && directory.findRevision().isEmpty()) {
+    if (isLate && !plan.hasQuorumOfLogs() && directory.findRevision().isEmpty()) {
       return Optional.of(DiskLoss.Kind.UNREADABLE);
     }
     List<Gap> gaps = new ArrayList<>(isLate ? gapsAfterPointOf(first, directory) : List.of());

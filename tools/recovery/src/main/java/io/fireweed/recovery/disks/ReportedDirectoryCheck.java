@@ -55,9 +55,7 @@ public record ReportedDirectoryCheck(CommandContext context, Plan plan, OldDirec
           Code.PLAN_OUTDATED,
           "plan %s has not read %s, which may have the newest writes"
               .formatted(plan.id(), old.find().orElseThrow().path()),
-          Advice.of("the next plan reads it: ")
-              .run("fireweed recover cancel REPO")
-              .and("; then this command on each machine"));
+          Plan.howToBeginAgain("the next plan reads it: "));
     }
   }
 

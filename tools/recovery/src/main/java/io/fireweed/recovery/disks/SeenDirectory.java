@@ -137,7 +137,7 @@ public final class SeenDirectory {
   }
 
   /// {@return the revisions with which the directory's cluster began}
-  Revisions start() throws IOException {
+  public Revisions start() throws IOException {
     return Revisions.atStartOf(findCluster().orElse(0L), context.backups().catalog());
   }
 

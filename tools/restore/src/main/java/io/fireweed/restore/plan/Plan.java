@@ -242,6 +242,18 @@ public final class Plan {
     }
   }
 
+  /// {@return whether a majority of the old voters has reported an intact log}
+  public boolean hasQuorumOfLogs() throws IOException {
+    return RecoveryPoint.hasQuorumOfLogs(reports().values(), definition().oldVoters().size());
+  }
+
+  /// @param why words that end with a colon and a space
+  public static Advice howToBeginAgain(String why) {
+    return Advice.of(why)
+        .run("fireweed recover cancel REPO")
+        .and("; then this command on each machine");
+  }
+
   public Advice howToAbandon() {
     return Advice.of("to give that plan's cluster up with all its writes, stop its members, then: ")
         .run("fireweed recover cancel REPO --id " + id() + " --lost " + String.join(",", made()));
@@ -428,9 +440,7 @@ public final class Plan {
       throw new RefusedException(
           Code.PLAN_OUTDATED,
           "plan " + id() + " cannot continue: two machines chose different restore points at once",
-          Advice.of("begin anew: ")
-              .run("fireweed recover cancel REPO")
-              .and("; then this command on each machine"));
+          howToBeginAgain("begin anew: "));
     }
     return recoveryPoint;
   }

@@ -93,7 +93,7 @@ public record RecoveryPoint(
 
   /// {@return whether a majority of the old voters have reported intact logs, so that no other disk
   /// can have more committed writes}
-  public static boolean hasQuorumOfLogs(Collection<Report> reports, int oldVoterCount) {
+  static boolean hasQuorumOfLogs(Collection<Report> reports, int oldVoterCount) {
     return reports.stream().flatMap(report -> report.witness().stream()).distinct().count()
         > oldVoterCount / 2;
   }
