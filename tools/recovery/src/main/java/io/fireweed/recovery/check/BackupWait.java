@@ -1,11 +1,14 @@
 package io.fireweed.recovery.check;
 
+import io.fireweed.archive.catalog.Catalog;
+import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Finding;
 import io.fireweed.format.wire.Bytes;
-import io.fireweed.recovery.fence.OtherClusters;
+import io.fireweed.recovery.fence.LoneVoter;
+import io.fireweed.recovery.fence.Rivals;
 import io.fireweed.recovery.probe.ClientProbe;
-import io.fireweed.recovery.probe.HashAgreement.Result.Pending;
+import io.fireweed.recovery.saved.BackupReads;
 import java.io.IOException;
 import java.util.Optional;
 
@@ -13,7 +16,7 @@ import java.util.Optional;
 /// describes.
 public record BackupWait(WaitContext context, ClusterCheck check) {
   public void warnIfNoBackups() {
-    if (!hasBackups(check)) {
+    if (!hasBackups()) {
       context
           .waiter()
           .warn(
@@ -25,62 +28,80 @@ public record BackupWait(WaitContext context, ClusterCheck check) {
     }
   }
 
-  public Optional<Pending> findRenamedPlan() throws IOException {
-    return check.findRenamed().map(WaitReasons::of);
+  public Optional<WaitReason> findRenamedPlan() throws IOException {
+    return check.findRenamed().map(found -> WaitReason.forTheBackups(found.finding()));
   }
 
   /// Objects to an empty cluster at addresses that were backed up under another `cluster.name`.
-  public Optional<Pending> findFormerName(ClientProbe.Responder serving) throws IOException {
-    Optional<String> former =
-        hasBackups(check) || serving.status().getHeader().getRevision() > 1
-            ? Optional.empty()
-            : check
-                .names()
-                .findFormer(
-                    context.machine(), check.lineage().catalog(), context.waiter()::warnSkipped);
-    if (former.isPresent()) {
-      return Optional.of(
-          WaitReasons.forTheBackups(
-              new Finding(
-                  Code.WRONG_SETTING,
-                  "the running cluster has never taken a write, but %s was backed up at its addresses"
-                      .formatted(Bytes.ofUtf8(former.get())),
-                  "correct cluster.name")));
+  public Optional<WaitReason> findFormerName(ClientProbe.Responder serving) throws IOException {
+    if (hasBackups() || serving.status().getHeader().getRevision() > 1) {
+      return Optional.empty();
     }
-    return Optional.empty();
+    return check
+        .names()
+        .findFormer(context.machine(), catalog(), check.unchecked())
+        .map(former ->
+            new Finding(
+                Code.WRONG_SETTING,
+                "the running cluster has never taken a write, but %s was backed up at its addresses"
+                    .formatted(Bytes.ofUtf8(former)),
+                "correct cluster.name"))
+        .map(WaitReason::forTheBackups);
   }
 
-  /// Runs the [ClusterCheck].
-  public Optional<Pending> findObjection(
-      ClientProbe probe,
-      ClientProbe.Responder serving,
-      Optional<WrongClusterReaction> toWrongCluster)
+  /// Runs the [ClusterCheck], and decides what each of its results means for a wait.
+  public Optional<WaitReason> findObjection(ClientProbe probe, ClientProbe.Responder serving)
       throws IOException {
     return switch (check.check(probe, serving)) {
-      case ClusterCheck.Unknown _ -> Optional.of(WaitReasons.FOR_QUORUM);
+      case ClusterCheck.Unknown _ -> Optional.of(WaitReason.FOR_QUORUM);
       case ClusterCheck.Counts(Optional<Finding> doubt) -> {
         doubt.ifPresent(found -> context.waiter().warn(found.code(), found.message()));
         yield Optional.empty();
       }
-      case ClusterCheck.Objection objection -> {
-        if (toWrongCluster.isPresent()
-            && objection.kind() == ClusterCheck.Kind.NOT_SAVED
-            && check.refutes(serving)) {
-          toWrongCluster.get().to(serving.clusterId(), objection.finding());
-        }
-        if (toWrongCluster.isPresent() && objection.kind() == ClusterCheck.Kind.OUTVOTED) {
-          toWrongCluster
-              .get()
-              .to(
-                  serving.clusterId(),
-                  objection.finding().withHint(OtherClusters.FOR_THOSE_WRITES));
-        }
-        yield Optional.of(WaitReasons.of(objection));
-      }
+      case ClusterCheck.Objection(ClusterCheck.Kind kind, Finding finding) ->
+          Optional.of(
+              switch (kind) {
+                case NOT_SAVED ->
+                    WaitReason.forTheBackups(finding)
+                        .withFlaw(
+                            () -> check.refutes(serving) ? Optional.of(finding) : Optional.empty());
+                case OUTVOTED ->
+                    WaitReason.forOne(finding)
+                        .withFlaw(() -> Optional.of(finding.withHint(Rivals.FOR_THOSE_WRITES)));
+                case RIVAL, LEFT_BEHIND -> WaitReason.forOne(finding);
+              });
     };
   }
 
-  static boolean hasBackups(ClusterCheck check) {
-    return !check.lineage().catalog().folders().isEmpty();
+  /// Objects to a cluster of one that is known to have had other voters.
+  public Optional<WaitReason> findLoneVoter(ClientProbe.Responder serving) throws IOException {
+    if (check.plans().findOpen(check.now()).isPresent()) {
+      return Optional.empty();
+    }
+    return LoneVoter.find(
+            serving.clusterId(),
+            serving.voters(),
+            check.plans().all(),
+            catalog(),
+            check.unchecked())
+        .map(WaitReason::forTheBackups);
+  }
+
+  /// Objects while backups of a replaced cluster keep arriving, which shows that it still runs.
+  public Optional<WaitReason> findStillBackedUp() throws IOException {
+    return check
+        .lineage()
+        .other()
+        .findRunning(catalog(), check.plans().all(), head -> BackupReads.isFresh(head, check.now()))
+        .map(apart -> Advice.of(apart.text() + ". This ends two runs after you ").and(apart.hint()))
+        .map(WaitReason::forTheNewClusterAlone);
+  }
+
+  public boolean hasBackups() {
+    return !catalog().folders().isEmpty();
+  }
+
+  private Catalog catalog() {
+    return check.lineage().catalog();
   }
 }

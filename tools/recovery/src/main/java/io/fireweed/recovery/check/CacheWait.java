@@ -6,9 +6,8 @@ import io.fireweed.format.fault.Finding;
 import io.fireweed.format.schema.ClusterId;
 import io.fireweed.recovery.evidence.BackupLineage;
 import io.fireweed.recovery.evidence.OtherRepositoryCheck;
-import io.fireweed.recovery.fence.LaterCluster;
+import io.fireweed.recovery.fence.Rivals;
 import io.fireweed.recovery.probe.ClientProbe;
-import io.fireweed.recovery.probe.HashAgreement.Result.Pending;
 import io.fireweed.recovery.saved.OtherRepository;
 import io.fireweed.restore.compare.RestoreGraph;
 import io.fireweed.restore.plan.Plans;
@@ -21,22 +20,23 @@ import java.util.Optional;
 public record CacheWait(WaitContext context) {
   /// {@return what to wait for if the cluster contradicts those sources, or another cluster
   /// answers}
-  public Optional<Pending> findObjection(WaitRound round, ClientProbe.Responder serving)
+  public Optional<WaitReason> findObjection(WaitRound round, ClientProbe.Responder serving)
       throws IOException {
     ClientProbe probe = round.probe();
     Optional<Plans> plans = round.plans();
     OtherRepository second = round.second();
+    long revision = serving.status().getHeader().getRevision();
     Optional<String> objection = findWithoutBackups(serving, plans, second);
     if (objection.isPresent()) {
       return Optional.of(
-          WaitReasons.forTheBackups(
+          WaitReason.forTheBackups(
               new Finding(
                   Code.CLUSTER_CONTRADICTS_BACKUPS,
                   "cluster %s at %s is at revision %d, but %s"
                       .formatted(
                           new ClusterId(serving.clusterId()),
                           serving.endpoint(),
-                          serving.status().getHeader().getRevision(),
+                          revision,
                           objection.get()),
                   "stop it, and check the store, repository and cluster.name")));
     }
@@ -46,27 +46,26 @@ public record CacheWait(WaitContext context) {
             ? OtherRepositoryCheck.alone(second, context.cached().replaced()).of(serving)
             : Optional.empty();
     if (there.orElse(null) instanceof BackupLineage.Result.Breaks(Finding finding)) {
-      return Optional.of(WaitReasons.forTheBackups(finding));
+      return Optional.of(WaitReason.forTheBackups(finding));
     }
     for (ClientProbe.Responder rival :
         probe.others(serving.clusterId(), context.endpoints()).toList()) {
       if (round.allowed().test(rival.clusterId())
           && findWithoutBackups(rival, plans, second).isEmpty()) {
         return Optional.of(
-            WaitReasons.forOne(
+            WaitReason.forOne(
                 new Finding(
                     Code.TWO_CLUSTERS, ClientProbe.describeOther(rival), ClientProbe.STOP_ONE)));
       }
     }
-    return new LaterCluster(context.cached().replaced(), List.of())
-        .findAmong(
+    return Rivals.findLater(
             probe
                 .peers(context.waiter()::warnSkipped)
-                .beyond(
-                    serving.status().getHeader().getRevision(), id -> id != serving.clusterId()),
-            probe)
-        .map(WaitReasons::forOne)
-        .or(() -> there.map(_ -> WaitReasons.FOR_QUORUM));
+                .beyond(revision, id -> id != serving.clusterId()),
+            id -> context.cached().replaced().contains(id) || probe.findServing(id).isPresent(),
+            List.of())
+        .map(WaitReason::forOne)
+        .or(() -> there.map(_ -> WaitReason.FOR_QUORUM));
   }
 
   /// {@return why a cluster without backups may be the wrong one}

@@ -1,13 +1,9 @@
 package io.fireweed.recovery.check;
 
 import io.fireweed.api.rpc.Member;
-import io.fireweed.archive.object.Alarm;
 import io.fireweed.archive.object.Head;
-import io.fireweed.archive.object.RestoreRecord;
 import io.fireweed.backup.connect.LeaderlessMember;
 import io.fireweed.backup.job.BackupHints;
-import io.fireweed.backup.workdir.KeptHead;
-import io.fireweed.client.Endpoint;
 import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Finding;
@@ -15,10 +11,11 @@ import io.fireweed.format.schema.ClusterId;
 import io.fireweed.format.schema.MemberRow;
 import io.fireweed.recovery.context.CommandContext;
 import io.fireweed.recovery.evidence.BackupLineage;
+import io.fireweed.recovery.evidence.FirstFinding;
 import io.fireweed.recovery.evidence.StandbyCheck;
 import io.fireweed.recovery.evidence.UnsavedClusters;
-import io.fireweed.recovery.fence.LaterCluster;
 import io.fireweed.recovery.fence.OtherClusters;
+import io.fireweed.recovery.fence.Rivals;
 import io.fireweed.recovery.machine.Machine;
 import io.fireweed.recovery.probe.ClientProbe;
 import io.fireweed.recovery.probe.HashAgreement;
@@ -27,7 +24,6 @@ import io.fireweed.recovery.probe.PeerProbe;
 import io.fireweed.recovery.saved.FormerAddresses;
 import io.fireweed.recovery.saved.OtherClusterNames;
 import io.fireweed.restore.plan.BannedExtract;
-import io.fireweed.restore.plan.Peer;
 import io.fireweed.restore.plan.Plan;
 import io.fireweed.restore.plan.Plans;
 import io.fireweed.restore.plan.RenamedPlan;
@@ -38,7 +34,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /// Decides whether a running cluster is the cluster that this machine should belong to. `node
 /// start`, `wait`, `join`, `recover` and `doctor` all use this check, so that no command accepts or
@@ -102,35 +97,38 @@ public record ClusterCheck(
   }
 
   public Result check(ClientProbe probe, ClientProbe.Responder serving) throws IOException {
-    Optional<Objection> objection = findSplit(probe, serving.clusterId());
-    if (objection.isEmpty()) {
-      objection = findReplacedByPlan(serving);
-    }
+    long cluster = serving.clusterId();
+    Optional<Objection> objection =
+        FirstFinding.among(() -> findSplit(probe, cluster), () -> findReplacedByPlan(serving));
     if (objection.isPresent()) {
       return objection.get();
     }
     return switch (lineage.of(serving)) {
       case BackupLineage.Result.Unknown _ -> new Unknown();
       case BackupLineage.Result.Breaks(Finding finding) -> new Objection(Kind.NOT_SAVED, finding);
-      case BackupLineage.Result.Continues(Optional<Finding> doubt) ->
-          checkBeyondBackups(probe, serving, doubt);
+      case BackupLineage.Result.Continues(Optional<Finding> doubt) -> {
+        serving.connection().unchecked().forEach(unchecked);
+        lineage.damagedReports(cluster).forEach(unchecked);
+        Optional<Objection> beyond =
+            FirstFinding.among(
+                () -> findSavedElsewhere(serving), () -> findOtherClusterOrMember(probe, serving));
+        yield beyond.isPresent() ? beyond.get() : checkForUnsavedCluster(serving, doubt);
+      }
     };
   }
 
-  private Result checkBeyondBackups(
-      ClientProbe probe, ClientProbe.Responder serving, Optional<Finding> doubt)
-      throws IOException {
-    serving.connection().unchecked().forEach(unchecked);
-    lineage.damagedReports(serving.clusterId()).forEach(unchecked);
-    Optional<Objection> other = findSavedElsewhere(serving);
-    if (other.isEmpty() && hasAnyBackups()) {
-      other = findOtherClusterOrMember(probe, serving);
+  private Optional<Objection> findOtherClusterOrMember(
+      ClientProbe probe, ClientProbe.Responder serving) throws IOException {
+    if (lineage.catalog().folders().isEmpty() && lineage.allHeads().isEmpty()) {
+      return Optional.empty();
     }
-    return other.isPresent() ? other.get() : checkForUnsavedCluster(serving, doubt);
-  }
-
-  private boolean hasAnyBackups() throws IOException {
-    return !lineage.catalog().folders().isEmpty() || !lineage.allHeads().isEmpty();
+    long cluster = serving.clusterId();
+    long revision = serving.status().getHeader().getRevision();
+    return FirstFinding.among(
+        () -> findSecondMatch(probe, cluster),
+        () -> others().findBesideRestore(probe, serving).map(ClusterCheck::leftBehind),
+        () -> others().findLater(probe, cluster, revision).map(ClusterCheck::leftBehind),
+        () -> findLeftBehind(probe, serving));
   }
 
   /// Returns whether a running cluster lacks backed-up writes for certain, so that waiting longer
@@ -143,21 +141,10 @@ public record ClusterCheck(
     if (lineage.history().isPresent()) {
       return Optional.empty();
     }
-    Optional<Finding> lack = new StandbyCheck(machine, lineage, unchecked).findLack(serving);
-    if (lack.isEmpty()) {
-      lack = names.findLack(serving, lineage.catalog(), unchecked);
-    }
-    return lack.map(found -> new Objection(Kind.NOT_SAVED, found));
-  }
-
-  /// Objects to a cluster if a member of a newer cluster answers, even if the newer cluster has no
-  /// quorum.
-  Optional<Objection> findLater(ClientProbe probe, long cluster, long revision) throws IOException {
-    List<PeerProbe.MemberRevision> ahead =
-        probe.peers(unchecked).beyond(revision, id -> id != cluster);
-    return ahead.isEmpty()
-        ? Optional.empty()
-        : LaterCluster.of(lineage).findAmong(ahead, probe).map(ClusterCheck::leftBehind);
+    return FirstFinding.among(
+            () -> new StandbyCheck(machine, lineage, unchecked).findLack(serving),
+            () -> names.findLack(serving, lineage.catalog(), unchecked))
+        .map(found -> new Objection(Kind.NOT_SAVED, found));
   }
 
   /// Objects if a restored cluster without backups runs beside the serving cluster. If the serving
@@ -166,21 +153,21 @@ public record ClusterCheck(
       throws IOException {
     long cluster = serving.clusterId();
     Optional<UnsavedClusters.Found> found =
-        others().unsaved().findBeside(cluster, serving.voters(), Set.of(Network.Port.OPEN));
+        new UnsavedClusters(network, lineage)
+            .findBeside(cluster, serving.voters(), Set.of(Network.Port.OPEN));
     if (found.isEmpty()) {
       return new Counts(doubt);
     }
+    String also = "there is also " + found.get().told();
     if (!isRehearsal(found.get(), cluster)) {
-      return leftBehind(OtherClusters.also(found.get().told()));
+      return leftBehind(Rivals.secondCluster(also));
     }
+    String earlier = doubt.map(one -> one.message() + ". And ").orElse("");
     return new Counts(
         Optional.of(
             new Finding(
                 Code.TWO_CLUSTERS,
-                doubt.map(earlier -> earlier.message() + ". And ").orElse("")
-                    + "there is also "
-                    + found.get().told()
-                    + "; unless that is a rehearsal, stop one of the two",
+                earlier + also + "; unless that is a rehearsal, stop one of the two",
                 "")));
   }
 
@@ -218,36 +205,6 @@ public record ClusterCheck(
                     .run("fireweed backup")));
   }
 
-  /// Objects to starting a stopped cluster if a second cluster may be running in its place.
-  ///
-  /// An address that does not respond counts as a running member only if `fireweed restore` made
-  /// the stopped cluster, and no backup has ruled out a second cluster yet.
-  Optional<Objection> findBeforeStart(long cluster, List<Peer> voters) throws IOException {
-    Optional<RestoreRecord> restore = findNewRestore(cluster);
-    if (restore.isPresent()) {
-      return others()
-          .findBeside(restore.get(), voters, Set.of(Network.Port.OPEN, Network.Port.SILENT))
-          .map(ClusterCheck::leftBehind);
-    }
-    return others()
-        .findUnsaved(cluster, voters, Set.of(Network.Port.OPEN))
-        .map(ClusterCheck::leftBehind);
-  }
-
-  /// Finds the `fireweed restore` that created a cluster, as long as the old cluster may still be
-  /// running. The result is empty once the restored cluster has backups, and they report no second
-  /// cluster.
-  private Optional<RestoreRecord> findNewRestore(long cluster) throws IOException {
-    List<Head> heads =
-        lineage.allHeads().stream().filter(head -> head.clusterId() == cluster).toList();
-    boolean hasBackups =
-        lineage.catalog().hasBackupsOf(cluster) || lineage.other().hasBackupsOf(cluster);
-    if (hasBackups && heads.stream().noneMatch(head -> head.has(Alarm.Kind.BESIDE))) {
-      return Optional.empty();
-    }
-    return lineage.restoresByHand(cluster).reversed().stream().findFirst();
-  }
-
   private static Objection leftBehind(Finding found) {
     return new Objection(Kind.LEFT_BEHIND, found);
   }
@@ -276,50 +233,22 @@ public record ClusterCheck(
         .and(replacing.howToAbandon());
   }
 
-  private Optional<Objection> findOtherClusterOrMember(
-      ClientProbe probe, ClientProbe.Responder serving) throws IOException {
-    Optional<Objection> other = findSecondMatch(probe, serving.clusterId());
-    if (other.isEmpty()) {
-      other = findBesideRestore(probe, serving).map(ClusterCheck::leftBehind);
-    }
-    if (other.isEmpty()) {
-      other = findLater(probe, serving.clusterId(), serving.status().getHeader().getRevision());
-    }
-    return other.isPresent() ? other : findLeftBehind(probe, serving);
-  }
-
   /// {@return an objection if a member with the same cluster id may have writes that the quorum
   /// lacks}
   Optional<Objection> findLeftBehind(ClientProbe probe, ClientProbe.Responder serving)
       throws IOException {
-    Optional<Objection> other = findLeaderless(probe, serving);
-    if (other.isEmpty()) {
-      other =
-          former().findWider(probe, serving.clusterId(), wider -> findLeaderless(wider, serving));
-    }
-    if (other.isEmpty()) {
-      other = findAtPeerPort(probe, serving);
-    }
-    return other.isPresent() ? other : findDivergedMember(probe, serving);
-  }
-
-  private Optional<Finding> findBesideRestore(ClientProbe probe, ClientProbe.Responder serving)
-      throws IOException {
-    for (RestoreRecord any : lineage.restoresByHand(serving.clusterId())) {
-      Optional<Finding> ahead = others().findAhead(probe.peers(unchecked), any);
-      if (ahead.isPresent()) {
-        return ahead;
-      }
-    }
-    Optional<RestoreRecord> restore = findNewRestore(serving.clusterId());
-    return restore.isEmpty()
-        ? Optional.empty()
-        : others().findBeside(restore.get(), serving.voters(), Set.of(Network.Port.OPEN));
+    return FirstFinding.among(
+        () -> findLeaderless(probe, serving),
+        () ->
+            former().findWider(probe, serving.clusterId(), wider -> findLeaderless(wider, serving)),
+        () -> findAtPeerPort(probe, serving),
+        () -> findDivergedMember(probe, serving));
   }
 
   /// {@return an objection if a second running cluster matches the backups too}
   private Optional<Objection> findSecondMatch(ClientProbe probe, long cluster) throws IOException {
-    for (ClientProbe.Responder responder : probe.others(cluster, endpoints()).toList()) {
+    for (ClientProbe.Responder responder :
+        probe.others(cluster, machine.cluster().client().endpoints()).toList()) {
       if (!plans.replaced().containsKey(responder.clusterId())
           && lineage.of(responder) instanceof BackupLineage.Result.Continues) {
         return Optional.of(
@@ -400,49 +329,39 @@ public record ClusterCheck(
         continue;
       }
       if (heads.stream().anyMatch(head -> head.members().wentOnWithout(ids).contains(id))) {
-        return Optional.of(
-            new Objection(
-                Kind.LEFT_BEHIND,
-                Code.CLUSTER_SPLIT,
-                "%s had removed the serving members, as by --force-new-cluster; it does not answer, and may have writes that they lack"
-                    .formatted(HashAgreement.nameOf(member)),
-                Advice.of(
-                        "for those writes, stop these members, start that one, and then on their machines: ")
-                    .runAnywhere("fireweed node join")
-                    .and(". To go on, and lose them: ")
-                    .run("etcdctl member remove " + Long.toHexString(id))));
+        return diverged(
+            member,
+            " had removed the serving members, as by --force-new-cluster; it does not answer, and may have writes that they lack",
+            "for those writes, stop these members, start that one, and then on their machines: ");
       }
       if (heads.stream().anyMatch(head -> head.isSplit() && head.apart().contains(id))) {
-        return Optional.of(
-            new Objection(
-                Kind.LEFT_BEHIND,
-                Code.CLUSTER_SPLIT,
-                "%s does not answer, and a backup has seen it with other writes than these members have"
-                    .formatted(HashAgreement.nameOf(member)),
-                Advice.of("on its machine, this tells how to get those writes: ")
-                    .runAnywhere("fireweed node join")
-                    .and(". To go on, and lose them: ")
-                    .run("etcdctl member remove " + Long.toHexString(id))));
+        return diverged(
+            member,
+            " does not answer, and a backup has seen it with other writes than these members have",
+            "on its machine, this tells how to get those writes: ");
       }
     }
     return Optional.empty();
   }
 
-  private List<Endpoint> endpoints() {
-    return machine.cluster().client().endpoints();
+  private static Optional<Objection> diverged(Member member, String afterName, String beforeJoin) {
+    return Optional.of(
+        new Objection(
+            Kind.LEFT_BEHIND,
+            Code.CLUSTER_SPLIT,
+            HashAgreement.nameOf(member) + afterName,
+            Advice.of(beforeJoin)
+                .runAnywhere("fireweed node join")
+                .and(". To go on, and lose them: ")
+                .run("etcdctl member remove " + Long.toHexString(member.getID()))));
   }
 
   FormerAddresses former() throws IOException {
-    return new FormerAddresses(
-        network,
-        machine.cluster().client(),
-        Stream.concat(
-                lineage.allHeads().stream(), lineage.remembered().map(KeptHead::head).stream())
-            .toList());
+    return others().former();
   }
 
-  private OtherClusters others() throws IOException {
-    return new OtherClusters(former(), lineage.catalog(), plans, lineage.other(), now, unchecked);
+  OtherClusters others() {
+    return new OtherClusters(network, machine.cluster().client(), lineage, now, unchecked);
   }
 
   public static ClusterCheck of(CommandContext context) {

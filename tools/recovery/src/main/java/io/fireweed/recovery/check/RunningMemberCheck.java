@@ -1,26 +1,27 @@
 package io.fireweed.recovery.check;
 
+import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Finding;
+import io.fireweed.recovery.disks.WriteComparison;
 import io.fireweed.recovery.probe.ClientProbe;
 import io.fireweed.recovery.probe.HashAgreement;
-import io.fireweed.recovery.probe.HashAgreement.Result.Pending;
 import io.fireweed.recovery.settings.DirectoryCheck;
 import io.fireweed.recovery.settings.MemberCheck;
 import io.fireweed.restore.plan.Peer;
 import io.fireweed.restore.plan.Roster;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/// Checks that `member.name` and `member.data-dir` describe the member that runs on this machine.
+/// Checks that `member.name` and `member.data-dir` describe a member that runs on this machine, and
+/// that the serving cluster lists.
 public record RunningMemberCheck(WaitContext context) {
   /// {@return what to wait for if the member with this name runs on another machine or directory}
-  public Optional<Pending> findMismatch(
-      ClientProbe probe,
-      ClientProbe.Responder serving,
-      Optional<WrongClusterReaction> toWrongCluster)
+  public Optional<WaitReason> findMismatch(ClientProbe probe, ClientProbe.Responder serving)
       throws IOException {
     List<Peer> voters = serving.voters();
     Optional<Peer> own =
@@ -35,7 +36,7 @@ public record RunningMemberCheck(WaitContext context) {
                   && probe.find(serving.clusterId(), voter.id()).isEmpty())
           .findFirst()
           .map(here ->
-              new Pending(
+              WaitReason.of(
                   Code.WRONG_SETTING,
                   Advice.of(
                       "for %s, whose address this machine has; correct member.name, which is %s"
@@ -48,22 +49,51 @@ public record RunningMemberCheck(WaitContext context) {
     String found =
         "runs on another directory, while %s has later writes, up to revision %d"
             .formatted(context.machine().place().dataDir(), idle);
-    if (toWrongCluster.isPresent()) {
-      toWrongCluster
-          .get()
-          .to(
-              serving.clusterId(),
-              new Finding(
-                  Code.WRONG_SETTING,
-                  context.machine().name() + " " + found,
-                  DirectoryCheck.NAME_THE_NEWER));
+    String name = context.machine().name();
+    Finding flaw =
+        new Finding(Code.WRONG_SETTING, name + " " + found, DirectoryCheck.NAME_THE_NEWER);
+    return Optional.of(
+        WaitReason.of(
+                Code.WRONG_SETTING,
+                Advice.of(
+                    "for %s on member.data-dir: it %s. Stop it, and %s"
+                        .formatted(name, found, DirectoryCheck.NAME_THE_NEWER)))
+            .withFlaw(() -> Optional.of(flaw)));
+  }
+
+  /// Objects if `--force-new-cluster` on another member seems to have removed this machine's
+  /// member.
+  public Optional<WaitReason> findForcedOut(
+      ClientProbe probe, ClientProbe.Responder serving, Instant now) throws IOException {
+    String name = context.machine().name();
+    MemberDir place = context.machine().place();
+    boolean isForcedOut =
+        serving.members().stream().noneMatch(member -> List.of("", name).contains(member.getName()))
+            && Files.isReadable(place.walDir())
+            && holds(serving.clusterId())
+            && context.directories().isRecent(place, now)
+            && WriteComparison.mayBeForced(
+                context.directories().findIdentity(),
+                context.directories().findVoters(place),
+                serving.voters());
+    if (!isForcedOut || probe.findSplit(serving.clusterId()).isPresent()) {
+      return Optional.empty();
     }
     return Optional.of(
-        new Pending(
-            Code.WRONG_SETTING,
+        WaitReason.of(
+            Code.DATA_DIR_OUTDATED,
             Advice.of(
-                "for %s on member.data-dir: it %s. Stop it, and %s"
-                    .formatted(context.machine().name(), found, DirectoryCheck.NAME_THE_NEWER))));
+                    "for %s, which the cluster no longer lists, as after --force-new-cluster; %s may have writes that it lacks. Compare them, and bring it in: "
+                        .formatted(name, place.dataDir()))
+                .run("fireweed node join")));
+  }
+
+  private boolean holds(long cluster) throws IOException {
+    return context
+        .directories()
+        .findIdentity()
+        .filter(own -> own.clusterId() == cluster)
+        .isPresent();
   }
 
   /// Returns the revision of the data directory if it belongs to the given cluster and no member
@@ -72,11 +102,7 @@ public record RunningMemberCheck(WaitContext context) {
     try {
       return MemberCheck.isOpen(context.machine().place().dataDir())
               && !context.directories().isInUse()
-              && context
-                  .directories()
-                  .findIdentity()
-                  .filter(own -> own.clusterId() == cluster)
-                  .isPresent()
+              && holds(cluster)
           ? context.directories().findRoster().map(Roster::revision).orElse(0L)
           : 0;
     } catch (IOException failure) {

@@ -10,6 +10,7 @@ import io.fireweed.recovery.context.CommandContext;
 import io.fireweed.recovery.directory.Revisions;
 import io.fireweed.recovery.fence.DiskMembers;
 import io.fireweed.recovery.fence.OtherClusters;
+import io.fireweed.recovery.fence.Rivals;
 import io.fireweed.recovery.probe.ClientProbe;
 import io.fireweed.recovery.probe.PeerProbe;
 import io.fireweed.restore.plan.Peer;
@@ -28,21 +29,16 @@ import java.util.stream.Stream;
 /// the cluster of a plan or of another restore accepts connections or is unreachable.
 public record SecondClusterCheck(CommandContext context) {
   public void requireNoSecondCluster(StoppedMember member) throws IOException {
-    Optional<ClusterCheck.Objection> beside =
-        ClusterCheck.of(context).findBeforeStart(member.cluster(), member.voters());
-    if (beside.isPresent()) {
-      throw beside.get().finding().refusal();
-    }
+    requireNone(others().findBeforeStart(member.cluster(), member.voters()));
   }
 
   public void requireOldClusterDown(long cluster) throws IOException {
     Catalog catalog = context.backups().catalog();
-    Optional<String> old =
-        catalog.hasBackupsOf(cluster)
-            ? Optional.empty()
-            : new DiskMembers(context).findServing(catalog::hasBackupsOf, List.of());
-    if (old.isPresent()) {
-      throw OtherClusters.secondCluster(old.get()).refusal();
+    if (!catalog.hasBackupsOf(cluster)) {
+      requireNone(
+          new DiskMembers(context)
+              .findServing(catalog::hasBackupsOf, List.of())
+              .map(Rivals::secondCluster));
     }
   }
 
@@ -62,10 +58,9 @@ public record SecondClusterCheck(CommandContext context) {
     if (here.isEmpty() || !isFresh) {
       return;
     }
-    Optional<PeerProbe.MemberRevision> survivor = findSurvivorAtClientPort(probe, own, here.get());
-    if (survivor.isEmpty()) {
-      survivor = findSurvivorAtPeerPort(peers, own, here.get());
-    }
+    Optional<PeerProbe.MemberRevision> survivor =
+        findSurvivorAtClientPort(probe, own, here.get())
+            .or(() -> findSurvivorAtPeerPort(peers, own, here.get()));
     if (survivor.isPresent()) {
       throw new Finding(
               Code.DATA_DIR_OUTDATED,
@@ -76,7 +71,7 @@ public record SecondClusterCheck(CommandContext context) {
                       here.get(),
                       survivor.get().endpoint(),
                       survivor.get().revision()),
-              OtherClusters.FOR_THOSE_WRITES)
+              Rivals.FOR_THOSE_WRITES)
           .refusal();
     }
   }
@@ -113,10 +108,16 @@ public record SecondClusterCheck(CommandContext context) {
         Math.max(
             context.directories().findRoster().map(Roster::revision).orElse(1L),
             Revisions.savedOf(cluster, context.backups().catalog()).revision());
-    Optional<ClusterCheck.Objection> later =
-        ClusterCheck.of(context).findLater(probe, cluster, reached);
-    if (later.isPresent()) {
-      throw later.get().finding().refusal();
+    requireNone(others().findLater(probe, cluster, reached));
+  }
+
+  private OtherClusters others() {
+    return ClusterCheck.of(context).others();
+  }
+
+  private static void requireNone(Optional<Finding> found) {
+    if (found.isPresent()) {
+      throw found.get().refusal();
     }
   }
 

@@ -1,5 +1,6 @@
 package io.fireweed.recovery.check;
 
+import io.fireweed.format.fault.Advice;
 import io.fireweed.recovery.probe.ClientProbe;
 import io.fireweed.recovery.saved.OtherRepository;
 import io.fireweed.restore.plan.Plan;
@@ -14,7 +15,7 @@ import java.util.function.LongPredicate;
 /// @param replaced the plans by the ids of the clusters that they have replaced
 /// @param allowed tests whether the plans allow a cluster id
 /// @param isChecked whether any member answers, and its cluster must continue the backups
-/// @param check present if `isChecked`, and the storage answers
+/// @param backups present if `isChecked`, and the storage answers
 /// @param serving a member of an allowed cluster that has a quorum
 public record WaitRound(
     ClientProbe probe,
@@ -23,9 +24,23 @@ public record WaitRound(
     Map<Long, Plan> replaced,
     LongPredicate allowed,
     boolean isChecked,
-    Optional<ClusterCheck> check,
+    Optional<BackupWait> backups,
     Optional<ClientProbe.Responder> serving) {
   public boolean hasBackups() {
-    return check.filter(BackupWait::hasBackups).isPresent();
+    return backups.filter(BackupWait::hasBackups).isPresent();
+  }
+
+  /// Objects while a replaced cluster still serves, because clients that know the same endpoints
+  /// would write to both clusters.
+  public Optional<WaitReason> findReplaced() {
+    return probe
+        .findServing(replaced::containsKey)
+        .map(responder -> replaced.get(responder.clusterId()))
+        .map(plan ->
+            Advice.of(
+                    "the cluster that plan %s has replaced answers, and does not count: stop it; or, "
+                        .formatted(plan.id()))
+                .and(plan.howToAbandon()))
+        .map(WaitReason::forTheNewClusterAlone);
   }
 }

@@ -49,15 +49,13 @@
 /// | Does it hold this machine's member of the running cluster? | [MembershipCheck] |
 ///
 /// These classes keep clients waiting until a [WaitGoal] is reached. They examine a [WaitRound] in
-/// a [WaitContext]. [FirstReason] keeps the first reason to wait, which [WaitReasons] puts into
-/// words, and a [WrongClusterReaction] may end the wait.
+/// a [WaitContext]. [FirstReason] keeps the first reason to wait, a [WaitReason].
 ///
 /// | question | decided by |
 /// |---|---|
 /// | Is the running cluster the cluster of the backups? | [BackupWait] |
 /// | Without backups, does it fit what this machine remembers? | [CacheWait] |
-/// | Do members run or have writes outside that cluster? | [OutsideMembers] |
-/// | Do the settings describe the running member? | [RunningMemberCheck] |
+/// | Do the settings describe a member of that cluster? | [RunningMemberCheck] |
 /// | What deserves only a warning? | [RecentLosses], [OtherClusterWarning] |
 @NullMarked
 package io.fireweed.recovery.check;

@@ -75,20 +75,13 @@ record BackupEndCheck(
   private Optional<String> findMismatchAt(Head head, ClusterGeneration generation)
       throws IOException {
     Optional<String> contradiction = findContradiction(generation, head);
-    if (contradiction.isPresent()) {
+    if (contradiction.isPresent() || !serving.hasCompacted(head.revision())) {
       return contradiction;
     }
-    if (!serving.hasCompacted(head.revision())) {
-      return Optional.empty();
-    }
     Optional<String> rival = findRival(generation);
-    if (rival.isPresent()) {
-      return rival;
-    }
-    if (compareSurvivingRows(generation) == SurvivingRowCheck.Finding.DIFFERS) {
-      return Optional.of(OTHER_SURVIVORS);
-    }
-    return Optional.empty();
+    return rival.isEmpty() && compareSurvivingRows(generation) == SurvivingRowCheck.Finding.DIFFERS
+        ? Optional.of(OTHER_SURVIVORS)
+        : rival;
   }
 
   /// Returns whether the last restore created the running cluster from a generation of backups,

@@ -26,8 +26,10 @@ import io.fireweed.restore.plan.Plans;
 import io.fireweed.restore.plan.UnusedReport;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.LongPredicate;
 
 /// Decides whether a running cluster continues the backups, or was restored from them.
@@ -105,15 +107,30 @@ public record BackupLineage(
     return own.isEmpty() ? other.list((there, _) -> RestoreGraph.of(there).into(cluster)) : own;
   }
 
-  private static BackupLineage ofOneRepository(Catalog catalog, List<Plan> plans) {
+  public static BackupLineage ofOneRepository(Catalog catalog, List<Plan> plans) {
     return new BackupLineage(
         catalog, plans, Optional.empty(), Optional.empty(), OtherRepository.NONE);
   }
 
+  /// {@return a list from the command's repository, followed by that from the other repository}
+  public <T> List<T> fromBoth(OtherRepository.Query<List<T>> listing) throws IOException {
+    return other.listFromBoth(catalog, plans, listing);
+  }
+
   /// Returns the backup status files of all clusters and histories, from both repositories.
   public List<Head> allHeads() throws IOException {
-    return other.listFromBoth(
-        catalog, plans, (listed, _) -> FormerAddresses.heads(listed).toList());
+    return fromBoth((listed, _) -> FormerAddresses.heads(listed).toList());
+  }
+
+  /// Returns the ids of the clusters that have backups in a repository, or that its recovery plans
+  /// create.
+  public static Set<Long> clustersOf(Catalog catalog, List<Plan> plans) throws IOException {
+    Set<Long> known = new LinkedHashSet<>();
+    catalog.folders().forEach(folder -> folder.findClusterId().ifPresent(known::add));
+    for (Plan plan : plans) {
+      plan.findClusterId().ifPresent(known::add);
+    }
+    return known;
   }
 
   /// Returns what each backup status file of a cluster has recorded about the cluster's members.
@@ -193,7 +210,7 @@ public record BackupLineage(
     long id = serving.clusterId();
     return new OtherRepositoryCheck(
             other,
-            SuccessorSearch.clustersOf(catalog, plans),
+            clustersOf(catalog, plans),
             graph().restoredClusters(),
             Plans.findMaker(plans, id),
             findUnsavedRestore(serving),
@@ -277,45 +294,30 @@ public record BackupLineage(
       return severalHistories(serving, contending);
     }
     BackupEndCheck end = new BackupEndCheck(this, serving, revision, generations);
-    Optional<String> objection = origin().findObjection(cluster, revision, generations);
-    if (objection.isEmpty()) {
-      objection = end.findObjection();
-    }
-    Optional<String> missedByRestore = findMissedByRestore(cluster);
-    if (objection.isEmpty()) {
-      objection = outside().findLack(serving, revision, generations);
-    }
-    if (objection.isEmpty()) {
-      objection = end.findForcedAndCompacted();
-    }
+    OriginCheck origin = origin(cluster);
+    Optional<String> objection =
+        FirstFinding.among(
+            () -> origin.findBelowStart(revision),
+            () -> origin.findOutdated(generations),
+            origin::findOtherOrigin,
+            end::findObjection,
+            () -> outside().findLack(serving, revision, generations),
+            end::findForcedAndCompacted);
     if (objection.isPresent()) {
       return breaks(serving, revision, objection.get());
     }
-    return new Result.Continues(findDoubt(end, missedByRestore));
-  }
-
-  private Optional<String> findMissedByRestore(long cluster) throws IOException {
-    Optional<String> spooled = findSpooled(cluster);
-    Optional<String> saved = origin().findSavedAfterRestore(cluster);
-    return saved.isPresent() ? saved : spooled;
-  }
-
-  private static Optional<Finding> findDoubt(BackupEndCheck end, Optional<String> missedByRestore)
-      throws IOException {
-    Optional<String> compacted = end.findCompactedEnd();
-    if (compacted.isPresent()) {
-      return doubt(Code.CHECK_SKIPPED, compacted);
-    }
-    if (missedByRestore.isPresent()) {
-      return doubt(Code.WRITES_MISSING, missedByRestore);
-    }
-    return doubt(Code.SEVERAL_HISTORIES, end.findIgnoredHistory());
+    return new Result.Continues(
+        FirstFinding.among(
+            () -> doubt(Code.CHECK_SKIPPED, end.findCompactedEnd()),
+            () -> doubt(Code.WRITES_MISSING, origin.findSavedAfterRestore()),
+            () -> doubt(Code.WRITES_MISSING, findSpooled(cluster)),
+            () -> doubt(Code.SEVERAL_HISTORIES, end.findIgnoredHistory())));
   }
 
   /// Objects if a cluster is at a lower revision than its recovery plan started it with. The
   /// cluster id is stored in the WAL, so the id survives when an old db is copied beside the WAL.
   public Optional<String> findBelowStart(long cluster, long revision) throws IOException {
-    return origin().findBelowStart(cluster, revision);
+    return origin(cluster).findBelowStart(revision);
   }
 
   /// Describes the backups of a cluster that go beyond a revision. The only voter of a cluster must
@@ -334,13 +336,13 @@ public record BackupLineage(
   /// Finds a reason why a stopped cluster cannot continue the backups, judging by its id alone.
   public Optional<String> findObjectionById(long cluster) throws IOException {
     if (history.isPresent() || Plans.isGivenBack(plans, cluster)) {
-      return origin().findOtherOrigin(cluster);
+      return origin(cluster).findOtherOrigin();
     }
     List<ClusterGeneration> generations = choice().candidates(cluster, Long.MAX_VALUE);
     boolean hasOwnGeneration =
         generations.stream().anyMatch(generation -> BackupView.isOf(generation, cluster));
     if (generations.isEmpty() || hasOwnGeneration) {
-      return origin().findOutdated(cluster, generations);
+      return origin(cluster).findOutdated(generations);
     }
     return Optional.of(BackupEndCheck.OTHER_ID);
   }
@@ -397,8 +399,8 @@ public record BackupLineage(
     return new WritesOutsideBackups(catalog, plans, history, remembered);
   }
 
-  private OriginCheck origin() {
-    return new OriginCheck(catalog, plans, history);
+  private OriginCheck origin(long cluster) throws IOException {
+    return OriginCheck.of(choice(), cluster);
   }
 
   private RestoreGraph graph() throws IOException {

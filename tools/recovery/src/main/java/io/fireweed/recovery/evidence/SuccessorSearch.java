@@ -98,7 +98,7 @@ public record SuccessorSearch(BackupView backups, Plans plans) {
         lack -> lack.advice().and(". To go on with these backups").and(override));
     refuse(findSavedElsewhere(context), Code.WRONG_SETTING, override);
     refuse(findOtherOwner(context, definition), Code.WRONG_SETTING, override);
-    refuse(findRunning(own, definition, context.network()), Code.NEWER_WRITES_ELSEWHERE, override);
+    refuse(findRunning(own, definition, context), Code.NEWER_WRITES_ELSEWHERE, override);
   }
 
   /// Returns a warning for an operator who writes a recovery plan, if newer writes may exist
@@ -139,9 +139,9 @@ public record SuccessorSearch(BackupView backups, Plans plans) {
     }
   }
 
-  private Optional<Sign> findRunning(Optional<Long> own, PlanDefinition definition, Network network)
-      throws IOException {
-    return new UnsavedClusters(network, backups.catalog(), plans, backups.other())
+  private static Optional<Sign> findRunning(
+      Optional<Long> own, PlanDefinition definition, CommandContext context) throws IOException {
+    return new UnsavedClusters(context.network(), BackupLineage.of(context))
         .findLate(own.orElse(0L), definition.oldVoters())
         .map(found ->
             new Sign(
@@ -214,36 +214,23 @@ public record SuccessorSearch(BackupView backups, Plans plans) {
   /// @param history the backup history that the operator has chosen with `--history`
   private Optional<Sign> findSign(Optional<Long> own, Optional<String> history, Instant now)
       throws IOException {
-    Optional<Sign> sign = findReplacedHistory(history);
-    if (sign.isPresent()) {
-      return sign;
-    }
     Catalog catalog = backups.catalog();
-    if (history.isEmpty()) {
-      sign = findWritesAfterRestore(catalog);
-    }
-    if (sign.isEmpty()) {
-      sign = findRenamedPlan(catalog, own, now);
-    }
-    if (sign.isPresent()) {
-      return sign;
-    }
-    Set<Long> known = new HashSet<>(clustersOf(catalog, plans.all()));
+    Set<Long> known = new HashSet<>(BackupLineage.clustersOf(catalog, plans.all()));
     own.ifPresent(known::add);
-    sign = findUnknownInOtherRepository(catalog, known);
-    return sign.isPresent() ? sign : findUnknownRestore(catalog, known);
+    return FirstFinding.among(
+        () -> history.isPresent() ? findReplacedHistory(history) : findWritesAfterRestore(catalog),
+        () -> findRenamedPlan(catalog, own, now),
+        () -> findUnknownInOtherRepository(catalog, known),
+        () -> findUnknownRestore(catalog, known));
   }
 
   private Optional<Sign> findReplacedHistory(Optional<String> history) throws IOException {
-    Optional<String> heir = findHeir(history);
-    if (heir.isPresent()) {
-      return Optional.of(
-          new Sign(
-              "--history does not name the newest history: " + heir.get(),
-              Advice.of("join that cluster, or recover it: run the command without --history"),
-              "To lose those writes"));
-    }
-    return Optional.empty();
+    return findHeir(history)
+        .map(heir ->
+            new Sign(
+                "--history does not name the newest history: " + heir,
+                Advice.of("join that cluster, or recover it: run the command without --history"),
+                "To lose those writes"));
   }
 
   private Optional<Sign> findWritesAfterRestore(Catalog catalog) throws IOException {
@@ -266,15 +253,12 @@ public record SuccessorSearch(BackupView backups, Plans plans) {
 
   private Optional<Sign> findRenamedPlan(Catalog catalog, Optional<Long> own, Instant now)
       throws IOException {
-    Optional<RenamedPlan> misnamed = RenamedPlan.find(plans, catalog, own, now);
-    if (misnamed.isPresent()) {
-      return Optional.of(
-          new Sign(
-              "a second recovery would make a second cluster: " + misnamed.get().told(),
-              Advice.of(misnamed.get().advice()),
-              "If that was for a clone"));
-    }
-    return Optional.empty();
+    return RenamedPlan.find(plans, catalog, own, now)
+        .map(misnamed ->
+            new Sign(
+                "a second recovery would make a second cluster: " + misnamed.told(),
+                Advice.of(misnamed.advice()),
+                "If that was for a clone"));
   }
 
   private Optional<Sign> findUnknownInOtherRepository(Catalog catalog, Set<Long> known)
@@ -440,16 +424,5 @@ public record SuccessorSearch(BackupView backups, Plans plans) {
                   "; then join that cluster, or recover it. If it was only a trial, write a new plan: ")
               .run("fireweed recover REPO"));
     }
-  }
-
-  /// Returns the ids of the clusters that have backups in a repository, or that its recovery plans
-  /// create.
-  public static Set<Long> clustersOf(Catalog catalog, List<Plan> plans) throws IOException {
-    Set<Long> known = new HashSet<>();
-    catalog.folders().forEach(folder -> folder.findClusterId().ifPresent(known::add));
-    for (Plan plan : plans) {
-      plan.findClusterId().ifPresent(known::add);
-    }
-    return known;
   }
 }

@@ -1,32 +1,28 @@
 package io.fireweed.recovery.evidence;
 
-import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.object.RestoreRecord;
 import io.fireweed.format.schema.ClusterId;
 import io.fireweed.recovery.probe.Network;
-import io.fireweed.recovery.saved.OtherRepository;
 import io.fireweed.recovery.saved.SavedPlans;
 import io.fireweed.restore.compare.RestoreGraph;
 import io.fireweed.restore.plan.Address;
 import io.fireweed.restore.plan.Peer;
 import io.fireweed.restore.plan.Plan;
-import io.fireweed.restore.plan.Plans;
 import io.fireweed.restore.plan.Step;
 import java.io.IOException;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /// Finds clusters that a recovery plan or `fireweed restore` has created, and that have no backups
 /// yet. Such clusters may appear in no status file or configuration, so their peer URLs are probed.
-public record UnsavedClusters(
-    Network network, Catalog catalog, Plans plans, OtherRepository other) {
+public record UnsavedClusters(Network network, BackupLineage lineage) {
   /// A cluster that a recovery plan or a restore has created.
   ///
   /// @param maker the plan or restore, as a message names it
@@ -60,18 +56,10 @@ public record UnsavedClusters(
   /// Finds a restored cluster that is running, although the cluster from which it was restored has
   /// backed up writes after the restore.
   Optional<Found> findLate(long cluster, List<Peer> voters) throws IOException {
+    List<RestoreRecord> late =
+        lineage.fromBoth((listed, plans) -> RestoreGraph.of(listed).shortlyBeforeLastWrite(plans));
     return findAmong(
-        other
-            .listFromBoth(
-                catalog,
-                plans.all(),
-                (listed, planned) -> RestoreGraph.of(listed).shortlyBeforeLastWrite(planned))
-            .stream()
-            .map(Made::of)
-            .toList(),
-        cluster,
-        voters,
-        Set.of(Network.Port.OPEN));
+        late.stream().map(Made::of).toList(), cluster, voters, Set.of(Network.Port.OPEN));
   }
 
   private Optional<Found> findAmong(
@@ -82,7 +70,7 @@ public record UnsavedClusters(
       return Optional.empty();
     }
     for (Made made : all) {
-      if (made.cluster() == cluster || catalog.hasBackupsOf(made.cluster())) {
+      if (made.cluster() == cluster || lineage.catalog().hasBackupsOf(made.cluster())) {
         continue;
       }
       List<Address> apart =
@@ -124,20 +112,16 @@ public record UnsavedClusters(
   }
 
   private List<Made> recentlyCreated() throws IOException {
-    List<Made> all = new ArrayList<>();
-    findOfLastPlan().ifPresent(all::add);
-    for (RestoreRecord restore :
-        other.listFromBoth(
-            catalog, plans.all(), (listed, _) -> RestoreGraph.of(listed).afterLastWrite())) {
-      all.add(Made.of(restore));
-    }
-    return all;
+    List<RestoreRecord> restores =
+        lineage.fromBoth((listed, _) -> RestoreGraph.of(listed).afterLastWrite());
+    return Stream.concat(findOfLastPlan().stream(), restores.stream().map(Made::of)).toList();
   }
 
   /// Finds the cluster of the last recovery plan that created one. Earlier plans do not matter,
   /// because each plan has checked that their clusters are down.
   private Optional<Made> findOfLastPlan() throws IOException {
-    for (Plan plan : SavedPlans.inOrder(List.of(plans.all(), other.plans())).reversed()) {
+    for (Plan plan :
+        SavedPlans.inOrder(List.of(lineage.plans(), lineage.other().plans())).reversed()) {
       if (plan.hasReplaced()) {
         List<String> urls =
             plan.definition().members().stream()

@@ -206,10 +206,7 @@ public final class PossibleMembers {
 
   /// {@return the unknown addresses that have not answered}
   public List<Address> silent(PlanView view, ClientProbe probe) {
-    List<Address> heard =
-        probe.answers().stream()
-            .flatMap(responder -> Address.find(responder.endpoint()).stream())
-            .toList();
+    List<Address> heard = probe.heard();
     return Address.all(awaitedUrls(view)).stream()
         .filter(address -> !heard.contains(address))
         .distinct()

@@ -5,8 +5,9 @@
 /// [OldQuorum] counts the members that may still run. A member that does not answer counts as
 /// running. [LostMembers] refuses a `--lost` that names a member which runs.
 ///
-/// Outside a plan, [OtherClusters], [LaterCluster] and [SoleCluster] look for a second cluster, and
-/// [LoneVoter] and [ForcedStart] for a member that has become a cluster by itself.
+/// Outside a plan, [OtherClusters] and [SoleCluster] look for a second cluster, and [Rivals] judges
+/// the members that answer. [LoneVoter] and [ForcedStart] look for a member that has become a
+/// cluster by itself.
 @NullMarked
 package io.fireweed.recovery.fence;
 

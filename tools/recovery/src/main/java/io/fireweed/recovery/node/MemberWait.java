@@ -6,14 +6,15 @@ import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.FailureText;
+import io.fireweed.format.fault.Finding;
 import io.fireweed.format.fault.UnavailableException;
+import io.fireweed.recovery.check.BackupWait;
 import io.fireweed.recovery.check.ClusterCheck;
 import io.fireweed.recovery.check.GapComparison;
 import io.fireweed.recovery.check.WaitContext;
 import io.fireweed.recovery.check.WaitGoal;
-import io.fireweed.recovery.check.WaitReasons;
+import io.fireweed.recovery.check.WaitReason;
 import io.fireweed.recovery.check.WaitRound;
-import io.fireweed.recovery.check.WrongClusterReaction;
 import io.fireweed.recovery.context.NodeOptions;
 import io.fireweed.recovery.directory.Directories;
 import io.fireweed.recovery.directory.DiskDirectories;
@@ -53,6 +54,12 @@ public final class MemberWait {
   private Optional<WrongClusterReaction> toWrongCluster = Optional.empty();
   private Optional<GapComparison> acrossGaps = Optional.empty();
   private Optional<Listed> listed = Optional.empty();
+
+  /// What a command does about a cluster that is certainly the wrong one, so that waiting cannot
+  /// help.
+  interface WrongClusterReaction {
+    void to(long cluster, Finding flaw) throws IOException;
+  }
 
   /// The last listing of the backups, and when it was read.
   private record Listed(Duration at, Catalog own, OtherClusterNames others) {}
@@ -129,10 +136,10 @@ public final class MemberWait {
     }
     Optional<Plan> open = plans.flatMap(all -> all.findOpen(clock.instant()));
     Optional<Long> made = open.isPresent() ? open.get().findClusterId() : Optional.empty();
-    WaitingChecks checks = new WaitingChecks(context, toWrongCluster, acrossGaps);
-    Optional<Pending> unmade = checks.beforeProbing(open, made);
+    WaitingChecks checks = new WaitingChecks(context, acrossGaps);
+    Optional<WaitReason> unmade = checks.beforeProbing(open, made);
     if (unmade.isPresent()) {
-      return unmade.get();
+      return unmade.get().pending();
     }
     Map<Long, Plan> replaced = plans.isPresent() ? plans.get().replaced() : Map.of();
     LongPredicate allowed =
@@ -154,15 +161,28 @@ public final class MemberWait {
           check.isPresent()
               ? check.get().lineage().findServing(probe, allowed)
               : probe.findServing(allowed);
-      Optional<Pending> awaited =
+      Optional<BackupWait> backups = check.map(one -> new BackupWait(context, one));
+      Optional<WaitReason> awaited =
           checks.afterProbing(
-              new WaitRound(probe, plans, second, replaced, allowed, isChecked, check, serving),
+              new WaitRound(probe, plans, second, replaced, allowed, isChecked, backups, serving),
               clock);
-      if (awaited.isPresent() || serving.isEmpty()) {
-        return awaited.orElse(WaitReasons.FOR_QUORUM);
+      if (serving.isEmpty()) {
+        return awaited.orElse(WaitReason.FOR_QUORUM).pending();
+      }
+      if (awaited.isPresent()) {
+        react(serving.get().clusterId(), awaited.get());
+        return awaited.get().pending();
       }
       return catchUp.compareMembers(
           probe, serving.get().clusterId(), required, plans, clock.instant());
+    }
+  }
+
+  private void react(long cluster, WaitReason reason) throws IOException {
+    Optional<Finding> flaw =
+        toWrongCluster.isPresent() ? reason.certainFlaw().read() : Optional.empty();
+    if (flaw.isPresent()) {
+      toWrongCluster.orElseThrow().to(cluster, flaw.get());
     }
   }
 

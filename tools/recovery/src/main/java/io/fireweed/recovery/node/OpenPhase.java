@@ -8,12 +8,12 @@ import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.object.RestoreRecord;
 import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.CorruptException;
+import io.fireweed.recovery.evidence.BackupLineage;
 import io.fireweed.recovery.evidence.SuccessorSearch;
 import io.fireweed.recovery.safety.OpeningChecks;
 import io.fireweed.recovery.saved.BackupView;
 import io.fireweed.restore.compare.RestoreGraph;
 import io.fireweed.restore.plan.Peer;
-import io.fireweed.restore.plan.Plan;
 import io.fireweed.restore.plan.PlanDefinition;
 import io.fireweed.restore.plan.Plans;
 import io.fireweed.restore.plan.Rewind;
@@ -23,7 +23,7 @@ import java.time.Instant;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.SequencedSet;
+import java.util.Set;
 
 /// Drafts a plan from what the backups know of the cluster. It also builds the restore point, so
 /// that no plan is written for backups that cannot be restored.
@@ -59,11 +59,8 @@ public record OpenPhase(BackupView backups, Plans plans) {
     OldMemberSearch.OldMembers oldMembers =
         new OldMemberSearch(backups, plans).find(newest, history);
     // The cluster of an earlier plan may have run, or still run, without a backup.
-    SequencedSet<Long> clusters = new LinkedHashSet<>();
-    backups.catalog().folders().forEach(folder -> folder.findClusterId().ifPresent(clusters::add));
-    for (Plan earlier : plans.all()) {
-      earlier.findClusterId().ifPresent(clusters::add);
-    }
+    Set<Long> clusters =
+        new LinkedHashSet<>(BackupLineage.clustersOf(backups.catalog(), plans.all()));
     findExtracted(newest).ifPresent(clusters::add);
     PlanDefinition definition =
         new PlanDefinition(

@@ -76,17 +76,7 @@ public final class ClientProbe implements AutoCloseable {
     public Optional<Long> findRevision() {
       return status.getLeader() == 0
           ? Optional.empty()
-          : tryCall(() ->
-              connection
-                  .ask(
-                      Rpc.RANGE,
-                      RangeRequest.newBuilder()
-                          .setKey(ByteString.copyFromUtf8("health"))
-                          .setCountOnly(true)
-                          .build(),
-                      LIMIT)
-                  .getHeader()
-                  .getRevision());
+          : tryCall(() -> connection.ask(Rpc.RANGE, readAt(0), LIMIT).getHeader().getRevision());
     }
 
     /// Compares the member's HashKV with a db. The result is `UNKNOWN` if the db's revision is
@@ -116,22 +106,21 @@ public final class ClientProbe implements AutoCloseable {
     }
 
     public boolean canRead(long revision) {
-      return tryCall(() -> readAt(revision)).isPresent();
+      return tryCall(() -> ask(Rpc.RANGE, readAt(revision))).isPresent();
     }
 
-    private RangeResponse readAt(long revision) {
-      return ask(
-          Rpc.RANGE,
-          RangeRequest.newBuilder()
-              .setKey(ByteString.copyFromUtf8("health"))
-              .setRevision(revision)
-              .setCountOnly(true)
-              .build());
+    /// @param revision 0 for the newest
+    private static RangeRequest readAt(long revision) {
+      return RangeRequest.newBuilder()
+          .setKey(ByteString.copyFromUtf8("health"))
+          .setRevision(revision)
+          .setCountOnly(true)
+          .build();
     }
 
     public boolean hasCompacted(long revision) {
       try {
-        RangeResponse _ = readAt(revision);
+        RangeResponse _ = ask(Rpc.RANGE, readAt(revision));
         return false;
       } catch (Fault failure) {
         return CallWords.isAbout(failure, EtcdError.COMPACTED);
@@ -245,10 +234,9 @@ public final class ClientProbe implements AutoCloseable {
   /// {@return the endpoints at which a server runs, but cannot be asked because the TLS handshake
   /// fails}
   public List<Endpoint> tlsFailures() {
-    List<Optional<Address>> heard =
-        answers.stream().map(responder -> Address.find(responder.endpoint())).toList();
+    List<Address> heard = heard();
     return round.tlsFailures().keySet().stream()
-        .filter(one -> !heard.contains(Address.find(one)))
+        .filter(one -> Address.find(one).filter(heard::contains).isEmpty())
         .sorted(Comparator.comparing(Endpoint::toString))
         .toList();
   }
@@ -280,6 +268,13 @@ public final class ClientProbe implements AutoCloseable {
     return List.copyOf(answers);
   }
 
+  /// {@return the addresses at which a member has answered}
+  public List<Address> heard() {
+    return answers.stream()
+        .flatMap(responder -> Address.find(responder.endpoint()).stream())
+        .toList();
+  }
+
   public Optional<Responder> find(long cluster, long member) {
     return responders.stream()
         .filter(responder -> responder.clusterId() == cluster && responder.id() == member)
@@ -299,6 +294,10 @@ public final class ClientProbe implements AutoCloseable {
         .findFirst();
   }
 
+  public Optional<Responder> findServing(long cluster) {
+    return findServing(id -> id == cluster);
+  }
+
   /// {@return a description of two quorums that have the same cluster id}
   ///
   /// `--force-new-cluster` keeps the ids. The members are asked twice, because an ordinary
@@ -313,7 +312,7 @@ public final class ClientProbe implements AutoCloseable {
   ///   unrelated servers.
   Optional<Advice> findOutsider(long cluster, List<Endpoint> endpoints) {
     List<Long> listed =
-        findServing(id -> id == cluster).stream()
+        findServing(cluster).stream()
             .flatMap(serving -> serving.members().stream())
             .map(Member::getID)
             .toList();

@@ -4,23 +4,19 @@ import io.fireweed.format.fault.Code;
 import io.fireweed.recovery.check.BackupWait;
 import io.fireweed.recovery.check.CacheWait;
 import io.fireweed.recovery.check.CheckRunner;
-import io.fireweed.recovery.check.ClusterCheck;
 import io.fireweed.recovery.check.FirstReason;
 import io.fireweed.recovery.check.GapComparison;
 import io.fireweed.recovery.check.OtherClusterWarning;
-import io.fireweed.recovery.check.OutsideMembers;
 import io.fireweed.recovery.check.RecentLosses;
 import io.fireweed.recovery.check.RunningMemberCheck;
 import io.fireweed.recovery.check.WaitContext;
 import io.fireweed.recovery.check.WaitGoal;
-import io.fireweed.recovery.check.WaitReasons;
+import io.fireweed.recovery.check.WaitReason;
 import io.fireweed.recovery.check.WaitRound;
-import io.fireweed.recovery.check.WrongClusterReaction;
 import io.fireweed.recovery.fence.LoneVoter;
 import io.fireweed.recovery.machine.Waiter;
 import io.fireweed.recovery.probe.ClientProbe;
 import io.fireweed.recovery.probe.HashAgreement;
-import io.fireweed.recovery.probe.HashAgreement.Result.Pending;
 import io.fireweed.restore.plan.Plan;
 import io.fireweed.restore.plan.Plans;
 import java.io.IOException;
@@ -31,95 +27,80 @@ import java.util.Optional;
 /// The checks that `fireweed node wait` and `node start` repeat until clients may come in, in their
 /// order. They refuse nothing: the first check that finds a reason to wait ends the round.
 ///
-/// @param toWrongCluster lets `node start` stop its member again instead of waiting
+
 /// @param acrossGaps present only in a wait for all members
-public record WaitingChecks(
-    WaitContext context,
-    Optional<WrongClusterReaction> toWrongCluster,
-    Optional<GapComparison> acrossGaps) {
+public record WaitingChecks(WaitContext context, Optional<GapComparison> acrossGaps) {
+
   private static final CheckRunner CHECKS = CheckRunner.STRICT;
 
   /// @param made the id of the cluster that the open plan has made
-  public Optional<Pending> beforeProbing(Optional<Plan> open, Optional<Long> made)
+  public Optional<WaitReason> beforeProbing(Optional<Plan> open, Optional<Long> made)
       throws IOException {
     return CHECKS.ask(
         "a plan that has not made its cluster yet",
-        () -> open.filter(_ -> made.isEmpty()).map(WaitReasons::forTheClusterOf));
+        () -> open.filter(_ -> made.isEmpty()).map(WaitReason::forTheClusterOf));
   }
 
-  public Optional<Pending> afterProbing(WaitRound round, InstantSource clock) throws IOException {
-    if (round.check().isPresent()) {
-      CHECKS.run(
-          "a repository without backups",
-          new BackupWait(context, round.check().get())::warnIfNoBackups);
+  public Optional<WaitReason> afterProbing(WaitRound round, InstantSource clock)
+      throws IOException {
+    if (round.backups().isPresent()) {
+      CHECKS.run("a repository without backups", round.backups().get()::warnIfNoBackups);
     }
     return round.serving().isPresent()
         ? ifAClusterServes(round, round.serving().get(), clock)
         : ifNoClusterServes(round);
   }
 
-  private Optional<Pending> ifNoClusterServes(WaitRound round) throws IOException {
+  private Optional<WaitReason> ifNoClusterServes(WaitRound round) throws IOException {
     FirstReason checks = new FirstReason();
-    if (round.check().isPresent()) {
-      checks.ask(
-          "a plan under another cluster.name",
-          new BackupWait(context, round.check().get())::findRenamedPlan);
+    if (round.backups().isPresent()) {
+      checks.ask("a plan under another cluster.name", round.backups().get()::findRenamedPlan);
     }
-    checks.ask(
-        "a replaced cluster that serves",
-        () -> OutsideMembers.findReplaced(round.probe(), round.replaced()));
+    checks.ask("a replaced cluster that serves", round::findReplaced);
     return checks.found();
   }
 
-  private Optional<Pending> ifAClusterServes(
+  private Optional<WaitReason> ifAClusterServes(
       WaitRound round, ClientProbe.Responder serving, InstantSource clock) throws IOException {
     FirstReason checks = new FirstReason();
     ClientProbe probe = round.probe();
-    Optional<ClusterCheck> cluster = round.check();
-    if (cluster.isPresent()) {
-      BackupWait backups = new BackupWait(context, cluster.get());
+    Optional<BackupWait> backups = round.backups();
+    RunningMemberCheck own = new RunningMemberCheck(context);
+    if (backups.isPresent()) {
       checks.ask(
           "an empty cluster where another cluster.name was backed up",
-          () -> backups.findFormerName(serving));
+          () -> backups.get().findFormerName(serving));
       checks.ask(
           "a cluster that fails the cluster check",
-          () -> backups.findObjection(probe, serving, toWrongCluster));
+          () -> backups.get().findObjection(probe, serving));
     }
     if (round.isChecked() && !round.hasBackups()) {
       checks.ask(
           "a wrong or second cluster, judged without backups",
           () -> new CacheWait(context).findObjection(round, serving));
     }
-    checks.ask(
-        "a replaced cluster that serves",
-        () -> OutsideMembers.findReplaced(probe, round.replaced()));
+    checks.ask("a replaced cluster that serves", round::findReplaced);
+    if (backups.isPresent() && isForAll()) {
+      checks.ask(
+          "a cluster of one that had other voters", () -> backups.get().findLoneVoter(serving));
+      checks.ask("a replaced cluster that is still backed up", backups.get()::findStillBackedUp);
+    }
     if (round.isChecked() && isForAll()) {
-      OutsideMembers outside = new OutsideMembers(context);
-      if (cluster.isPresent()) {
-        checks.ask(
-            "a cluster of one that had other voters",
-            () -> outside.findLoneVoter(cluster.get(), serving));
-        checks.ask(
-            "a replaced cluster that is still backed up",
-            () -> OutsideMembers.findStillBackedUp(cluster.get()));
-      }
       checks.ask(
           "the removal of this member by force",
-          () -> outside.findForcedOut(probe, serving, clock.instant()));
+          () -> own.findForcedOut(probe, serving, clock.instant()));
     }
     if (round.isChecked()) {
-      checks.ask(
-          "a wrong member.name or member.data-dir",
-          () -> new RunningMemberCheck(context).findMismatch(probe, serving, toWrongCluster));
+      checks.ask("a wrong member.name or member.data-dir", () -> own.findMismatch(probe, serving));
     }
-    if (cluster.isPresent() && acrossGaps.isPresent()) {
+    if (backups.isPresent() && acrossGaps.isPresent()) {
       checks.ask(
           "a rollback during a gap in the backups",
           () ->
               acrossGaps
                   .get()
-                  .findContradiction(cluster.get(), serving.clusterId())
-                  .map(WaitReasons::forTheBackups));
+                  .findContradiction(backups.get().check(), serving.clusterId())
+                  .map(WaitReason::forTheBackups));
     }
     return checks.found();
   }

@@ -3,19 +3,13 @@ package io.fireweed.recovery.saved;
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.compare.GracePeriods;
 import io.fireweed.archive.object.Head;
-import io.fireweed.archive.object.RestoreRecord;
 import io.fireweed.client.ClientOptions;
-import io.fireweed.client.Endpoint;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.RefusedException;
-import io.fireweed.format.schema.ClusterId;
 import io.fireweed.format.schema.MemberId;
-import io.fireweed.format.text.ListText;
 import io.fireweed.recovery.machine.LastSeenMember;
 import io.fireweed.recovery.probe.ClientProbe;
 import io.fireweed.recovery.probe.Network;
-import io.fireweed.restore.plan.Address;
-import io.fireweed.restore.plan.Peer;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -51,73 +45,6 @@ public record FormerAddresses(Network network, ClientOptions client, List<Head> 
             return look.apply(wider);
           }
         });
-  }
-
-  /// {@return an earlier cluster that still has a quorum beside a restored cluster}
-  ///
-  /// A cluster that has started empty is behind the restored point, and is ignored.
-  public Optional<String> findRunning(ClientProbe probe, RestoreRecord restore, Instant now)
-      throws IOException {
-    Optional<String> serving =
-        probe.responders().stream()
-            .filter(responder -> responder.clusterId() != restore.clusterId())
-            .filter(responder ->
-                responder.findRevision().filter(found -> found >= restore.revision()).isPresent())
-            .findFirst()
-            .map(responder ->
-                "cluster %s still takes writes at %s, where the backups saw a member"
-                    .formatted(new ClusterId(responder.clusterId()), responder.endpoint()));
-    for (Head head : serving.isPresent() ? List.<Head>of() : seen) {
-      if (head.clusterId() != restore.clusterId()
-          && head.reached().isAfter(restore.time())
-          && BackupReads.isFresh(head, now)
-          && isOutOfReach(head, probe)) {
-        return Optional.of(
-            "cluster %s is out of reach here, but may still be running: a backup read from its quorum after the restore, less than two runs ago"
-                .formatted(new ClusterId(head.clusterId())));
-      }
-    }
-    return serving;
-  }
-
-  /// {@return an earlier cluster that may have a quorum, but cannot be asked because TLS fails}
-  ///
-  /// @param voters the voters of the restored cluster, which may have taken over the earlier
-  ///   cluster's addresses
-  public Optional<String> findBehindTlsFailure(
-      ClientProbe probe, RestoreRecord restore, List<Peer> voters) {
-    for (Head head : seen) {
-      List<Address> listed = Address.all(head.listedAddresses());
-      List<Endpoint> running =
-          probe.tlsFailures().stream()
-              .filter(one ->
-                  Address.find(one)
-                      .filter(listed::contains)
-                      .filter(
-                          at -> voters.stream().noneMatch(voter -> network.isAddressOf(at, voter)))
-                      .isPresent())
-              .toList();
-      if (head.clusterId() != restore.clusterId()
-          && running.size() > head.notes(Head.VOTER).size() / 2) {
-        return Optional.of(
-            "the TLS handshake fails at %s, where the backups saw cluster %s; that cluster may still take writes"
-                .formatted(ListText.of(running), new ClusterId(head.clusterId())));
-      }
-    }
-    return Optional.empty();
-  }
-
-  /// {@return whether a majority of the members in a head may be running, although they have not
-  /// answered}
-  private boolean isOutOfReach(Head head, ClientProbe probe) throws IOException {
-    List<Address> unheard = new ArrayList<>(Address.all(head.addresses().keySet()));
-    probe
-        .answers()
-        .forEach(responder -> Address.find(responder.endpoint()).ifPresent(unheard::remove));
-    return network.probe(unheard).values().stream()
-            .filter(port -> port != Network.Port.CLOSED)
-            .count()
-        > head.notes(Head.VOTER).size() / 2;
   }
 
   /// {@return the peer URLs of the members on the machines that have recently backed up some

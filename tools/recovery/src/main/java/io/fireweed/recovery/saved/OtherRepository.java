@@ -207,11 +207,7 @@ public final class OtherRepository implements Closeable {
   ///
   /// @param location the repository's location, for messages
   public Optional<OtherBackups> findWrites(String location) throws IOException {
-    Optional<Catalog> listed = findCatalog();
-    List<Plan> read = plans();
-    return listed.isEmpty()
-        ? Optional.empty()
-        : ask(LIST_LIMIT, _ -> OtherBackups.of(location, listed.get(), read));
+    return read((listed, plans) -> OtherBackups.of(location, listed, plans));
   }
 
   /// Records a restore that was made from a copy of the repository, in every configured repository
@@ -242,8 +238,7 @@ public final class OtherRepository implements Closeable {
 
   /// {@return false if the repository cannot be reached}
   private boolean record(RestoreRecord restore) throws IOException {
-    Optional<Catalog> listed = findCatalog();
-    return listed.isPresent() && ask(LIST_LIMIT, _ -> record(listed.get(), restore)).isPresent();
+    return read((listed, _) -> record(listed, restore)).isPresent();
   }
 
   private static Optional<ObjectName> record(Catalog listed, RestoreRecord restore)
@@ -269,11 +264,7 @@ public final class OtherRepository implements Closeable {
   }
 
   public Contents contents() throws IOException {
-    Optional<Catalog> listed = findCatalog();
-    List<Plan> read = plans();
-    return listed.isEmpty()
-        ? Contents.NONE
-        : ask(LIST_LIMIT, _ -> contentsOf(listed.get(), read)).orElse(Contents.NONE);
+    return read(OtherRepository::contentsOf).orElse(Contents.NONE);
   }
 
   private static Contents contentsOf(Catalog listed, List<Plan> plans) throws IOException {
@@ -318,32 +309,30 @@ public final class OtherRepository implements Closeable {
     return heads;
   }
 
-  /// A check of a running cluster against one repository.
-  public interface Judge<T> {
-    Optional<T> of(Catalog catalog, List<Plan> plans) throws IOException;
+  /// A question about the backups and plans of one repository.
+  public interface Query<T> {
+    T of(Catalog catalog, List<Plan> plans) throws IOException;
   }
 
-  /// {@return the check's objection; nothing if it has none, or this repository does not answer}
-  public <T> Optional<T> findObjection(Judge<T> judge) throws IOException {
+  /// {@return the answer; nothing if this repository is not configured, or cannot be read}
+  private <T> Optional<T> read(Query<T> query) throws IOException {
     Optional<Catalog> listed = findCatalog();
     List<Plan> read = plans();
-    return listed.isEmpty()
-        ? Optional.empty()
-        : ask(LIST_LIMIT, _ -> judge.of(listed.get(), read)).flatMap(found -> found);
+    return listed.isEmpty() ? Optional.empty() : ask(LIST_LIMIT, _ -> query.of(listed.get(), read));
   }
 
-  /// Extracts a list from one repository.
-  public interface Listing<T> {
-    List<T> of(Catalog catalog, List<Plan> plans) throws IOException;
+  /// {@return a check's objection; nothing if it has none, or this repository does not answer}
+  public <T> Optional<T> findObjection(Query<Optional<T>> check) throws IOException {
+    return read(check).flatMap(found -> found);
   }
 
-  /// {@return the list from this repository; empty if it cannot be read}
-  public <T> List<T> list(Listing<T> listing) throws IOException {
-    return findObjection((listed, read) -> Optional.of(listing.of(listed, read))).orElse(List.of());
+  /// {@return a list from this repository; empty if it cannot be read}
+  public <T> List<T> list(Query<List<T>> listing) throws IOException {
+    return read(listing).orElse(List.of());
   }
 
   /// {@return the list from the command's repository, followed by the list from this one}
-  public <T> List<T> listFromBoth(Catalog first, List<Plan> firstPlans, Listing<T> listing)
+  public <T> List<T> listFromBoth(Catalog first, List<Plan> firstPlans, Query<List<T>> listing)
       throws IOException {
     return Stream.concat(listing.of(first, firstPlans).stream(), list(listing).stream()).toList();
   }
@@ -359,16 +348,12 @@ public final class OtherRepository implements Closeable {
         : findObjection((listed, _) -> ReplacedBackups.findRunning(listed, both, isRecent));
   }
 
-  private interface Question<T> {
-    T of(Repository repository) throws IOException;
-  }
-
   /// A cached answer, which is read again once it is older than `CACHE_TIME`.
   private final class Cached<T> {
     private volatile Optional<T> last = Optional.empty();
     private long askedNanos;
 
-    Optional<T> find(Duration limit, Question<T> question) throws IOException {
+    Optional<T> find(Duration limit, TimedRead.Query<T> question) throws IOException {
       if (opener.isPresent()
           && (last.isEmpty() || System.nanoTime() - askedNanos > CACHE_TIME.toNanos())) {
         last = ask(limit, question).or(() -> last);
@@ -378,7 +363,7 @@ public final class OtherRepository implements Closeable {
     }
   }
 
-  private <T> Optional<T> ask(Duration limit, Question<T> question) throws IOException {
+  private <T> Optional<T> ask(Duration limit, TimedRead.Query<T> question) throws IOException {
     if (silentNanos.stream().anyMatch(at -> System.nanoTime() - at < RETRY_AFTER.toNanos())) {
       return Optional.empty();
     }
