@@ -25,18 +25,32 @@ import java.util.Optional;
 /// @param cluster the id of the cluster that the plan creates
 public record OpenPlanCheck(CommandContext context, long cluster) {
 
+  private interface ServingCheck {
+    void run(ClientProbe probe, ClientProbe.Responder serving) throws IOException;
+  }
+
+  /// Asks the members afresh, and runs a check if the cluster serves.
+  ///
+  /// @return whether it serves
+  private boolean ifServing(ServingCheck check) throws IOException {
+    try (ClientProbe probe = context.probeClients(List.of(), ClientProbe.Wait.BRIEFLY)) {
+      Optional<ClientProbe.Responder> serving = probe.findServing(cluster);
+      if (serving.isPresent()) {
+        check.run(probe, serving.get());
+      }
+      return serving.isPresent();
+    }
+  }
+
   /// Refuses to restart a member that has already run in the recovered cluster, if the restart
   /// could lose writes.
   public void requireResumable() throws IOException {
-    try (ClientProbe probe = context.probeClients(List.of(), ClientProbe.Wait.BRIEFLY)) {
-      Optional<ClientProbe.Responder> serving = probe.findServing(one -> one == cluster);
-      if (serving.isPresent()) {
-        new JoinCheck(context, serving.get()).require();
-        requireWhole(probe, serving.get());
-        return;
-      }
-    }
-    if (context.options().directory() == NodeOptions.Directory.ASK) {
+    boolean serves =
+        ifServing((probe, serving) -> {
+          new JoinCheck(context, serving).require();
+          requireWhole(probe, serving);
+        });
+    if (!serves && context.options().directory() == NodeOptions.Directory.ASK) {
       new MovedAside(context)
           .requireNoneNewer(
               Advice.of(
@@ -45,9 +59,7 @@ public record OpenPlanCheck(CommandContext context, long cluster) {
   }
 
   public boolean isDown() throws IOException {
-    try (ClientProbe probe = context.probeClients(List.of(), ClientProbe.Wait.BRIEFLY)) {
-      return probe.findServing(one -> one == cluster).isEmpty();
-    }
+    return !ifServing((_, _) -> {});
   }
 
   /// Runs checks whose hints apply only once the plan has ended, and says so in their refusal.
@@ -68,12 +80,7 @@ public record OpenPlanCheck(CommandContext context, long cluster) {
   /// Refuses to go on if the recovered cluster is serving, but contradicts its own backups.
   public void requireAsSaved() throws IOException {
     if (isSaved()) {
-      try (ClientProbe probe = context.probeClients(List.of(), ClientProbe.Wait.BRIEFLY)) {
-        Optional<ClientProbe.Responder> serving = probe.findServing(one -> one == cluster);
-        if (serving.isPresent()) {
-          requireAsSaved(serving.get());
-        }
-      }
+      boolean _ = ifServing((_, serving) -> requireAsSaved(serving));
     }
   }
 
@@ -86,45 +93,25 @@ public record OpenPlanCheck(CommandContext context, long cluster) {
   }
 
   /// Refuses to go on if the recovered cluster is serving, but is split or may lack writes.
-  private void requireJoinable() throws IOException {
-    try (ClientProbe probe = context.probeClients(List.of(), ClientProbe.Wait.BRIEFLY)) {
-      Optional<ClientProbe.Responder> serving = probe.findServing(one -> one == cluster);
-      if (serving.isPresent()) {
-        requireJoinable(probe, serving.get());
-      }
-    }
-  }
-
-  /// Stops the started member again if the cluster is split or may lack writes, to keep clients
-  /// out. Missing writes may show only once the cluster has a quorum.
-  public void requireSoundOrStop() throws IOException {
-    try {
-      requireJoinable();
-    } catch (RefusedException refusal) {
-      context.process().stop();
-      Finding cause = Finding.of(refusal, Code.CLUSTER_CONTRADICTS_BACKUPS, "");
-      throw new RefusedException(
-          cause.withMessage(
-              cause.message() + "; " + context.machine().name() + " was stopped again"));
-    }
+  public void requireSound() throws IOException {
+    boolean _ = ifServing(this::requireJoinable);
   }
 
   /// Refuses a member that has started as a cluster of one. `member.start` may still have
   /// `--force-new-cluster` from an earlier attempt.
   public void requireNotAlone() throws IOException {
-    try (ClientProbe probe = context.probeClients(List.of(), ClientProbe.Wait.BRIEFLY)) {
-      if (probe
-          .findServing(one -> one == cluster)
-          .filter(responder -> responder.members().size() == 1)
-          .isPresent()) {
-        throw new RefusedException(
-            Code.FORCED_MEMBER,
-            "the member has started without the others of the plan, as a cluster of one, as after --force-new-cluster",
-            Advice.of("take that flag out of member.start, and restart etcd. Then end the plan: ")
-                .run("fireweed recover cancel REPO")
-                .and("; and on the other machines: ")
-                .runAnywhere("fireweed node join"));
-      }
+    boolean _ = ifServing((_, serving) -> requireOthers(serving));
+  }
+
+  private static void requireOthers(ClientProbe.Responder serving) {
+    if (serving.members().size() == 1) {
+      throw new RefusedException(
+          Code.FORCED_MEMBER,
+          "the member has started without the others of the plan, as a cluster of one, as after --force-new-cluster",
+          Advice.of("take that flag out of member.start, and restart etcd. Then end the plan: ")
+              .run("fireweed recover cancel REPO")
+              .and("; and on the other machines: ")
+              .runAnywhere("fireweed node join"));
     }
   }
 

@@ -14,8 +14,25 @@ import java.util.Optional;
 
 /// Decides whether the member in the data directory may start in a cluster, or must be replaced.
 public record OwnMemberCheck(CommandContext context) {
-  /// Returns the member id in the data directory, if that member may start in the given cluster. If
-  /// the directory is a copy of another machine's, this stops the member on it, or refuses.
+  /// {@return whether the data directory was certainly built for another member, on another
+  /// machine}
+  ///
+  /// The caller must stop the member on it. A copy of the seed member leads a second cluster, which
+  /// looks just like the real one.
+  public boolean isForeignCopy() throws IOException {
+    return findCopied()
+        .filter(mark ->
+            !mark.member().equals(context.machine().name())
+                && !mark.machine().equals(context.machine().id()))
+        .isPresent();
+  }
+
+  private Optional<RecoveryMark> findCopied() throws IOException {
+    return context.guard().findCopied(context.plans().all(), context.now());
+  }
+
+  /// Returns the member id in the data directory, if that member may start in the given cluster.
+  /// Refuses if another member runs there, unless [#isForeignCopy].
   ///
   /// @param others the ids of the members with other names
   public Optional<Long> findOwnId(long cluster, List<Long> others) throws IOException {
@@ -25,23 +42,14 @@ public record OwnMemberCheck(CommandContext context) {
             .findWholeIdentity()
             .filter(identity -> identity.clusterId() == cluster)
             .map(WalMetadata::nodeId);
-    Optional<RecoveryMark> copied =
-        context.guard().findCopied(context.plans().all(), context.now());
-    if (copied.isEmpty() && id.filter(others::contains).isEmpty()) {
+    if (findCopied().isEmpty() && id.filter(others::contains).isEmpty()) {
       boolean isGivenUp =
           context.options().verb() == NodeOptions.Verb.JOIN
               && context.options().directory() == NodeOptions.Directory.IGNORE
               && !context.directories().isInUse();
       return id.filter(_ -> !isGivenUp);
     }
-    if (copied
-        .filter(mark ->
-            !mark.member().equals(context.machine().name())
-                && !mark.machine().equals(context.machine().id()))
-        .isPresent()) {
-      // A copy of the seed member leads a second cluster, which looks just like the real one.
-      context.process().stop();
-    } else if (context.directories().isInUse()) {
+    if (!isForeignCopy() && context.directories().isInUse()) {
       throw new RefusedException(
           Code.WRONG_MACHINE,
           "cannot replace %s: the member that runs on it is not this machine's %s"

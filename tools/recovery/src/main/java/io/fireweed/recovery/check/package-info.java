@@ -17,7 +17,6 @@
 /// | Do the newest backups come from a clone? | [CloneBackups] |
 /// | Would the new cluster lack the old one's authentication? | [OpenClusterCheck] |
 /// | What is this machine's role now, and is the restore point fixed? | [CurrentPlan] |
-/// | Can the old cluster still have a quorum? | [FenceWait], with the package `fence` |
 /// | Have all machines reported? | [ReportWait] |
 /// | Does another release of Fireweed take part in the plan? | [OtherReleases] |
 /// | Do the reports show that the plan has the wrong members? | [ReportsCheck] |

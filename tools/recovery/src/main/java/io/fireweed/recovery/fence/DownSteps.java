@@ -18,7 +18,7 @@ import java.util.Set;
 /// Writes and reads the steps `down`, which say that a machine's member does not run. The member
 /// may start at any time, so a machine renews its step while it waits, and the other machines check
 /// when it last did so.
-public final class DownSteps {
+final class DownSteps {
   private static final Duration RENEWAL = Duration.ofSeconds(10);
   private static final Duration LIFE = Duration.ofSeconds(45);
 
@@ -32,13 +32,13 @@ public final class DownSteps {
   private final Map<String, Duration> changed = new HashMap<>();
   private Optional<Duration> renewed = Optional.empty();
 
-  public DownSteps(CommandContext context, Plan plan) {
+  DownSteps(CommandContext context, Plan plan) {
     this.context = context;
     this.plan = plan;
   }
 
   /// Writes or renews this machine's step if its member is down, and retracts the step otherwise.
-  public void renew(PlanRole role) throws IOException {
+  void renew(PlanRole role) throws IOException {
     Duration now = context.waiter().elapsed();
     if (role.voter().isEmpty()
         || context.directories().isInUse()

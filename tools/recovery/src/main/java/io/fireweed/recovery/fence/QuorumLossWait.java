@@ -14,6 +14,7 @@ import io.fireweed.recovery.machine.LastSeenMember;
 import io.fireweed.recovery.machine.Waiter;
 import io.fireweed.recovery.probe.ClientProbe;
 import io.fireweed.recovery.saved.BackupReads;
+import io.fireweed.recovery.settings.PlanRole;
 import io.fireweed.recovery.settings.SharedStoreCheck;
 import io.fireweed.restore.plan.Address;
 import io.fireweed.restore.plan.Peer;
@@ -72,12 +73,11 @@ public final class QuorumLossWait {
       CommandContext context,
       Plan plan,
       PossibleMembers possibleMembers,
-      DownSteps down,
       OldQuorum.Advisor advisor) {
     this.context = context;
     this.plan = plan;
     this.possibleMembers = possibleMembers;
-    this.down = down;
+    this.down = new DownSteps(context, plan);
     this.advisor = advisor;
     this.backupReads = new BackupReads(context.backups(), context.waiter());
     this.began = context.waiter().elapsed();
@@ -104,8 +104,10 @@ public final class QuorumLossWait {
   }
 
   /// {@return whether the old cluster cannot have a quorum, so that this machine may stop its
-  /// member}
-  public boolean mayStop(String ownName) throws IOException {
+  /// member} The plan first learns whether that member is down.
+  public boolean mayStop(PlanRole role) throws IOException {
+    String ownName = role.name();
+    down.renew(role);
     if (onDisks.isEmpty()) {
       onDisks = Optional.of(new DiskMembers(context).unreported(plan));
       onDisks.get().stream()

@@ -3,6 +3,9 @@ package io.fireweed.recovery.node;
 import io.fireweed.archive.object.HistoryRecord;
 import io.fireweed.archive.object.Label;
 import io.fireweed.format.datadir.MemberDir;
+import io.fireweed.format.fault.Code;
+import io.fireweed.format.fault.Finding;
+import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.peers.NewCluster;
 import io.fireweed.format.peers.NewMember;
 import io.fireweed.format.peers.PeerUrl;
@@ -11,6 +14,7 @@ import io.fireweed.format.text.ListText;
 import io.fireweed.recovery.check.BuiltDbCheck;
 import io.fireweed.recovery.check.LeftOutWrites;
 import io.fireweed.recovery.check.OpenPlanCheck;
+import io.fireweed.recovery.check.OwnMemberCheck;
 import io.fireweed.recovery.check.PlannedMember;
 import io.fireweed.recovery.context.CommandContext;
 import io.fireweed.recovery.context.DbOperations;
@@ -76,6 +80,9 @@ final class BuildPhase {
     PlannedMember part =
         new PlannedMember(plan, recoveryPoint, nameInPlan, cluster, member.get().peerUrls());
     BuildingChecks.EarlierCall earlier = checks.beforePlacingTheMember(part);
+    if (new OwnMemberCheck(context).isForeignCopy()) {
+      context.process().stop();
+    }
     long id = placeMember(part, earlier.ownId());
     directories.writeNote(new Directories.Note(plan.id(), "", part.peerUrls()));
     awaitBuilt();
@@ -84,9 +91,24 @@ final class BuildPhase {
     MemberStarter starter = new MemberStarter(context, waiting);
     HashAgreement agreement = starter.startAndAwait(part.clusterId(), id);
     checks.afterStartingTheMember(part, agreement, earlier);
+    if (earlier.isRestartingCluster()) {
+      stopAgainUnlessSound(part);
+    }
     PlanCompletion completion = new PlanCompletion(context, part, checks, starter, waiting);
     completion.recordAsIn(id, agreement, leftOut.warned());
     return completion.finish(agreement, staged, installer.kept(), compared.missing());
+  }
+
+  /// Stopping the member keeps clients out of a cluster that is split or may lack writes.
+  private void stopAgainUnlessSound(PlannedMember part) throws IOException {
+    try {
+      checks.afterRestartingTheCluster(part);
+    } catch (RefusedException refusal) {
+      context.process().stop();
+      Finding cause = Finding.of(refusal, Code.CLUSTER_CONTRADICTS_BACKUPS, "");
+      throw new RefusedException(
+          cause.withMessage(cause.message() + "; " + machine.name() + " was stopped again"));
+    }
   }
 
   /// A machine is late if the point was chosen without its disk. That includes a machine whose

@@ -4,6 +4,7 @@ import io.fireweed.api.rpc.Member;
 import io.fireweed.format.fault.Advice;
 import io.fireweed.format.wal.WalMetadata;
 import io.fireweed.recovery.check.LeftOutWrites;
+import io.fireweed.recovery.check.OwnMemberCheck;
 import io.fireweed.recovery.context.ClientNotes;
 import io.fireweed.recovery.context.CommandContext;
 import io.fireweed.recovery.directory.Directories;
@@ -29,6 +30,9 @@ record JoinPhase(CommandContext context, LearnerJoin.Wait waiting) {
     JoiningChecks checks = new JoiningChecks(context);
     MemberInstaller installer = new MemberInstaller(context);
     MemberStarter starter = new MemberStarter(context, waiting);
+    if (new OwnMemberCheck(context).isForeignCopy()) {
+      context.process().stop();
+    }
     Optional<Long> own = checks.beforeChoosingTheMember(cluster, listed);
     boolean isInterrupted = directories.findNote().isPresent();
     Optional<Plan> missed = findMissedPlan(cluster);

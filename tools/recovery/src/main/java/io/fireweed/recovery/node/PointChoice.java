@@ -1,5 +1,6 @@
 package io.fireweed.recovery.node;
 
+import io.fireweed.recovery.check.CheckRunner;
 import io.fireweed.recovery.check.CurrentPlan;
 import io.fireweed.recovery.context.CommandContext;
 import io.fireweed.recovery.evidence.EarlierReports;
@@ -16,9 +17,9 @@ record PointChoice(CommandContext context, CurrentPlan current, ReportingChecks 
   /// More names would not fit into a label. The base and the last segment imply the other objects.
   private static final int MAX_NAMED_OBJECTS = 5000;
 
-  void await() throws IOException {
+  void await(CheckRunner.Question<Boolean> mayChoose) throws IOException {
     while (!current.isPointChosen()) {
-      if (checks.whileWaitingForReports()) {
+      if (mayChoose.answer()) {
         choose(current.plan());
       }
     }

@@ -3,12 +3,16 @@ package io.fireweed.recovery.node;
 import io.fireweed.archive.object.Label;
 import io.fireweed.host.FireweedRelease;
 import io.fireweed.recovery.check.CurrentPlan;
+import io.fireweed.recovery.check.OpenClusterCheck;
+import io.fireweed.recovery.check.ReportWait;
 import io.fireweed.recovery.check.RewindCheck;
+import io.fireweed.recovery.check.ServingCluster;
 import io.fireweed.recovery.context.CommandContext;
 import io.fireweed.recovery.disks.DiskReporter;
 import io.fireweed.recovery.evidence.EarlierReports;
 import io.fireweed.recovery.evidence.RestartedMembers;
 import io.fireweed.recovery.fence.PossibleMembers;
+import io.fireweed.recovery.fence.QuorumLossWait;
 import io.fireweed.recovery.safety.ReportingChecks;
 import io.fireweed.recovery.safety.ReportingChecks.Clearance;
 import io.fireweed.recovery.saved.BackupView;
@@ -16,6 +20,7 @@ import io.fireweed.recovery.settings.PlanRole;
 import io.fireweed.restore.compare.Lack;
 import io.fireweed.restore.plan.Peer;
 import io.fireweed.restore.plan.Plan;
+import io.fireweed.restore.plan.PlanDefinition;
 import io.fireweed.restore.plan.Report;
 import io.fireweed.restore.plan.Step;
 import java.io.IOException;
@@ -25,13 +30,14 @@ import java.util.Optional;
 /// The first half of a recovery on one machine. It stops the member, and reports what its disk
 /// holds. Then [PointChoice] waits for the restore point.
 ///
-/// The lists of [ReportingChecks] guard each step. They include the wait until the old cluster
-/// cannot have a quorum.
+/// The lists of [ReportingChecks] guard each step. The waits between them end early if another
+/// machine fixes the restore point.
 final class ReportPhase {
   private final CommandContext context;
   private final Plan plan;
   private final CurrentPlan current;
   private final PossibleMembers possibleMembers;
+  private final QuorumLossWait fence;
   private final RewindCheck rewind;
   private final ReportingChecks checks;
 
@@ -40,13 +46,16 @@ final class ReportPhase {
     this.plan = plan;
     this.current = new CurrentPlan(context, plan);
     this.possibleMembers = new PossibleMembers(context, plan.definition());
+    this.fence = new QuorumLossWait(context, plan, possibleMembers, new ServingCluster(context));
     this.rewind = new RewindCheck(context, plan);
-    this.checks = new ReportingChecks(context, current, possibleMembers, rewind);
+    this.checks = new ReportingChecks(context, current, rewind);
   }
 
   /// {@return this machine's role, once the restore point is chosen}
   PlanRole carryOut() throws IOException {
-    PlanRole role = checks.onEnteringThePlan();
+    checks.onEnteringThePlan();
+    awaitOwnName();
+    PlanRole role = checks.afterWaitingForAddedMembers();
     if (current.isPointChosen()) {
       checks.ifThePointIsAlreadyChosen();
     } else if (plan.has(Step.REPORT, role.name())) {
@@ -55,6 +64,7 @@ final class ReportPhase {
       context.stopClients();
     } else {
       checks.ifThisMachineMustReport(role);
+      new OpenClusterCheck(context).awaitUsers(current);
       if (context.machine().isPod()) {
         // Pods with blank volumes take part only once the plan calls their members lost.
         context.options().decisions().record(plan);
@@ -62,24 +72,62 @@ final class ReportPhase {
       stopAndReport();
     }
     context.options().decisions().record(plan);
-    new PointChoice(context, current, checks).await();
+    new PointChoice(context, current, checks).await(this::mayChoosePoint);
     return checks.afterThePointIsFixed();
+  }
+
+  /// Waits while this machine may be a member that was added after the last backup, and that the
+  /// plan does not name yet.
+  private void awaitOwnName() throws IOException {
+    boolean isUnnamed = true;
+    while (isUnnamed && !current.isPointChosen()) {
+      isUnnamed = fence.awaitsOwnName();
+    }
+  }
+
+  /// Waits until the old cluster cannot have a quorum, and refuses if it has one. This is the
+  /// fence.
+  ///
+  /// @return false if the point was fixed meanwhile
+  private boolean awaitNoQuorum() throws IOException {
+    while (!current.isPointChosen()) {
+      if (fence.mayStop(current.role())) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /// Pauses, and returns false, while reports are missing or the members that have not reported may
+  /// be a quorum.
+  private boolean mayChoosePoint() throws IOException {
+    checks.whileWaitingForReports();
+    PlanDefinition counted = plan.definition();
+    return ReportWait.of(context, plan).hasAllReports()
+        && fence.mayChoosePoint(current.role().name())
+        && checks.afterTheLastReport(counted);
   }
 
   /// Returns without a report if the other machines fix the point before the member is stopped.
   private void stopAndReport() throws IOException {
-    if (!checks.beforeUploadingTheSpool()) {
+    if (!awaitNoQuorum()) {
       return;
     }
     context.dbOperations().uploadSpool(plan);
     context.backups().refresh();
     possibleMembers.learn(plan.definition());
     BackupView.Saved saved = context.backups().read(plan.definition());
-    Optional<Clearance> clearance = checks.beforeStoppingTheMember(saved);
-    if (clearance.isPresent()) {
-      stopMember(clearance.get().role());
-      writeReport(clearance.get(), readDisk(clearance.get(), saved), saved);
+    if (possibleMembers.recordSavedVoters(plan, saved) && !awaitNoQuorum()) {
+      return;
     }
+    Clearance earlier = checks.afterBuildingThePoint(saved);
+    // Building the point may have taken minutes, in which members have come back.
+    if (context.directories().isInUse() && !awaitNoQuorum()) {
+      return;
+    }
+    Clearance clearance = checks.beforeStoppingTheMember(earlier, saved);
+    stopMember(clearance.role());
+    writeReport(clearance, readDisk(clearance, saved), saved);
   }
 
   private void stopMember(PlanRole role) throws IOException {

@@ -60,8 +60,6 @@ public final class BuildingChecks {
     CHECKS.run("writes since the report", new ReportedDirectoryCheck(old)::requireAsReported);
   }
 
-  /// One of these checks acts too: it stops a member that runs on a copy of another machine's
-  /// directory.
   public EarlierCall beforePlacingTheMember(PlannedMember member) throws IOException {
     long cluster = member.clusterId();
     OpenPlanCheck open = new OpenPlanCheck(context, cluster);
@@ -159,11 +157,16 @@ public final class BuildingChecks {
     }
     CHECKS.run(
         "a hash that differs from that of the built dbs", () -> built.requireAsBuilt(agreement));
-    if (earlier.isRestartingCluster()) {
-      CHECKS.run("a restarted cluster that is split or lacks writes", open::requireSoundOrStop);
-    } else {
+    if (!earlier.isRestartingCluster()) {
       CHECKS.run("a new cluster that contradicts its backups", open::requireAsSaved);
     }
+  }
+
+  /// Missing writes may show only once the cluster has a quorum.
+  public void afterRestartingTheCluster(PlannedMember member) throws IOException {
+    CHECKS.run(
+        "a restarted cluster that is split or lacks writes",
+        new OpenPlanCheck(context, member.clusterId())::requireSound);
   }
 
   /// Runs if this call has built the db, or if the cluster holds Kubernetes.

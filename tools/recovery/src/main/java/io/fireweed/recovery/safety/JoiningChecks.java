@@ -97,10 +97,7 @@ public record JoiningChecks(CommandContext context) {
     CHECKS.run("wrong directories", () -> identity.requireDirectories(own));
   }
 
-  /// The first check acts too: it stops a member that runs on a copy of another machine's
-  /// directory.
-  ///
-  /// @return the id of the member in the data directory, if that member may start
+  /// {@return the id of the member in the data directory, if that member may start}
   public Optional<Long> beforeChoosingTheMember(long cluster, List<Member> listed)
       throws IOException {
     String name = context.machine().name();

@@ -4,7 +4,6 @@ import io.fireweed.recovery.check.AbsentMachines;
 import io.fireweed.recovery.check.CheckRunner;
 import io.fireweed.recovery.check.CloneBackups;
 import io.fireweed.recovery.check.CurrentPlan;
-import io.fireweed.recovery.check.FenceWait;
 import io.fireweed.recovery.check.ForgottenPlan;
 import io.fireweed.recovery.check.OpenClusterCheck;
 import io.fireweed.recovery.check.OtherReleases;
@@ -26,7 +25,6 @@ import io.fireweed.recovery.evidence.LocalBackups;
 import io.fireweed.recovery.evidence.RestartedMembers;
 import io.fireweed.recovery.evidence.SuccessorSearch;
 import io.fireweed.recovery.fence.LostMembers;
-import io.fireweed.recovery.fence.PossibleMembers;
 import io.fireweed.recovery.fence.PossibleMembers.PlanView;
 import io.fireweed.recovery.probe.ClientProbe;
 import io.fireweed.recovery.saved.BackupView;
@@ -45,6 +43,7 @@ import java.util.stream.Stream;
 
 /// The checks from the moment at which this machine enters a recovery plan until the plan's restore
 /// point is fixed, in their order. The old member is stopped after [#beforeStoppingTheMember].
+/// Between the lists, `ReportPhase` waits for the other machines, and fences the old cluster off.
 public final class ReportingChecks {
   private static final CheckRunner CHECKS = CheckRunner.STRICT;
 
@@ -57,30 +56,28 @@ public final class ReportingChecks {
   private final CommandContext context;
   private final CurrentPlan current;
   private final Plan plan;
-  private final PossibleMembers possibleMembers;
-  private final FenceWait fence;
+
   private final RewindCheck rewind;
 
-  public ReportingChecks(
-      CommandContext context,
-      CurrentPlan current,
-      PossibleMembers possibleMembers,
-      RewindCheck rewind) {
+  public ReportingChecks(CommandContext context, CurrentPlan current, RewindCheck rewind) {
     this.context = context;
     this.current = current;
     this.plan = current.plan();
-    this.possibleMembers = possibleMembers;
-    this.fence = new FenceWait(context, current, possibleMembers);
     this.rewind = rewind;
   }
 
-  /// {@return this machine's role in the plan}
-  public PlanRole onEnteringThePlan() throws IOException {
-    PlanFit fit = new PlanFit(context);
+  public void onEnteringThePlan() throws IOException {
     CHECKS.run("a plan of another release", new OtherReleases(context, plan)::warnOfOpener);
-    CHECKS.run("a member that an earlier plan has left out", () -> fit.requireNotLeftOut(plan));
-    CHECKS.run("members added since the last backup", fence::awaitOwnName);
-    CHECKS.run("a member.name that the plan lacks", () -> fit.requireNameInPlan(PlanView.of(plan)));
+    CHECKS.run(
+        "a member that an earlier plan has left out",
+        () -> new PlanFit(context).requireNotLeftOut(plan));
+  }
+
+  /// {@return this machine's role in the plan}
+  public PlanRole afterWaitingForAddedMembers() throws IOException {
+    CHECKS.run(
+        "a member.name that the plan lacks",
+        () -> new PlanFit(context).requireNameInPlan(PlanView.of(plan)));
     CHECKS.run(
         "wrong names of lost or absent machines",
         () -> context.options().decisions().requireFit(plan));
@@ -121,26 +118,11 @@ public final class ReportingChecks {
       CHECKS.run("backups of a clone", new CloneBackups(context)::requireNone);
     }
     CHECKS.run("a plan that goes back, met in an outage", () -> rewind.requireNoOwnOutage(role));
-    CHECKS.run(
-        "authentication that the backups and all disks lack",
-        () -> new OpenClusterCheck(context).awaitUsers(current));
-  }
-
-  /// Waits until the old cluster cannot have a quorum. This is the fence.
-  ///
-  /// @return false if the point was fixed meanwhile
-  public boolean beforeUploadingTheSpool() throws IOException {
-    return CHECKS.ask("a possible quorum of the old cluster", fence::awaitNoQuorum);
   }
 
   /// @param saved the point that the backups alone give
-  /// @return nothing if the point was fixed meanwhile
-  public Optional<Clearance> beforeStoppingTheMember(BackupView.Saved saved) throws IOException {
-    boolean hasNewVoters = possibleMembers.recordSavedVoters(plan, saved);
-    if (hasNewVoters
-        && !CHECKS.ask("a possible quorum of newly found voters", fence::awaitNoQuorum)) {
-      return Optional.empty();
-    }
+  /// @return what [#beforeStoppingTheMember] must confirm
+  public Clearance afterBuildingThePoint(BackupView.Saved saved) throws IOException {
     CHECKS.run(
         "too little room for the new member",
         () -> context.dbOperations().requireRoom(saved.dbBytes()));
@@ -167,11 +149,11 @@ public final class ReportingChecks {
     CHECKS.run(
         "a directory of a cluster that was given up",
         new OldDirectoryCheck(old)::requireNotGivenUp);
-    // Building the point may have taken minutes, in which members have come back.
-    if (context.directories().isInUse()
-        && !CHECKS.ask("a quorum that has come back", fence::awaitNoQuorum)) {
-      return Optional.empty();
-    }
+    return new Clearance(current.role(), old, backedUp);
+  }
+
+  public Clearance beforeStoppingTheMember(Clearance earlier, BackupView.Saved saved)
+      throws IOException {
     CHECKS.run(
         "a lost member that has come back",
         () -> LostMembers.requireNoneRunning(context, plan.definition()));
@@ -181,9 +163,9 @@ public final class ReportingChecks {
             "a member that runs on deleted files",
             () -> new DeletedFiles(context, plan).findOnlyInProcess(role, saved));
     Optional<Lack> unsaved =
-        Stream.concat(backedUp.stream(), inProcess.stream())
+        Stream.concat(earlier.unsaved().stream(), inProcess.stream())
             .max(Comparator.comparingLong(Lack::revision));
-    return Optional.of(new Clearance(role, old.as(role.name()), unsaved));
+    return new Clearance(role, earlier.old().as(role.name()), unsaved);
   }
 
   /// These checks need the member's last revision, which is certain only once it is stopped.
@@ -206,18 +188,17 @@ public final class ReportingChecks {
     return best;
   }
 
-  /// Runs again and again. A check that is not met yet pauses, and ends the round.
-  ///
-  /// @return whether this machine may choose the point now
-  public boolean whileWaitingForReports() throws IOException {
+  /// Runs again and again.
+  public void whileWaitingForReports() throws IOException {
     CHECKS.run("a copy of the repository", () -> ReportWait.requireNoCopy(context, plan));
-    ReportWait others = ReportWait.of(context, plan);
-    PlanDefinition counted = plan.definition();
-    return CHECKS.ask("machines that have not reported", others::hasAllReports)
-        && CHECKS.ask("a possible quorum of unreported members", fence::mayChoosePoint)
-        && CHECKS.ask(
-            "a plan that has changed meanwhile",
-            () -> !current.isPointChosen() && counted.equals(plan.definition()));
+  }
+
+  /// @param counted the plan as it was when its reports were counted
+  /// @return whether this machine may choose the point now
+  public boolean afterTheLastReport(PlanDefinition counted) throws IOException {
+    return CHECKS.ask(
+        "a plan that has changed meanwhile",
+        () -> !current.isPointChosen() && counted.equals(plan.definition()));
   }
 
   public void beforeChoosingThePoint() throws IOException {

@@ -15,11 +15,13 @@
 /// | The draft is ready. | [OpeningChecks#afterDrafting], [OpeningChecks#beforeWritingThePlan] |
 /// | It has found or written a plan. | [OpeningChecks#beforeFollowingThePlan] |
 /// | It has announced the plan. | [ReportingChecks#onEnteringThePlan] |
+/// | The plan knows all members it can. | [ReportingChecks#afterWaitingForAddedMembers] |
 /// | The plan lacks its disk report. | [ReportingChecks#ifThisMachineMustReport] |
-/// | The old cluster must be fenced off. | [ReportingChecks#beforeUploadingTheSpool] |
-/// | It has built the point of the backups. | [ReportingChecks#beforeStoppingTheMember] |
+/// | **The old cluster is fenced off.** | [ReportingChecks#afterBuildingThePoint] |
+/// | It is still fenced off. | [ReportingChecks#beforeStoppingTheMember] |
 /// | **It has stopped the member**, and read the disk. | [ReportingChecks#afterStoppingTheMember] |
 /// | It has written its report. | [ReportingChecks#whileWaitingForReports] |
+/// | All machines have reported. | [ReportingChecks#afterTheLastReport] |
 /// | It is the first to see all reports. | [ReportingChecks#beforeChoosingThePoint] |
 /// | It has chosen the restore point. | [ReportingChecks#beforeFixingThePoint] |
 /// | The plan has its restore point. | [ReportingChecks#afterThePointIsFixed] |
@@ -31,13 +33,13 @@
 /// | **It has replaced the data directory.** | [BuildingChecks#afterWaitingForAQuorumOfBuilds] |
 /// | The member may start. | [BuildingChecks#beforeStartingTheMember] |
 /// | **The member runs**, and has caught up. | [BuildingChecks#afterStartingTheMember] |
+/// | This call has restarted the new cluster. | [BuildingChecks#afterRestartingTheCluster] |
 /// | The plan records that. | [BuildingChecks#beforeStartingTheClients] |
 /// | It has started its clients, if it has any. | [BuildingChecks#atTheEnd] |
 ///
 /// A repeated command runs [ReportingChecks#ifThisMachineHasReported] instead of making a report. A
 /// machine that comes late runs [ReportingChecks#ifThePointIsAlreadyChosen], and stops its member
-/// only when it builds the new one. A member on a copy of another machine's directory is stopped as
-/// soon as [BuildingChecks#beforePlacingTheMember] finds it.
+/// only when it builds the new one.
 ///
 /// A machine that cannot build a first member joins as a learner. It runs
 /// [BuildingChecks#beforeBuildingALearner], the lists of [JoiningChecks] that guard the change of
@@ -52,9 +54,9 @@
 /// | `node start` | [StartingChecks], and [WaitingChecks] once etcd runs |
 /// | `node wait` | [WaitingChecks] |
 ///
-/// A check's name says what it looks for. Most checks refuse what they find, and some wait or warn.
-/// Their order matters, because the operator sees only the first refusal. A step can also fail by
-/// itself, for example on an unreadable spool, damaged backups or a cancelled plan.
+/// A check's name says what it looks for. A check refuses or warns; waiting and stopping a member
+/// are steps of the phases. The order matters, because the operator sees only the first refusal. A
+/// step can also fail by itself, for example on an unreadable spool or a cancelled plan.
 ///
 /// `docs/internals/safety-checks.md` has the same lists, and `SafetyListsTest` compares the two.
 @NullMarked
