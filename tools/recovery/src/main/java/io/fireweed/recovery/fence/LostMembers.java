@@ -38,7 +38,6 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Stream;
 
 public record LostMembers(
@@ -127,22 +126,28 @@ public record LostMembers(
     }
   }
 
-  /// A member keeps its name, but gets a new id, when it joins its cluster again.
   private Optional<Sighting> findAnswer(Peer member, List<MemberRound.Answer> answers)
       throws IOException {
-    Set<Long> replaced = plans.replaced().keySet();
-    return answers.stream()
-        .filter(answer -> isOld(answer.responder().clusterId()))
-        .filter(answer ->
-            answer.responder().id() == member.id()
-                || (!replaced.contains(answer.responder().clusterId())
-                    && (answer.isNamed(member.name())
-                        || (member.id() == 0 && isAtOwnUrl(answer, member)))))
-        .findFirst()
-        .map(answer ->
-            new Sighting(
-                answersAt(answer.responder().endpoint(), answer.responder().clusterId()),
-                answer.serves()));
+    for (MemberRound.Answer answer : answers) {
+      ClientProbe.Responder who = answer.responder();
+      boolean hasItsName =
+          answer.isNamed(member.name()) || (member.id() == 0 && isAtOwnUrl(answer, member));
+      if (isSameMember(who.clusterId(), who.id() == member.id(), hasItsName)) {
+        return Optional.of(
+            new Sighting(answersAt(who.endpoint(), who.clusterId()), answer.serves()));
+      }
+    }
+    return Optional.empty();
+  }
+
+  /// A member keeps its name, but gets a new id, when it joins its cluster again. An imported
+  /// snapshot has the ids of the members, but none of their cluster.
+  private boolean isSameMember(long cluster, boolean hasItsId, boolean hasItsName)
+      throws IOException {
+    if (!definition.oldClusters().contains(cluster)) {
+      return hasItsId && definition.findUnguarded().isPresent();
+    }
+    return hasItsId || (hasItsName && !plans.replaced().containsKey(cluster));
   }
 
   private Optional<Sighting> findAtItsPorts(
@@ -156,11 +161,12 @@ public record LostMembers(
       ClientOptions options = client.orElseGet(() -> ClientOptions.of(open.getFirst()));
       List<PeerOnlyMember> found = network.askPeerPorts(open, options, _ -> {});
       if (!found.isEmpty()) {
-        long cluster = found.getFirst().cluster().id().value();
-        return isOld(cluster) && lists(found.getFirst(), member)
-            ? Optional.of(
-                new Sighting(answersAt(found.getFirst().port().endpoint(), cluster), false))
-            : Optional.empty();
+        return identify(found.getFirst(), member);
+      }
+      // The kubelet restarts a failing member again and again, and its port opens briefly each
+      // time.
+      if (!network.listens(member)) {
+        return Optional.empty();
       }
     }
     // A firewall may hide the peer port. If that port is not known, an open address may be
@@ -175,10 +181,14 @@ public record LostMembers(
         .map(url -> new Sighting("may be running: " + url + " accepts connections", false));
   }
 
-  private static boolean lists(PeerOnlyMember found, Peer member) {
-    return found.cluster().members().stream()
-        .map(Peer::of)
-        .anyMatch(listed -> listed.id() == member.id() || listed.name().equals(member.name()));
+  /// A peer port tells only the cluster and its members, and not which of them answers.
+  private Optional<Sighting> identify(PeerOnlyMember found, Peer member) throws IOException {
+    long cluster = found.cluster().id().value();
+    List<Peer> listed = found.cluster().members().stream().map(Peer::of).toList();
+    boolean hasItsId = listed.stream().anyMatch(one -> one.id() == member.id());
+    return isSameMember(cluster, hasItsId, Peer.names(listed).contains(member.name()))
+        ? Optional.of(new Sighting(answersAt(found.port().endpoint(), cluster), false))
+        : Optional.empty();
   }
 
   /// {@return whether the plan has another member at this member's address} A new member of the
@@ -202,11 +212,6 @@ public record LostMembers(
         .filter(url ->
             oldMembers().noneMatch(old -> !old.equals(member) && old.clientUrls().contains(url)))
         .toList();
-  }
-
-  /// An imported snapshot has no cluster id.
-  private boolean isOld(long cluster) {
-    return definition.oldClusters().contains(cluster) || definition.findUnguarded().isPresent();
   }
 
   private boolean isOwn(Peer member) {

@@ -124,8 +124,7 @@ public record SoleCluster(Settings.Cluster cluster, Consumer<String> notes, Inst
   }
 
   private static Duration timeLeft(Folder folder, Instant now) {
-    return BackupReads.timeLeft(
-        folder.head().orElseThrow(), Duration.between(folder.reached(), now).abs());
+    return BackupReads.timeLeft(folder.head().orElseThrow(), now);
   }
 
   private static RefusedException stillSaved(Folder folder, Instant now) {

@@ -77,7 +77,7 @@ public record AbandonCommand(Plan plan, Catalog catalog, Optional<ClientOptions>
         heads.stream()
             .filter(head ->
                 stopped.size() < members.size() || !stopped.containsAll(head.notes(Head.VOTER)))
-            .map(head -> BackupReads.timeLeft(head, Duration.between(head.reached(), now).abs()))
+            .map(head -> BackupReads.timeLeft(head, now))
             .filter(Duration::isPositive)
             .max(Comparator.naturalOrder());
     if (fresh.isPresent()) {

@@ -2,12 +2,14 @@ package io.fireweed.recovery.node;
 
 import io.fireweed.archive.object.Label;
 import io.fireweed.host.FireweedRelease;
+import io.fireweed.recovery.check.CheckRunner;
 import io.fireweed.recovery.check.CurrentPlan;
 import io.fireweed.recovery.check.OpenClusterCheck;
 import io.fireweed.recovery.check.ReportWait;
 import io.fireweed.recovery.check.RewindCheck;
 import io.fireweed.recovery.check.ServingCluster;
 import io.fireweed.recovery.context.CommandContext;
+import io.fireweed.recovery.context.OperatorDecisions;
 import io.fireweed.recovery.disks.DiskReporter;
 import io.fireweed.recovery.evidence.EarlierReports;
 import io.fireweed.recovery.evidence.RestartedMembers;
@@ -67,13 +69,22 @@ final class ReportPhase {
       new OpenClusterCheck(context).awaitUsers(current);
       if (context.machine().isPod()) {
         // Pods with blank volumes take part only once the plan calls their members lost.
-        context.options().decisions().record(plan);
+        recordDecisions();
       }
       stopAndReport();
     }
-    context.options().decisions().record(plan);
+    recordDecisions();
     new PointChoice(context, current, checks).await(this::mayChoosePoint);
     return checks.afterThePointIsFixed();
+  }
+
+  /// This machine's member is not recorded as lost while it still runs.
+  private void recordDecisions() throws IOException {
+    OperatorDecisions decisions = context.options().decisions();
+    Optional<Peer> own =
+        plan.definition().findVoter(context.machine().name()).filter(decisions::callsLost);
+    boolean runsHere = own.isPresent() && context.directories().isInUse();
+    (runsHere ? decisions.sparing(own.orElseThrow()) : decisions).record(plan);
   }
 
   /// Waits while this machine may be a member that was added after the last backup, and that the
@@ -91,7 +102,8 @@ final class ReportPhase {
   /// @return false if the point was fixed meanwhile
   private boolean awaitNoQuorum() throws IOException {
     while (!current.isPointChosen()) {
-      if (fence.mayStop(current.role())) {
+      if (CheckRunner.STRICT.ask(
+          "a possible quorum of the old cluster", () -> fence.mayStop(current.role()))) {
         return true;
       }
     }
@@ -170,7 +182,7 @@ final class ReportPhase {
                 .findEndBeforeTicks(report, role.voter().get(), saved)
             : Optional.empty();
     // Others may fix the point as soon as the report is there.
-    context.options().decisions().record(plan);
+    recordDecisions();
     possibleMembers.recordIn(plan, report.roster());
     Label _ =
         plan.write(

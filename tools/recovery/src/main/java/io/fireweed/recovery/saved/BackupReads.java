@@ -88,11 +88,7 @@ public final class BackupReads {
     }
     heads.forEach((path, head) -> {
       Duration seen = appeared.get(path);
-      fresh.put(
-          path,
-          timeLeft(
-              head,
-              seen != null ? watched.minus(seen) : Duration.between(head.reached(), now).abs()));
+      fresh.put(path, seen != null ? timeLeft(head, watched.minus(seen)) : timeLeft(head, now));
     });
     return fresh.values().stream().filter(Duration::isPositive).max(Comparator.naturalOrder());
   }
@@ -108,14 +104,18 @@ public final class BackupReads {
     });
   }
 
-  /// {@return how long a read of that age still counts}
-  public static Duration timeLeft(Head head, Duration age) {
+  /// {@return how long a head's last read still counts, by this machine's clock}
+  public static Duration timeLeft(Head head, Instant now) {
+    return timeLeft(head, Duration.between(head.reached(), now).abs());
+  }
+
+  private static Duration timeLeft(Head head, Duration age) {
     return longestInterval(head).plus(head.every()).minus(age);
   }
 
   /// {@return whether a head's last read is still fresh, by this machine's clock}
   public static boolean isFresh(Head head, Instant now) {
-    return timeLeft(head, Duration.between(head.reached(), now).abs()).isPositive();
+    return timeLeft(head, now).isPositive();
   }
 
   private void lookForTicks(Predicate<String> isLive) throws IOException {

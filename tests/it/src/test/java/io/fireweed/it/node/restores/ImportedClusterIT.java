@@ -49,6 +49,23 @@ class ImportedClusterIT extends SuccessorScenarios {
     assertThat(site.plan().definition().findUnguarded()).isEmpty();
   }
 
+  /// Without the id of the old cluster, only the id of a member shows that it still runs.
+  @Test
+  void anotherClusterWithTheSameNamesDoesNotKeepAMemberFromBeingLost() throws IOException {
+    site.size = 1;
+    importASnapshot();
+    String plan = "recover --lost m1 --members m2=" + m2.peerUrl;
+    m2.fireweed(plan).ends(4, Code.MEMBER_STILL_RUNNING);
+
+    site.lose(m1);
+    site.etcdFlags = "--initial-cluster-token another";
+    m1.start();
+    m1.header();
+    site.expectLost(".*");
+
+    m2.fireweed(plan).ends(0);
+  }
+
   /// The plan has no id of the old cluster, and its point is fixed while that is down.
   @Test
   void aRepeatedRecoveryRefusesIfTheOldClusterHasComeBack() throws IOException {
