@@ -161,6 +161,17 @@ find_jar() {
   return 1
 }
 
+# Java keeps each jar open, and without them it cannot even report that it has run out of files.
+require_open_files() {
+  # shellcheck disable=SC3045
+  most=$(ulimit -H -n 2>/dev/null) || return 0
+  case $most in '' | *[!0-9]* | ????*) return 0 ;; esac
+  set -- "$lib"/*.jar
+  [ "$most" -ge $(($# + 32)) ] ||
+    die "this process is limited to $most open files, and needs at least $(($# + 32)) to start
+hint: raise the limit with ulimit -n, or with LimitNOFILE= in a systemd unit"
+}
+
 is_stale() {
   [ -e "$dist/current" ] || return 0
   set -- "$root/pom.xml" "$root/.mvn" "$root/tools/ui/pom.xml" \
@@ -581,6 +592,7 @@ start() {
   shift 4
   find_jdk
   find_lib
+  require_open_files
   choose_flags "$mode"
   share=
   if [ "${FIREWEED_ARCHIVE:-}" = off ]; then

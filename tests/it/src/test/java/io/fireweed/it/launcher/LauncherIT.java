@@ -45,6 +45,21 @@ class LauncherIT {
   }
 
   @Test
+  void aLimitOfOpenFilesBelowTheNumberOfLibrariesIsNamed() throws IOException {
+    for (int i = 0; i < 100; i++) {
+      Files.createFile(release.jar().resolveSibling("library-" + i + ".jar"));
+    }
+    Shell shell = release.shell().with("FIREWEED_ARCHIVE", "off");
+    String script = "ulimit -n $1; exec \"$0\" x";
+
+    Outcome refused = shell.run("sh", "-c", script, release.launcher("etcdctl"), "132");
+
+    assertThat(refused.exit()).isEqualTo(1);
+    assertThat(refused.err()).contains("limited to 132 open files", "at least 133", "ulimit -n");
+    assertCleanRun(shell.run("sh", "-c", script, release.launcher("etcdctl"), "133"), "one x\n");
+  }
+
+  @Test
   void theCacheForBucketsIsChosenByTheWordsOrTheConfiguration() throws IOException {
     Files.writeString(folder.resolve("bucket.yaml"), "repositories:\n- /backups\n- azblob://b/c");
     Files.writeString(folder.resolve("plain.yaml"), "repository: /backups # or s3://b/c\n");
