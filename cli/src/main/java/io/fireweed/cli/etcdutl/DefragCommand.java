@@ -18,7 +18,9 @@ import io.fireweed.format.disk.Disk;
 import io.fireweed.format.disk.DiskFile;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.fault.RefusedException;
+import io.fireweed.format.text.Json;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -66,7 +68,9 @@ public final class DefragCommand implements Action {
       OfflineFile.requireFile(disk, "open", db);
       try (DiskFile _ = OfflineFile.lockExclusive(disk, db, call)) {
         OfflineFile.requireSound(disk, db);
+        long beforeBytes = Files.size(db);
         rewrite(db);
+        logEnd(call, db, beforeBytes);
       }
     } catch (CommandFailure | RefusedException | IOException e) {
       throw new CommandFailure(
@@ -74,6 +78,22 @@ public final class DefragCommand implements Action {
           "Failed to defragment etcd data[" + dataDir + "] (" + Failures.message(e) + ")");
     }
     return ExitCode.DONE;
+  }
+
+  private static void logEnd(Invocation call, Path db, long beforeBytes) throws IOException {
+    long afterBytes = Files.size(db);
+    InfoLog.print(
+        call,
+        "finished defragmenting directory",
+        new Json()
+            .beginObject()
+            .name("path")
+            .value(db.toString())
+            .name("current-db-size-bytes-diff")
+            .value(afterBytes - beforeBytes)
+            .name("current-db-size-bytes")
+            .value(afterBytes)
+            .end());
   }
 
   private void rewrite(Path db) throws IOException {

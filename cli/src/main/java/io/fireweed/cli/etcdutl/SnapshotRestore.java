@@ -31,8 +31,6 @@ import io.fireweed.restore.directory.DirectoryState;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
-import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -243,7 +241,8 @@ public final class SnapshotRestore implements Action {
             .name("added-peer-peer-urls")
             .beginArray();
     member.peerUrlTexts().forEach(json::value);
-    log(call, "added member", json.end().name("added-peer-is-learner").value(false).end());
+    InfoLog.print(
+        call, "added member", json.end().name("added-peer-is-learner").value(false).end());
   }
 
   private static void log(Invocation call, String what, RestorePlan plan) {
@@ -260,12 +259,7 @@ public final class SnapshotRestore implements Action {
             .name("snap-dir")
             .value(places.snapDir().toString())
             .end();
-    log(call, what, json);
-  }
-
-  private static void log(Invocation call, String what, Json json) {
-    String now = Instant.now().truncatedTo(ChronoUnit.SECONDS).toString();
-    call.terminal().err().println(now + "\tinfo\t" + what + "\t" + json);
+    InfoLog.print(call, what, json);
   }
 
   /// A list of bytes as Go prints it: decimal numbers in brackets.

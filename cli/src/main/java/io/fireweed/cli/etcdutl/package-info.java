@@ -1,7 +1,7 @@
 /// The `etcdutl` command line, and the offline commands that `etcdctl` of 3.4 and 3.5 had too.
 ///
 /// [EtcdUtl] is the program; every other class is one command. [OfflineFile] opens what a user
-/// named, under a lock that keeps a running etcd out.
+/// named, under a lock that keeps a running etcd out, and [InfoLog] prints the log lines.
 ///
 /// `etcdutl snapshot restore` writes the log of 3.7, and `etcdctl snapshot restore` that of 3.5.
 /// Both write the db of 3.5 to 3.7. Rows are not fitted to a release by default, because equal

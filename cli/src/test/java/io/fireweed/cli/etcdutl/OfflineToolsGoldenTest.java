@@ -189,10 +189,16 @@ class OfflineToolsGoldenTest {
   }
 
   @Test
-  void defragKeepsTheHash() throws IOException {
+  void defragKeepsTheHashAndSaysThatItHasFinished() throws IOException {
     ours(EtcdUtl.program(), restoreGood("s.db", "--data-dir=d"));
     String before = status("d/member/snap/db");
-    assertThat(ours(EtcdUtl.program(), List.of("defrag", "--data-dir=d")).exitCode()).isZero();
+    ByteArrayOutputStream log = new ByteArrayOutputStream();
+    assertThat(ours(EtcdUtl.program(), List.of("defrag", "--data-dir=d"), log))
+        .isEqualTo(new Run(0, "", ""));
+    assertThat(log.toString(StandardCharsets.UTF_8))
+        .contains(
+            "\tinfo\tfinished defragmenting directory\t",
+            "\"current-db-size-bytes\":" + Files.size(temporary.resolve("d/member/snap/db")));
     assertThat(status("d/member/snap/db")).startsWith(before.substring(0, before.indexOf(',')));
     assertThat(new LocalDisk().list(temporary.resolve("d/member/snap"))).hasSize(2);
   }
@@ -268,8 +274,11 @@ class OfflineToolsGoldenTest {
   }
 
   private Run ours(Command program, List<String> words) {
+    return ours(program, words, new ByteArrayOutputStream());
+  }
+
+  private Run ours(Command program, List<String> words, ByteArrayOutputStream err) {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
-    ByteArrayOutputStream err = new ByteArrayOutputStream();
     Terminal terminal =
         new Terminal(
             new PrintStream(out, false, StandardCharsets.UTF_8),
