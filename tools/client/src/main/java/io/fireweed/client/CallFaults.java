@@ -3,6 +3,7 @@ package io.fireweed.client;
 import io.fireweed.api.error.EtcdError;
 import io.fireweed.format.fault.ConflictException;
 import io.fireweed.format.fault.CorruptException;
+import io.fireweed.format.fault.FailureText;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.fault.RefusedException;
@@ -15,8 +16,10 @@ import io.netty.handler.ssl.SslHandshakeTimeoutException;
 import java.net.ConnectException;
 import java.net.NoRouteToHostException;
 import java.net.UnknownHostException;
+import java.nio.channels.ClosedChannelException;
 import java.util.EnumSet;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /// What a failed call becomes.
 ///
@@ -36,6 +39,10 @@ final class CallFaults {
           EtcdError.MAINTENANCE_PERMISSION_DENIED,
           EtcdError.NO_PASSWORD_USER,
           EtcdError.MEMBER_NOT_ENOUGH_STARTED);
+
+  /// What gRPC and the system say when the other side closes a connection.
+  private static final Pattern CLOSED =
+      Pattern.compile("Network closed for unknown reason|Connection reset|Broken pipe");
 
   private CallFaults() {}
 
@@ -129,8 +136,12 @@ final class CallFaults {
     if (words.contains("First received frame was not SETTINGS")) {
       return "the server requires TLS, or is not etcd: it does not speak plain HTTP/2";
     }
+    if (cause instanceof ClosedChannelException
+        || CLOSED.matcher(cause == null ? String.valueOf(description) : words).find()) {
+      return "the connection was closed by the member, or by a balancer in front of it";
+    }
     if (cause != null && cause.getMessage() != null) {
-      return (description == null ? "" : description + ": ") + cause.getMessage();
+      return (description == null ? "" : description + ": ") + FailureText.of(cause);
     }
     return description == null ? status.getCode().name() : description;
   }
