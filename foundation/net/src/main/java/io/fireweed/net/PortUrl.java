@@ -1,6 +1,7 @@
 package io.fireweed.net;
 
 import java.util.Comparator;
+import java.util.Set;
 
 /// Where somebody listens, or is called: `http://10.0.0.1:2379`.
 ///
@@ -54,6 +55,11 @@ public record PortUrl(Scheme scheme, String host, int port) implements Comparabl
       return host;
     }
     return (host.indexOf(':') >= 0 ? "[" + host + "]" : host) + ":" + port;
+  }
+
+  /// {@return whether a listener with this host accepts calls to all addresses of its machine}
+  public boolean isWildcard() {
+    return Set.of("", "0.0.0.0", "::").contains(host);
   }
 
   @Override

@@ -170,7 +170,7 @@ public final class Agent {
                 "",
                 "started as machine "
                     + host.machine()
-                    + address.map(url -> "; metrics at " + url + "/metrics").orElse(""));
+                    + address.map(url -> "; " + Metrics.describePlace(url)).orElse(""));
         if (setup.settings().agent().drill().isPresent() && !setup.canRead()) {
           host.log().accept("", "note: no drills, since there is no encryption.identity-file");
         }

@@ -32,7 +32,6 @@ import java.io.OutputStream;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.stream.Stream;
 
@@ -211,7 +210,7 @@ public final class UiVerb {
       }
       PortUrl address = page.address();
       String host =
-          Set.of("", "0.0.0.0", "::").contains(address.host())
+          address.isWildcard()
               ? options.hosts().stream()
                   .filter(name -> !name.startsWith("*"))
                   .findFirst()

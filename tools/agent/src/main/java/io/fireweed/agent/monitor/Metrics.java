@@ -315,4 +315,12 @@ public final class Metrics {
   private static boolean isOf(Coverage coverage, String cluster) {
     return coverage.cluster().equalsIgnoreCase(cluster);
   }
+
+  /// {@return where the metrics of a listening address can be fetched}
+  public static String describePlace(PortUrl address) {
+    return address.isWildcard()
+        ? "metrics at %s/metrics, and at every other address"
+            .formatted(new PortUrl(address.scheme(), "localhost", address.port()))
+        : "metrics at " + address + "/metrics";
+  }
 }

@@ -87,4 +87,14 @@ class MetricsTest {
       return status + " " + new String(body.readAllBytes(), StandardCharsets.UTF_8);
     }
   }
+
+  @Test
+  void theLogNamesAUrlThatCanBeCalled() {
+    for (String host : List.of("", "0.0.0.0", "::")) {
+      assertThat(Metrics.describePlace(new PortUrl(PortUrl.Scheme.HTTP, host, 9479)))
+          .isEqualTo("metrics at http://localhost:9479/metrics, and at every other address");
+    }
+    assertThat(Metrics.describePlace(new PortUrl(PortUrl.Scheme.HTTP, "10.0.0.1", 9479)))
+        .isEqualTo("metrics at http://10.0.0.1:9479/metrics");
+  }
 }
