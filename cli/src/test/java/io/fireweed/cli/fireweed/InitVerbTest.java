@@ -100,6 +100,46 @@ class InitVerbTest {
   }
 
   @Test
+  void withoutEnableKubeadmSaysWhereTheAgentGetsItsCredentials() throws IOException {
+    Path kubernetes = folder.resolve("kubernetes");
+    Files.writeString(
+        Files.createDirectories(kubernetes.resolve("manifests")).resolve("etcd.yaml"),
+        """
+        kind: Pod
+        metadata: {name: etcd}
+        spec:
+          containers:
+          - name: etcd
+            image: registry.k8s.io/etcd:3.5.21-0
+            command:
+            - etcd
+            - --name=m1
+            - --data-dir=/var/lib/etcd
+            - --listen-client-urls=http://127.0.0.1:2379
+            - --advertise-client-urls=http://127.0.0.1:2379
+            - --initial-advertise-peer-urls=http://127.0.0.1:2380
+            volumeMounts: [{name: etcd-data, mountPath: /var/lib/etcd}]
+          volumes: [{name: etcd-data, hostPath: {path: /var/lib/etcd}}]
+        """);
+
+    FireweedRun run =
+        FireweedRun.with(
+            Map.of("AWS_ACCESS_KEY_ID", "id", "AWS_SECRET_ACCESS_KEY", "sesame"),
+            "init",
+            "s3://backups/etcd",
+            kubernetes,
+            "--kubeadm",
+            "--dry-run",
+            "-c",
+            folder.resolve("f"));
+
+    assertThat(run.requireExit(0).err())
+        .contains("AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY", "/etc/default/fireweed")
+        .doesNotContain("sesame");
+    assertThat(run.out()).doesNotContain("AWS_");
+  }
+
+  @Test
   void aForgottenKitIsAskedFor() {
     assertThat(
             FireweedRun.of("init", repository, "--discover", "-c", folder.resolve("f"), "-i", kit)

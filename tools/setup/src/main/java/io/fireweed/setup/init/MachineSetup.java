@@ -13,6 +13,7 @@ import io.fireweed.recovery.saved.SavedRecipients;
 import io.fireweed.restore.repository.KitText;
 import io.fireweed.settings.WritingKeys;
 import io.fireweed.setup.discover.ConfigurationDraft;
+import io.fireweed.setup.discover.StoreVariables;
 import io.fireweed.setup.kit.RecoveryKit;
 import io.fireweed.store.ObjectStore;
 import io.fireweed.store.open.Stores;
@@ -20,6 +21,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /// Writes the configuration of a member's machine. The first machine also makes the repository and
 /// its recovery kit, and the other machines take their keys from that kit.
@@ -149,7 +151,19 @@ public final class MachineSetup {
   }
 
   private Map<String, String> variables(ConfigurationText parts) {
-    return request.copiesVariables() ? parts.chooseVariables(List.of(location())) : Map.of();
+    if (request.copiesVariables()) {
+      return parts.chooseVariables(List.of(location()));
+    }
+    Set<String> needed =
+        StoreVariables.choose(
+                location(), context.shell(), StoreVariables.OF_THE_UNITS, context::warn)
+            .keySet();
+    if (!needed.isEmpty()) {
+      context.note(
+          "without --enable, the configuration does not get this shell's %s; before you start the agent, put what it needs to reach the storage into %s"
+              .formatted(String.join(", ", needed), StoreVariables.OF_THE_UNITS));
+    }
+    return Map.of();
   }
 
   private String location() {
