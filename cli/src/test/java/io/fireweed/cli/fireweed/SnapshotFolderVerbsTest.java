@@ -75,6 +75,22 @@ class SnapshotFolderVerbsTest {
   }
 
   @Test
+  void copiesOfADataDirectoryAreNamedAsSuch() throws IOException {
+    put("2026-01-01/member/snap/db", OF_ANOTHER_CLUSTER);
+    put("2026-01-02/etcd/member/snap/db", OF_ANOTHER_CLUSTER);
+    for (List<String> words :
+        List.of(
+            List.of("points", folder.toString()),
+            List.of("status", folder.toString()),
+            List.of("ls", folder + "@latest"),
+            List.of("drill", folder + "@latest"))) {
+      assertThat(run(words.toArray()).requireExit(5, Code.BACKUPS_NOT_FOUND).err())
+          .contains("2 copies of a data directory", "ls " + folder.resolve("2026-01-02/etcd"))
+          .doesNotContain("make the first");
+    }
+  }
+
+  @Test
   void everyCommandSaysWhichFileItTookAndWhy() throws IOException {
     String keys = run("ls", put(OLDER, SNAPSHOT)).requireExit(0).out();
     put(NEWER + ".gz", gzip(SNAPSHOT));

@@ -130,8 +130,15 @@ public record OpenRepository(
     return meantOf(Catalog.readRecent(repository, ""));
   }
 
-  private Catalog meantOf(Catalog all) {
-    return cluster.isPresent() ? all.ofCluster(cluster) : all.requireAny();
+  private Catalog meantOf(Catalog all) throws IOException {
+    return cluster.isPresent() ? requireAny(all).ofCluster(cluster) : requireAny(all);
+  }
+
+  private Catalog requireAny(Catalog all) throws IOException {
+    if (all.folders().isEmpty()) {
+      DirectoryCopies.requireNone(repository.store());
+    }
+    return all.requireAny();
   }
 
   /// {@return what it holds of the cluster that is meant, or of its only one}
@@ -145,8 +152,8 @@ public record OpenRepository(
   }
 
   /// {@return the same from a list that was read}
-  public Catalog oneOf(Catalog all) {
-    Catalog one = all.ofCluster(cluster);
+  public Catalog oneOf(Catalog all) throws IOException {
+    Catalog one = requireAny(all).ofCluster(cluster);
     // The others may be meant, and have no backups.
     if (cluster.isEmpty() && configured.containsAll(one.clusters())) {
       throw new RefusedException(

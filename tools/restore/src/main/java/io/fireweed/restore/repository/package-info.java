@@ -2,7 +2,8 @@
 /// [RepositoryAudit] reads all that it holds.
 ///
 /// Callers: the command line, and `restore.point`. Invariant: nothing is printed. [MonthlyUse]
-/// estimates what it costs, and [RetentionNotes] what its policy keeps.
+/// estimates what it costs, and [RetentionNotes] what its policy keeps. [DirectoryCopies] explains
+/// a location that holds data directories instead.
 @NullMarked
 package io.fireweed.restore.repository;
 
