@@ -8,6 +8,7 @@ import io.fireweed.archive.object.Repository;
 import io.fireweed.archive.pin.Pin;
 import io.fireweed.archive.retention.Keep;
 import io.fireweed.cli.fireweed.BackedUp.Due;
+import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.GateCases;
 import io.fireweed.fixtures.Slow;
 import io.fireweed.restore.point.Pinning;
@@ -16,6 +17,8 @@ import io.fireweed.restore.repository.OpenRepository;
 import io.fireweed.store.open.Stores;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadInfo;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -24,6 +27,8 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -64,13 +69,52 @@ class PinsIT extends TickScene {
     FireweedRun points = monitor().requireExit(0);
     assertThat(points.out()).contains("before: revision 4");
     assertThat(points.err()).isEmpty();
-    repo.run("expire", "", "--history=" + history, "--confirm").requireExit(4);
+    assertThat(repo.run("expire", "", "--history=" + history, "--confirm").requireExit(4).err())
+        .contains("the pin before", "--remove before")
+        .doesNotContain("plan");
 
     repo.run("pin", "", "--remove=before").requireExit(0);
     expire("--confirm");
     repo.ls("pin:before").requireExit(5);
     repo.ls("rev:4").requireExit(5);
     requireSound(etcd);
+  }
+
+  @Test
+  @Slow
+  void aHistoryThatAPlanNeedsIsOnlyThinnedOut() throws IOException {
+    RecordedCluster etcd = only("etcd").write(2);
+    String history = repo.save(etcd, "a");
+    Path plans = Files.createDirectories(repo.root.resolve("plans"));
+    Files.writeString(
+        plans.resolve("plan-0123456789abcdef-point.txt"),
+        "object " + repo.files("/base-").getFirst().getFileName() + "\n");
+
+    assertThat(repo.run("expire", "", "--history=" + history, "--confirm").requireExit(4).err())
+        .contains("a recovery plan", "prod/a/" + history, "--keep-last 1")
+        .doesNotContain("plan-*", "pin");
+  }
+
+  @Test
+  @Slow
+  void monitoringNamesAWayOutForAClusterThatWasRemoved() throws IOException {
+    RecordedCluster etcd = only("etcd").write(2);
+    repo.cluster = "gone";
+    String history = repo.save(etcd, "a");
+    assertThat(repo.run("points", "", "--max-age=10m").requireExit(3).err())
+        .doesNotContain("on purpose");
+    repo.cluster = "prod";
+    repo.now = Instant.now().minusSeconds(30);
+    repo.save(etcd, "a");
+
+    String advice = "expire %s --history %s".formatted(repo.root, history);
+    assertThat(repo.run("points", "", "--max-age=10m").requireExit(3).err())
+        .containsOnlyOnce("removed on purpose")
+        .contains("--cluster", advice);
+    assertThat(repo.run("status", "").requireExit(3).err()).contains("removed on purpose", advice);
+    repo.run("points", "", "--max-age=10m", "--cluster=prod").requireExit(0);
+    repo.run("expire", "", "--history=" + history, "--confirm").requireExit(0);
+    repo.run("points", "", "--max-age=10m").requireExit(0);
   }
 
   @Test
@@ -162,10 +206,75 @@ class PinsIT extends TickScene {
     repo.now = repo.now.plusSeconds(7200);
     RecordedCluster etcd = only("etcd").write(2);
     TickingMachine a = agent(etcd, "a").write(1);
-    Consumer<String> stepping =
+    assertThat(pinLatest(() -> a.write(1).step())).isEqualTo(4);
+    assertThat(repo.files("segment-")).singleElement().asString().contains("-000000000005-");
+    etcd.requireShown(repo.ls("pin:last").requireExit(0), 4);
+    repo.run("pin", "latest", "--name=last").requireExit(4);
+  }
+
+  /// A listing can miss both a new segment and the ticks that it has replaced.
+  @Test
+  @Slow
+  void aPinGoesOnWaitingWhileItsRevisionIsNotListed() throws IOException {
+    repo.now = repo.now.plusSeconds(7200);
+    RecordedCluster etcd = only("etcd").write(2);
+    TickingMachine a = agent(etcd, "a").write(1);
+    CompletableFuture<Long> pausesBefore = new CompletableFuture<>();
+    FutureTask<Long> pinned =
+        new FutureTask<>(() ->
+            pinLatest(() -> {
+              Files.delete(tick("a", 4));
+              pausesBefore.complete(pausesOf(Thread.currentThread()));
+            }));
+    Thread pinning = Thread.ofPlatform().start(pinned);
+    Eventually.within(
+        Duration.ofMinutes(1),
+        () -> "the pin to have looked between two pauses",
+        () ->
+            pinned.isDone()
+                || (pausesBefore.isDone() && pausesOf(pinning) >= pausesBefore.join() + 2));
+
+    a.step();
+
+    assertThat(pinned).succeedsWithin(Duration.ofMinutes(1)).isEqualTo(4L);
+  }
+
+  /// As after `auth enable`, which ends the agent's watch.
+  @Test
+  @Slow
+  void aPinOfTheNewestPointTakesTheFullSnapshotThatHasSkippedIt() throws IOException {
+    repo.now = repo.now.plusSeconds(7200);
+    RecordedCluster etcd = only("etcd").write(2);
+    TickingMachine a = agent(etcd, "a").write(1);
+
+    long pinned =
+        pinLatest(() -> {
+          a.close();
+          Files.delete(tick("a", 4));
+          repo.save(etcd.write(2).compact(etcd.revision()), "a", Due.BASE);
+        });
+
+    assertThat(pinned).isEqualTo(6);
+    etcd.requireShown(repo.ls("pin:last").requireExit(0), 6);
+  }
+
+  private static long pausesOf(Thread thread) {
+    ThreadInfo state = ManagementFactory.getThreadMXBean().getThreadInfo(thread.threadId());
+    return state == null ? 0 : state.getWaitedCount();
+  }
+
+  private interface Meanwhile {
+    void run() throws IOException;
+  }
+
+  /// {@return the revision of the pin `last`}
+  ///
+  /// @param meanwhile what happens when the pin begins to wait for the agent
+  private long pinLatest(Meanwhile meanwhile) throws IOException {
+    Consumer<String> waits =
         _ -> {
           try {
-            a.write(1).step();
+            meanwhile.run();
           } catch (IOException failure) {
             throw new UncheckedIOException(failure);
           }
@@ -183,19 +292,11 @@ class PinsIT extends TickScene {
               repo.now,
               Optional.empty(),
               Optional.empty());
-      assertThat(
-              new Pinning(
-                      access,
-                      new ScratchFolders(Map.of(), List.of(folder)),
-                      stepping,
-                      InstantSource.system())
-                  .pin(wish)
-                  .revision())
-          .isEqualTo(4);
+      return new Pinning(
+              access, new ScratchFolders(Map.of(), List.of(folder)), waits, InstantSource.system())
+          .pin(wish)
+          .revision();
     }
-    assertThat(repo.files("segment-")).singleElement().asString().contains("-000000000005-");
-    etcd.requireShown(repo.ls("pin:last").requireExit(0), 4);
-    repo.run("pin", "latest", "--name=last").requireExit(4);
   }
 
   @Test

@@ -7,6 +7,7 @@ import io.fireweed.agent.status.Coverage;
 import io.fireweed.agent.status.RepositoryFacts;
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.object.Repository;
+import io.fireweed.backup.job.BackupHints;
 import io.fireweed.cli.command.ArgumentCount;
 import io.fireweed.cli.command.Command;
 import io.fireweed.cli.command.Dialect;
@@ -79,6 +80,7 @@ public final class StatusVerb {
 
   private static ExitCode ofRepository(Invocation call) throws IOException {
     List<ClusterStatus> read = new ArrayList<>();
+    List<Advice> hints;
     Function<Advice, String> advice = hint -> Hints.filled(call, hint);
     try (OpenRepository access = RepositoryFlags.open(call)) {
       Catalog all = access.recentCatalog();
@@ -92,11 +94,22 @@ public final class StatusVerb {
           print(call, read.getLast(), rewinds(call, access.repository(), coverage), advice);
         }
       }
+      hints = BackupHints.ifRemoved(all, behind(read));
     }
     if (call.isOn(SUMMARY)) {
       summarize(call, read, _ -> advice);
     }
+    call.terminal().out().flush();
+    hints.forEach(hint -> call.terminal().err().println(Advice.of("hint: ").and(hint)));
     return exitCode(read);
+  }
+
+  private static List<String> behind(List<ClusterStatus> read) {
+    return read.stream()
+        .map(ClusterStatus::coverage)
+        .filter(one -> one.alarms().stream().anyMatch(alarm -> alarm.code() == Code.BACKUP_BEHIND))
+        .map(Coverage::cluster)
+        .toList();
   }
 
   private static ExitCode ofConfiguration(Invocation call) throws IOException {

@@ -50,7 +50,7 @@ public final class ExpireVerb {
       --history ID removes that whole history at once, such as that of a cluster that started empty.
 
       Exit codes: 0 done or previewed; 1 a deletion failed; 3 the newest chain is damaged, and nothing was
-      deleted; 4 a plan needs the history; 5 no such folder.
+      deleted; 4 a pin or plan needs the history; 5 no such folder.
       """;
 
   private ExpireVerb() {}

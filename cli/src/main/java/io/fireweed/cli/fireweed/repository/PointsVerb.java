@@ -111,6 +111,7 @@ public final class PointsVerb {
             .forEach(cluster ->
                 problems.add(Advice.of(Code.BACKUPS_NOT_FOUND.tag(cluster + " has no backups"))));
       }
+      List<String> behind = new ArrayList<>();
       for (String cluster : all.clusters()) {
         Catalog catalog = all.ofCluster(Optional.of(cluster));
         Overview overview = Overview.of(catalog, call.now(), maxAge);
@@ -147,6 +148,9 @@ public final class PointsVerb {
           }
           hints.add(Advice.of("\nhint: ").and(BackupHints.ACCEPT));
         }
+        if (overview.findings().stream().anyMatch(one -> one.code() == Code.BACKUP_BEHIND)) {
+          behind.add(cluster);
+        }
         List<Advice> found = new ArrayList<>();
         overview
             .findings()
@@ -171,6 +175,10 @@ public final class PointsVerb {
         found.forEach(text ->
             problems.add(
                 Advice.of(cluster.isEmpty() ? "" : StoredText.shown(cluster) + ": ").and(text)));
+      }
+      if (!call.arguments().isEmpty()) {
+        BackupHints.ifRemoved(all, behind)
+            .forEach(hint -> hints.add(Advice.of("\nhint: ").and(hint)));
       }
     }
     if (!problems.isEmpty()) {

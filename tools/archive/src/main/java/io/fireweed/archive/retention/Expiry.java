@@ -24,6 +24,7 @@ import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.fault.UnavailableException;
 import io.fireweed.format.text.HumanText;
+import io.fireweed.format.text.ShellWord;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.store.Names;
 import io.fireweed.store.ObjectStore;
@@ -351,19 +352,31 @@ public final class Expiry {
   /// @throws RefusedException if a plan needs it
   public Change planRemoval(Folder folder) {
     if (folder.objects().keySet().stream().anyMatch(name -> planned.contains(name.text()))) {
-      throw new RefusedException(
-          "cannot delete history %s, because a pin or recovery plan under %s refers to it"
-              .formatted(folder.id(), repository.where(PLANS)),
-          Advice.of("remove the pin that keeps it; see the pins with: ")
-              .run("fireweed points REPO")
-              .and(
-                  ". If it is a plan, and every old machine has joined, delete its files plan-*-report* and plan-*-point*, and keep the others"));
+      throw keptBy(folder);
     }
     List<ObjectName> all =
         folder.objects().descendingKeySet().stream()
             .sorted(Comparator.comparing(name -> name.kind() == ObjectKind.HISTORY))
             .toList();
     return new Change(folder, Scope.HISTORY, List.of(), List.of(), List.of(), all, List.of());
+  }
+
+  private RefusedException keptBy(Folder folder) {
+    String refusal = "cannot delete history " + folder.id() + ", because ";
+    for (Pin pin : pins) {
+      if (pin.objects().stream().anyMatch(folder.objects()::containsKey)) {
+        return new RefusedException(
+            refusal + "the pin " + Bytes.ofUtf8(pin.name()) + " keeps one of its points",
+            Advice.of("if that point is no longer needed: ")
+                .run(
+                    "fireweed pin REPO --remove %s --cluster %s"
+                        .formatted(ShellWord.of(pin.name()), ShellWord.of(pin.cluster()))));
+      }
+    }
+    return new RefusedException(
+        refusal + "a recovery plan under " + repository.where(PLANS) + " refers to it",
+        Advice.of("delete the older full snapshots, which no plan needs: ")
+            .run("fireweed expire REPO " + ShellWord.of(folder.path()) + " --keep-last 1"));
   }
 
   public void apply(Change change) throws IOException {

@@ -1,9 +1,15 @@
 package io.fireweed.backup.job;
 
+import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.backup.connect.AnsweringMember;
 import io.fireweed.backup.connect.LiveCluster;
 import io.fireweed.client.EtcdctlFlags;
 import io.fireweed.format.fault.Advice;
+import io.fireweed.format.text.ShellWord;
+import io.fireweed.format.wire.Bytes;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
 
 /// The hints that several findings share.
 public final class BackupHints {
@@ -33,5 +39,25 @@ public final class BackupHints {
                 + EtcdctlFlags.of(
                     cluster.options(),
                     cluster.voters().stream().map(AnsweringMember::endpoint).toList()));
+  }
+
+  /// {@return a hint for each cluster whose backups are behind, unless those of all clusters are}
+  /// Without a configuration, nothing tells whether such a cluster still exists.
+  public static List<Advice> ifRemoved(Catalog all, List<String> behind) {
+    return behind.size() == all.clusters().size()
+        ? List.of()
+        : behind.stream().map(name -> ifRemoved(all.ofCluster(Optional.of(name)))).toList();
+  }
+
+  private static Advice ifRemoved(Catalog catalog) {
+    return Advice.of(
+            "if %s was removed on purpose, name each other cluster with --cluster, or delete its backups; this shows what would go: "
+                .formatted(Bytes.ofUtf8(catalog.clusters().getFirst())))
+        .run(
+            "fireweed expire REPO"
+                + catalog.folders().stream()
+                    .map(folder -> " --history " + ShellWord.of(folder.id()))
+                    .distinct()
+                    .collect(Collectors.joining()));
   }
 }

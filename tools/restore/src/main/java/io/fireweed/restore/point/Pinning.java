@@ -20,7 +20,9 @@ import io.fireweed.archive.point.choose.ReplayPlan;
 import io.fireweed.archive.point.replay.Scratch;
 import io.fireweed.archive.point.write.BuiltPoint;
 import io.fireweed.format.fault.Advice;
+import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.Fault;
+import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.text.ShellWord;
 import io.fireweed.host.Progress;
@@ -260,9 +262,9 @@ public record Pinning(
     Catalog catalog = first;
     for (Retry retry = Retry.every(LOOK).within(left); retry.again(); ) {
       catalog = repository.recentCatalogOfOne();
-      ReplayPlan now = PointBuilder.locate(catalog, request);
-      if (now.ticks().isEmpty()) {
-        return now.chain();
+      Optional<BackupChain> chain = findWithoutTicks(catalog, wish, request, way.revision());
+      if (chain.isPresent()) {
+        return chain.get();
       }
     }
     requireFoldable(catalog, way, wish.name());
@@ -271,6 +273,23 @@ public record Pinning(
       Optional<ObjectName> _ = point.storeTicks(point.chain().folder().path(), scratch);
     }
     return PointBuilder.locate(repository.recentCatalogOfOne(), request).chain();
+  }
+
+  /// A listing can miss both a new segment and the ticks that it has replaced, so a revision that
+  /// is not found may still come. If the agent had to go on with a full snapshot of a later
+  /// revision, that is now the newest point.
+  private static Optional<BackupChain> findWithoutTicks(
+      Catalog catalog, Wish wish, PointRequest request, long revision) throws IOException {
+    try {
+      ReplayPlan plan = PointBuilder.locate(catalog, request);
+      return Optional.of(plan.chain()).filter(_ -> plan.ticks().isEmpty());
+    } catch (NotFoundException | CorruptException unlisted) {
+      return wish.moment() instanceof Moment.Latest
+          ? Optional.of(
+                  PointBuilder.locate(catalog, request(wish.moment(), request.history())).chain())
+              .filter(chain -> chain.revision() > revision)
+          : Optional.empty();
+    }
   }
 
   private static void requireFoldable(Catalog catalog, ReplayPlan way, String name)
