@@ -57,7 +57,7 @@ class TicksGoldenTest extends TickScene {
           String point = line.split(" ")[0];
           FireweedRun ls = repo.ls(point).requireExit(0);
           assertThat(point + " " + BackedUp.rows(ls)).isEqualTo(line);
-          assertThat(ls.err()).doesNotContain("lack the TTL");
+          assertThat(repo.run("verify", point).requireExit(0).err()).doesNotContain("lack the TTL");
         });
     assertThat(repo.run("points", "").requireExit(0).out())
         .contains("kept: revision 5", "until it is removed");

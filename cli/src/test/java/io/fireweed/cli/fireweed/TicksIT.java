@@ -343,7 +343,7 @@ class TicksIT extends TickScene {
     TickingMachine a = agent(etcd, "a");
     etcd.lease(77);
     a.tick().close();
-    assertThat(repo.ls("latest").requireExit(0).err()).doesNotContain("lack the TTL");
+    assertThat(repo.run("verify", "latest").requireExit(0).err()).doesNotContain("lack the TTL");
     assertThat(
             restored("latest", "new")
                 .members

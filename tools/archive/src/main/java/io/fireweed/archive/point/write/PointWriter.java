@@ -325,6 +325,8 @@ public record PointWriter(
               + ": no earlier full snapshot leads here");
     }
     made.small().guessedLeases().entrySet().stream()
+        // A db with its history is only read, so its TTLs do not matter.
+        .filter(_ -> request.shape() != PointRequest.Shape.WITH_HISTORY)
         .gather(Gatherers.windowFixed(LEASES_A_LINE))
         .forEach(some ->
             warnings.add(
