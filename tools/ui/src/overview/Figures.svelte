@@ -46,7 +46,7 @@
     </dd>
     <dd>
       {#if !drill}
-        No restore has been rehearsed
+        No restore has been rehearsed from this repository
       {:else if drill.failure}
         On {drill.machine}: {drill.failure}
       {:else}

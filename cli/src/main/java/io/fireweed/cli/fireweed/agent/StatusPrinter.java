@@ -100,7 +100,7 @@ record StatusPrinter(PrintStream out, WriteOut format, InstantSource clock) {
         .ifPresent(time ->
             out.println(
                 "copy      last caught up with its source " + Ages.ago(time, clock.instant())));
-    out.println("drill     " + coverage.drill().map(this::drill).orElse("never drilled"));
+    out.println("drill     " + coverage.drill().map(this::drill).orElseGet(() -> never(coverage)));
     coverage.standby().ifPresent(kept -> out.println("standby   " + mark(kept)));
     coverage.db().ifPresent(db -> out.println("db        " + usage(db)));
     coverage
@@ -193,11 +193,18 @@ record StatusPrinter(PrintStream out, WriteOut format, InstantSource clock) {
         .end();
   }
 
+  /// The machine of a protected copy cannot write to the repository that it copies.
+  private static String never(Coverage coverage) {
+    return coverage.copied().isPresent()
+        ? "never drilled"
+        : "never drilled here; for the drills of a protected copy, run fireweed status on its machine";
+  }
+
   private String drill(DrillRecord drill) {
     return (drill.failure().isEmpty() ? "passed " : "failed ")
         + Ages.ago(drill.time(), clock.instant())
         + " on "
-        + StoredText.shown(drill.machine())
+        + StoredText.shown(drill.machineTitle())
         + (drill.failure().isEmpty()
             ? ": revision "
                 + drill.revision()

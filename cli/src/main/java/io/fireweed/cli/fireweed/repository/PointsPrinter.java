@@ -3,6 +3,7 @@ package io.fireweed.cli.fireweed.repository;
 import io.fireweed.archive.catalog.Clocks;
 import io.fireweed.archive.catalog.ClusterGeneration;
 import io.fireweed.archive.catalog.Folder;
+import io.fireweed.archive.catalog.MachineTitle;
 import io.fireweed.archive.catalog.Span;
 import io.fireweed.archive.health.Alarms;
 import io.fireweed.archive.health.Gap;
@@ -283,12 +284,8 @@ record PointsPrinter(PrintStream out, WriteOut format, InstantSource clock) {
   /// {@return the name of the member that a machine's backups have last found on it} Only the
   /// machine's newest history has the head that says so.
   private static Optional<String> findMember(Overview overview, String machine) {
-    return overview.entries().stream()
-        .map(Overview.Entry::folder)
-        .filter(folder -> folder.machine().equals(machine))
-        .flatMap(folder -> folder.head().stream())
-        .flatMap(head -> head.notes(Head.MEMBER).stream())
-        .findFirst();
+    return MachineTitle.findMember(
+        overview.entries().stream().map(Overview.Entry::folder).toList(), machine);
   }
 
   private static Instant first(Folder folder) {

@@ -43,7 +43,16 @@ class StatusPrinterTest {
         .containsExactly("hint: defragment", "      look", "hint: free the disk");
   }
 
-  private static List<String> hintsOf(EtcdWarning... warnings) {
+  @Test
+  void withoutADrillItSaysWhereThoseOfACopyAre() {
+    assertThat(linesOf())
+        .filteredOn(line -> line.startsWith("drill"))
+        .singleElement()
+        .asString()
+        .contains("never drilled", "protected copy", "fireweed status");
+  }
+
+  private static List<String> linesOf(EtcdWarning... warnings) {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     new StatusPrinter(
             new PrintStream(out, true, UTF_8), WriteOut.TABLE, InstantSource.fixed(Instant.EPOCH))
@@ -52,7 +61,11 @@ class StatusPrinterTest {
             List.of(),
             ClusterStatus.Source.AGENT,
             Advice::text);
-    List<String> lines = out.toString(UTF_8).lines().toList();
+    return out.toString(UTF_8).lines().toList();
+  }
+
+  private static List<String> hintsOf(EtcdWarning... warnings) {
+    List<String> lines = linesOf(warnings);
     assertThat(lines).filteredOn(line -> line.startsWith("warning")).hasSize(warnings.length);
     return lines.stream().filter(line -> line.matches("(hint:| ) .*")).toList();
   }

@@ -28,6 +28,18 @@ class ClusterMetadataIT {
   @TempDir Path folder;
 
   @Test
+  void theHeadHasTheNamesOfTheMembers() throws IOException {
+    try (Site site = new Site(folder, Kind.GO_3_5, 1)) {
+      Saver saver = new Saver(folder, site.urls());
+      saver.backup();
+      assertThat(saver.head().notes("member-name"))
+          .singleElement()
+          .asString()
+          .matches("[0-9a-f]+ " + site.member(0).name());
+    }
+  }
+
+  @Test
   void leaseThatWasNeverSeenGetsTheShortestTime() throws IOException {
     try (Site site = new Site(folder, Kind.GO_3_5, 1)) {
       Saver saver = new Saver(folder, site.urls());
@@ -41,6 +53,7 @@ class ClusterMetadataIT {
       client.revoke(0xabc);
       saver.backup();
 
+      assertThat(saver.read("ls", "@rev:2").requireSuccess().err()).doesNotContain("leases");
       assertThat(saver.restore("@rev:2").requireSuccess().err())
           .contains("these leases get 700 s: abc");
       assertThat(saver.restored().leases()).isEqualTo(Map.of(1L, 900L, 2L, 700L, 0xabcL, 700L));

@@ -5,13 +5,13 @@ import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.object.EtcdWarning;
 import io.fireweed.archive.object.Head;
+import io.fireweed.archive.object.MemberNames;
 import io.fireweed.archive.object.Repository;
 import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.Finding;
 import io.fireweed.format.fault.RefusedException;
-import io.fireweed.format.schema.MemberId;
 import io.fireweed.recovery.backup.MachineBackup;
 import io.fireweed.settings.MaintenanceSettings;
 import io.fireweed.settings.Settings;
@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /// One agent's maintenance of one cluster. It is created again when the settings change. One thread
 /// runs its rounds.
@@ -239,7 +240,13 @@ public final class Maintenance implements Closeable {
             ? Advice.of(
                 "the agents do not compact this cluster; to let them discard old revisions, set maintenance.compact-after")
             : EtcdWarning.NOSPACE_HINT);
-    members.disarm(id -> log.accept("disarmed NOSPACE of member " + new MemberId(id)));
+    MemberNames names =
+        new MemberNames(
+            cluster.members().stream()
+                .collect(
+                    Collectors.toMap(
+                        ClusterState.MemberState::id, ClusterState.MemberState::name)));
+    members.disarm(id -> log.accept("disarmed NOSPACE of member " + names.title(id)));
     return true;
   }
 

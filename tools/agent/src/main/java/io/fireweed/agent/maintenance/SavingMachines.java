@@ -48,7 +48,7 @@ final class SavingMachines {
           .ifPresent(head ->
               saved.add(
                   new Compactor.Saved(
-                      folder.machine(), repository.store().location(), head.revision())));
+                      folder.machineTitle(), repository.store().location(), head.revision())));
     }
     return saved;
   }

@@ -14,6 +14,7 @@ import io.fireweed.archive.health.Reach;
 import io.fireweed.archive.object.DbUsage;
 import io.fireweed.archive.object.EtcdWarning;
 import io.fireweed.archive.object.Head;
+import io.fireweed.archive.object.MemberNames;
 import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.schema.MemberRow;
@@ -80,7 +81,7 @@ record ClusterView(
     static Drill of(DrillRecord drill) {
       return new Drill(
           drill.time(),
-          drill.machine(),
+          drill.machineTitle(),
           drill.failure(),
           drill.revision(),
           drill.pointAge().toMillis(),
@@ -104,7 +105,7 @@ record ClusterView(
     static Machine of(Overview.Entry entry, MachineSilence silence) {
       Folder folder = entry.folder();
       return new Machine(
-          folder.machine(),
+          folder.machineTitle(),
           folder.id(),
           entry.state(),
           silence.hasStopped(entry),
@@ -125,13 +126,22 @@ record ClusterView(
   record Db(long bytes, Optional<Long> quotaBytes, long percent, Optional<Quota> warning) {
     record Quota(String kind, String text, String hint, Optional<String> command) {}
 
-    static Db of(DbUsage db, Function<Advice, String> advice) {
+    static Optional<Db> findIn(Coverage coverage, Function<Advice, String> advice) {
+      return coverage.db().map(db -> of(db, coverage.warnings(), advice));
+    }
+
+    static Db of(DbUsage db, List<EtcdWarning> warnings, Function<Advice, String> advice) {
       Step next = Step.of(DbUsage.HINT, advice).getFirst();
       return new Db(
           db.sizeBytes(),
           db.findQuotaBytes(),
           db.percent(),
-          db.findWarning().map(text -> new Quota("quota", text, next.hint(), next.command())));
+          warnings.stream()
+              .filter(warning -> warning.kind() == EtcdWarning.Kind.QUOTA)
+              .map(EtcdWarning::text)
+              .findFirst()
+              .or(() -> db.findWarning(MemberNames.UNKNOWN))
+              .map(text -> new Quota("quota", text, next.hint(), next.command())));
     }
   }
 
@@ -242,7 +252,7 @@ record ClusterView(
             .map(member -> new Member(member.getKey(), member.getValue()))
             .toList(),
         new Hashes(agreement.verdict(), agreement.evidence()),
-        coverage.db().map(db -> Db.of(db, listing.voice().advice())),
+        Db.findIn(coverage, listing.voice().advice()),
         warnings(coverage, machines, listing.voice().advice()),
         alarms,
         listing.found().filter(Listing.Found::isRecovering).isPresent());

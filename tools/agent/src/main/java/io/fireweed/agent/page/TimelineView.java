@@ -2,6 +2,7 @@ package io.fireweed.agent.page;
 
 import io.fireweed.agent.status.DrillRecord;
 import io.fireweed.archive.catalog.Folder;
+import io.fireweed.archive.catalog.MachineTitle;
 import io.fireweed.archive.object.ObjectKind;
 import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.object.RestoreRecord;
@@ -79,7 +80,11 @@ record TimelineView(
                     one.id(),
                     one.state(),
                     one.generation().folders().stream()
-                        .map(Folder::machine)
+                        .map(folder ->
+                            MachineTitle.of(
+                                folder.machine(),
+                                MachineTitle.findMember(
+                                    one.generation().folders(), folder.machine())))
                         .distinct()
                         .sorted()
                         .toList(),
@@ -180,7 +185,7 @@ record TimelineView(
               drill.revision(),
               lane.id(),
               "Drill on "
-                  + drill.machine()
+                  + drill.namedBy(lane.generation().folders()).machineTitle()
                   + drill.failure().map(why -> " failed: " + why).orElse(" passed"),
               drill.failure().isPresent()));
     }

@@ -1,5 +1,7 @@
 package io.fireweed.agent.status;
 
+import io.fireweed.archive.catalog.Folder;
+import io.fireweed.archive.catalog.MachineTitle;
 import io.fireweed.archive.object.EtcdWarning;
 import io.fireweed.archive.object.Label;
 import io.fireweed.format.fault.Advice;
@@ -8,6 +10,7 @@ import io.fireweed.format.wire.Bytes;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.List;
 import java.util.Optional;
 
 /// The result of one drill. It holds no keys, and no output of the operator's command.
@@ -19,6 +22,7 @@ import java.util.Optional;
 /// @param failure why the drill failed; empty if it passed
 /// @param keyLack says which of Kubernetes' encrypted values the newest saved keys cannot decrypt;
 ///   the drill passes nevertheless
+/// @param member the member on the machine, as the heads name it; a stored record has none
 public record DrillRecord(
     String machine,
     Instant time,
@@ -28,7 +32,8 @@ public record DrillRecord(
     Duration restoring,
     Duration took,
     Optional<String> failure,
-    Optional<String> keyLack) {
+    Optional<String> keyLack,
+    Optional<String> member) {
   public static final String KIND = "drill";
 
   public DrillRecord(
@@ -40,12 +45,33 @@ public record DrillRecord(
       Duration restoring,
       Duration took,
       Optional<String> failure) {
-    this(machine, time, every, revision, pointAge, restoring, took, failure, Optional.empty());
+    this(
+        machine,
+        time,
+        every,
+        revision,
+        pointAge,
+        restoring,
+        took,
+        failure,
+        Optional.empty(),
+        Optional.empty());
   }
 
   public DrillRecord withKeyLack(Optional<String> lack) {
     return new DrillRecord(
-        machine, time, every, revision, pointAge, restoring, took, failure, lack);
+        machine, time, every, revision, pointAge, restoring, took, failure, lack, member);
+  }
+
+  /// {@return this record with the member that the folders of its cluster name}
+  public DrillRecord namedBy(List<Folder> folders) {
+    Optional<String> name = MachineTitle.findMember(folders, machine);
+    return new DrillRecord(
+        machine, time, every, revision, pointAge, restoring, took, failure, keyLack, name);
+  }
+
+  public String machineTitle() {
+    return MachineTitle.of(machine, member);
   }
 
   public static DrillRecord of(Label label) {
@@ -58,7 +84,8 @@ public record DrillRecord(
         millis(label, "restoring"),
         millis(label, "took"),
         label.find("failure"),
-        label.find("key-lack"));
+        label.find("key-lack"),
+        label.find("member"));
   }
 
   private static Duration millis(Label label, String field) {
@@ -75,7 +102,8 @@ public record DrillRecord(
         .with("restoring", restoring.toMillis())
         .with("took", took.toMillis())
         .withAll("failure", failure.stream().toList())
-        .withAll("key-lack", keyLack.stream().toList());
+        .withAll("key-lack", keyLack.stream().toList())
+        .withAll("member", member.stream().toList());
   }
 
   /// {@return the warning to give if this is the last drill}
@@ -95,7 +123,7 @@ public record DrillRecord(
           new AgentAlarm(
               AgentAlarm.Kind.DRILL_FAILED,
               "the last drill, on "
-                  + Bytes.ofUtf8(machine)
+                  + Bytes.ofUtf8(machineTitle())
                   + ", failed: "
                   + Bytes.ofUtf8(failure.get()),
               Advice.of("read the agent's log there, and repeat it by hand: ")
@@ -109,7 +137,7 @@ public record DrillRecord(
                     + ", but the last one ran at "
                     + time.truncatedTo(ChronoUnit.SECONDS)
                     + ", on "
-                    + Bytes.ofUtf8(machine),
+                    + Bytes.ofUtf8(machineTitle()),
                 "start the agent there again; if drills were turned off on purpose, delete the folder drills of this cluster in the repository"))
         .filter(
             _ -> now.isAfter(time.plus(every).plus(every.dividedBy(2)).plus(took.multipliedBy(3))));

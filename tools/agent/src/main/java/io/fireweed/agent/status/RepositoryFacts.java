@@ -112,7 +112,11 @@ public final class RepositoryFacts {
     Optional<Coverage.Mark> complete =
         overview.newest().map(point -> new Coverage.Mark(point.revision(), point.time()));
     Optional<DrillRecord> drill =
-        cluster.isEmpty() ? Optional.empty() : new Drills(repository, cluster).findLast(now);
+        cluster.isEmpty()
+            ? Optional.empty()
+            : new Drills(repository, cluster)
+                .findLast(now)
+                .map(last -> last.namedBy(catalog.folders()));
     List<Gap> holes = holes(complete.map(Coverage.Mark::revision).orElse(0L));
     List<AgentAlarm> alarms = new ArrayList<>();
     complete.flatMap(this::findBehind).ifPresent(alarms::add);

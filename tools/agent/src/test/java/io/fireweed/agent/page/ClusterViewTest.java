@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fireweed.archive.object.DbUsage;
 import io.fireweed.format.fault.Advice;
 import java.time.Instant;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class ClusterViewTest {
@@ -17,6 +18,7 @@ class ClusterViewTest {
   }
 
   private static ClusterView.Db db(long percent) {
-    return ClusterView.Db.of(new DbUsage(1, percent, percent, 100, Instant.EPOCH), Advice::text);
+    return ClusterView.Db.of(
+        new DbUsage(1, percent, percent, 100, Instant.EPOCH), List.of(), Advice::text);
   }
 }

@@ -2,6 +2,8 @@ package io.fireweed.agent.status;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fireweed.archive.catalog.Catalog;
+import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.object.Alarm;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.Keys;
@@ -115,6 +117,27 @@ class RepositoryFactsTest {
     assertThat(alarmsAfterRunAt(9000)).containsExactly("drill_failed drill-not-passed");
     drillAt(9000, Optional.empty());
     assertThat(alarmsAt(9010)).isEmpty();
+  }
+
+  @Test
+  void theAlarmsOfADrillNameTheMemberOfItsMachine() throws IOException {
+    publish("m1", head.withNotes(Head.MEMBER, List.of("etcd-a")), 0, "");
+    drillAt(0, Optional.of("the member did not start"));
+    Coverage coverage = RepositoryFacts.read(repository, "prod", START);
+    assertThat(coverage.alarms())
+        .map(AgentAlarm::text)
+        .containsExactly("the last drill, on etcd-a (m1), failed: the member did not start");
+    assertThat(coverage.drill().orElseThrow().machine()).isEqualTo("m1");
+  }
+
+  @Test
+  void theAlarmOfAMachineNamesItsMember() throws IOException {
+    String id = "6298206b55f14c0f9d3a7e2b1c4d5e6f";
+    Head other = withBase(id, Head.begin("00000000000000bb", 1), 5);
+    publish(id, other.withNotes(Head.MEMBER, List.of("etcd-b")), 0, "");
+    assertThat(Catalog.read(repository, "").folders())
+        .map(Folder::told)
+        .containsExactlyInAnyOrder("machine m1", "machine etcd-b (6298206b)");
   }
 
   /// Records an hourly drill that took ten seconds.

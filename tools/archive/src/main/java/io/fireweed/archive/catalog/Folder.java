@@ -74,7 +74,17 @@ public record Folder(
   public String told() {
     return machine().isEmpty()
         ? "history " + Bytes.ofUtf8(id)
-        : "machine " + Bytes.ofUtf8(machine());
+        : "machine " + Bytes.ofUtf8(machineTitle());
+  }
+
+  /// {@return what messages call the folder's machine} Only its newest folder knows its member.
+  public String machineTitle() {
+    return MachineTitle.of(machine(), findMember());
+  }
+
+  /// {@return the name of the member that the head has found on its machine}
+  public Optional<String> findMember() {
+    return head.flatMap(own -> own.notes(Head.MEMBER).stream().findFirst());
   }
 
   /// {@return whether both stand for the same folder or branch, even if they list different

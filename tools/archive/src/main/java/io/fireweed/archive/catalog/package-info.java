@@ -27,6 +27,7 @@
 /// | Which base and segments lead to a revision? | [ChainIndex], which finds a [BackupChain] |
 /// | Which ticks follow, and can they be trusted? | [TickRun], [TickDisputes] |
 /// | Which cluster may a restored cluster replace? | [Predecessor] |
+/// | What do messages call a machine? | [MachineTitle] |
 @NullMarked
 package io.fireweed.archive.catalog;
 

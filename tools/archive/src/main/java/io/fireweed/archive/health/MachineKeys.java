@@ -133,10 +133,7 @@ final class MachineKeys {
   /// An operator knows a machine by its member sooner than by its id.
   private static List<String> names(Stream<Folder> folders) {
     return folders
-        .map(folder ->
-            folder.head().orElseThrow().notes(Head.MEMBER).stream()
-                .findFirst()
-                .orElse(folder.told()))
+        .map(folder -> folder.findMember().orElse(folder.told()))
         .map(name -> Printable.text(Bytes.ofUtf8(name)))
         .distinct()
         .sorted()

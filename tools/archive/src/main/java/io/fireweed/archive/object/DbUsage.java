@@ -1,7 +1,6 @@
 package io.fireweed.archive.object;
 
 import io.fireweed.format.fault.Advice;
-import io.fireweed.format.schema.MemberId;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
@@ -128,10 +127,10 @@ public record DbUsage(long member, long sizeBytes, long usedBytes, long quotaByt
     return (long) (100 * share());
   }
 
-  public Optional<String> findWarning() {
+  public Optional<String> findWarning(MemberNames names) {
     return Optional.of(
             "the db of member "
-                + new MemberId(member)
+                + names.title(member)
                 + " has reached "
                 + percent()
                 + " % of its quota; at 100 %, etcd refuses new writes")

@@ -3,7 +3,6 @@ package io.fireweed.archive.object;
 import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Finding;
-import io.fireweed.format.schema.MemberId;
 import io.fireweed.format.text.Humanize;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -79,30 +78,37 @@ public record EtcdWarning(Kind kind, String text, Advice hint) {
 
   public static List<EtcdWarning> allIn(Head head) {
     Optional<DbUsage> db = DbUsage.findFullest(head);
-    List<EtcdWarning> all = new ArrayList<>(ofAlarms(EtcdAlarm.allIn(head), noSpaceHint(head)));
-    db.flatMap(fullest -> findNearlyFull(fullest, Learner.allIn(head))).ifPresent(all::add);
+    List<EtcdWarning> all =
+        new ArrayList<>(ofAlarms(EtcdAlarm.allIn(head), MemberNames.in(head), noSpaceHint(head)));
+    db.flatMap(fullest -> findNearlyFull(fullest, head)).ifPresent(all::add);
     db.flatMap(DbUsage::findQuotaBytes)
         .flatMap(quota -> findForecast(head, quota))
         .ifPresent(all::add);
     return List.copyOf(all);
   }
 
-  private static Optional<EtcdWarning> findNearlyFull(DbUsage db, List<Learner> learners) {
+  private static Optional<EtcdWarning> findNearlyFull(DbUsage db, Head head) {
     Advice hint =
-        learners.stream()
+        Learner.allIn(head).stream()
             .filter(learner -> learner.id() == db.member())
             .map(Learner::remedy)
             .findFirst()
             .orElse(DbUsage.HINT);
-    return db.findWarning().map(text -> new EtcdWarning(Kind.QUOTA, text, hint));
+    return db.findWarning(MemberNames.in(head))
+        .map(text -> new EtcdWarning(Kind.QUOTA, text, hint));
   }
 
   /// {@return one warning for each type among the alarms}
   public static List<EtcdWarning> ofAlarms(List<EtcdAlarm> alarms) {
-    return ofAlarms(alarms, NOSPACE_HINT);
+    return ofAlarms(alarms, MemberNames.UNKNOWN);
   }
 
-  private static List<EtcdWarning> ofAlarms(List<EtcdAlarm> alarms, Advice noSpaceHint) {
+  public static List<EtcdWarning> ofAlarms(List<EtcdAlarm> alarms, MemberNames names) {
+    return ofAlarms(alarms, names, NOSPACE_HINT);
+  }
+
+  private static List<EtcdWarning> ofAlarms(
+      List<EtcdAlarm> alarms, MemberNames names, Advice noSpaceHint) {
     // `alarm disarm` also ends CORRUPT, so it is not advised beside that alarm.
     Advice hint =
         alarms.stream().anyMatch(alarm -> alarm.type() == EtcdAlarm.Type.CORRUPT)
@@ -113,8 +119,9 @@ public record EtcdWarning(Kind kind, String text, Advice hint) {
         .distinct()
         .map(type ->
             switch (type) {
-              case NOSPACE -> new EtcdWarning(Kind.NOSPACE, describe(type, alarms), hint);
-              case CORRUPT -> new EtcdWarning(Kind.CORRUPT, describe(type, alarms), CORRUPT_HINT);
+              case NOSPACE -> new EtcdWarning(Kind.NOSPACE, describe(type, alarms, names), hint);
+              case CORRUPT ->
+                  new EtcdWarning(Kind.CORRUPT, describe(type, alarms, names), CORRUPT_HINT);
             })
         .toList();
   }
@@ -148,11 +155,11 @@ public record EtcdWarning(Kind kind, String text, Advice hint) {
         : Advice.join("\n      ", steps);
   }
 
-  private static String describe(EtcdAlarm.Type type, List<EtcdAlarm> alarms) {
+  private static String describe(EtcdAlarm.Type type, List<EtcdAlarm> alarms, MemberNames names) {
     String members =
         alarms.stream()
             .filter(alarm -> alarm.type() == type && alarm.member() != 0)
-            .map(alarm -> "member " + new MemberId(alarm.member()))
+            .map(alarm -> "member " + names.title(alarm.member()))
             .collect(Collectors.joining(", "));
     return "etcd refuses new writes, because its alarm "
         + type

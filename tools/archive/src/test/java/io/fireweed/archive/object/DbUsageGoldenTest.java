@@ -25,10 +25,10 @@ class DbUsageGoldenTest {
 
   @Test
   void theWarningBeginsAtEightyPercentOfAKnownQuota() {
-    assertThat(FULL.findWarning().orElseThrow()).contains("80 %");
-    assertThat(new DbUsage(1, 799, 0, 1000, ASKED).findWarning()).isEmpty();
-    assertThat(new DbUsage(1, 1001, 0, 1000, ASKED).findWarning()).isPresent();
-    assertThat(new DbUsage(1, 1001, 0, 0, ASKED).findWarning()).isEmpty();
+    assertThat(FULL.findWarning(MemberNames.UNKNOWN).orElseThrow()).contains("80 %");
+    assertThat(new DbUsage(1, 799, 0, 1000, ASKED).findWarning(MemberNames.UNKNOWN)).isEmpty();
+    assertThat(new DbUsage(1, 1001, 0, 1000, ASKED).findWarning(MemberNames.UNKNOWN)).isPresent();
+    assertThat(new DbUsage(1, 1001, 0, 0, ASKED).findWarning(MemberNames.UNKNOWN)).isEmpty();
   }
 
   @Test

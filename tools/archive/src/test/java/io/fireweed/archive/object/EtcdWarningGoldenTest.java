@@ -59,6 +59,23 @@ class EtcdWarningGoldenTest {
   }
 
   @Test
+  void aWarningNamesItsMemberIfTheHeadKnowsTheName() {
+    Head head =
+        EtcdAlarm.into(
+                DbUsage.into(after(0, _ -> 10), List.of(new DbUsage(0xab, 90, 90, 100, START))),
+                List.of(
+                    new EtcdAlarm(EtcdAlarm.Type.NOSPACE, 0xab),
+                    new EtcdAlarm(EtcdAlarm.Type.NOSPACE, 0xcd)),
+                START)
+            .withNotes("member-name", List.of("ab etcd a", "of a later release"));
+    assertThat(EtcdWarning.allIn(head))
+        .map(EtcdWarning::text)
+        .satisfiesExactly(
+            text -> assertThat(text).endsWith("for member etcd a (ab), member cd"),
+            text -> assertThat(text).startsWith("the db of member etcd a (ab) has"));
+  }
+
+  @Test
   void aVoterOfUnknownSizeOrQuotaMayBeTheFullOne() {
     Head roomy =
         EtcdAlarm.into(after(0, _ -> 10), List.of(new EtcdAlarm(EtcdAlarm.Type.NOSPACE, 2)), START);

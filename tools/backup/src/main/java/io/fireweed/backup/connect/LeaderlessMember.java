@@ -9,13 +9,13 @@ import io.fireweed.api.rpc.StatusResponse;
 import io.fireweed.api.rpc.mvcc.KeyValue;
 import io.fireweed.archive.compare.Agreement;
 import io.fireweed.archive.compare.Budget;
+import io.fireweed.archive.object.MemberNames;
 import io.fireweed.client.CallWords;
 import io.fireweed.client.Endpoint;
 import io.fireweed.client.EtcdClient;
 import io.fireweed.client.Rpc;
 import io.fireweed.format.fault.FailureText;
 import io.fireweed.format.fault.Fault;
-import io.fireweed.format.schema.MemberId;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -53,6 +53,11 @@ public record LeaderlessMember(Endpoint endpoint, StatusResponse status, Calls c
   ///
   /// @param unchecked receives a message if the comparison fails
   public Optional<String> findLackOf(Calls serving, Consumer<String> unchecked) {
+    return findLackOf(serving, MemberNames.UNKNOWN, unchecked);
+  }
+
+  /// {@return the same, for a caller that knows the members' names}
+  public Optional<String> findLackOf(Calls serving, MemberNames names, Consumer<String> unchecked) {
     long revision = status.getHeader().getRevision();
     long id = status.getHeader().getMemberId();
     String state = status.getIsLearner() ? "is a learner" : "has no quorum";
@@ -62,11 +67,11 @@ public record LeaderlessMember(Endpoint endpoint, StatusResponse status, Calls c
       }
       return Optional.of(
           "member %s at %s %s, and has writes up to revision %d that the serving members lack, as after --force-new-cluster or a start on old copies"
-              .formatted(new MemberId(id), endpoint, state, revision));
+              .formatted(names.title(id), endpoint, state, revision));
     } catch (Fault failure) {
       unchecked.accept(
           "member %s at %s %s, and its keys were not compared with the cluster: %s"
-              .formatted(new MemberId(id), endpoint, state, FailureText.of(failure)));
+              .formatted(names.title(id), endpoint, state, FailureText.of(failure)));
       return Optional.empty();
     }
   }

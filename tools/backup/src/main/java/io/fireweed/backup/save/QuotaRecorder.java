@@ -6,6 +6,7 @@ import io.fireweed.archive.object.DbGrowth;
 import io.fireweed.archive.object.DbUsage;
 import io.fireweed.archive.object.EtcdAlarm;
 import io.fireweed.archive.object.Learner;
+import io.fireweed.archive.object.MemberNames;
 import io.fireweed.backup.connect.AnsweringMember;
 import io.fireweed.backup.connect.LiveCluster;
 import io.fireweed.backup.connect.ReportedSizes;
@@ -20,7 +21,7 @@ import java.util.Optional;
 import java.util.SequencedMap;
 
 /// Records each member's db size and quota in the head, for monitoring, together with the db's
-/// growth, etcd's alarms and the learners.
+/// growth, etcd's alarms, the learners and the members' names.
 ///
 /// A quota comes from the member, or else from the flags of this machine's member, or else from the
 /// setting `cluster.quota`. Before 3.6, a member reports its quota only in its metrics. The metrics
@@ -80,6 +81,7 @@ public final class QuotaRecorder {
                     now),
                 learners,
                 now));
+    run.writer().change(MemberNames.of(listed)::into);
   }
 
   private Optional<DbUsage> findRemembered(AnsweringMember member) {

@@ -23,6 +23,6 @@ public final class SavedRecipients {
         .filter(folder -> folder.head().flatMap(Head::findRecipients).isPresent())
         .max(Comparator.comparing(folder -> folder.head().orElseThrow().base().timeOrEpoch()))
         .filter(folder -> !folder.head().flatMap(Head::findRecipients).equals(own))
-        .map(Folder::machine);
+        .map(Folder::machineTitle);
   }
 }

@@ -4,6 +4,7 @@ import io.fireweed.api.rpc.Member;
 import io.fireweed.archive.compare.GracePeriods;
 import io.fireweed.archive.object.Alarm;
 import io.fireweed.archive.object.Head;
+import io.fireweed.archive.object.MemberNames;
 import io.fireweed.archive.object.SeenMembers;
 import io.fireweed.backup.connect.AnsweringMember;
 import io.fireweed.backup.connect.LeaderlessMember;
@@ -24,7 +25,6 @@ import io.fireweed.format.fault.FailureText;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.Finding;
 import io.fireweed.format.schema.ClusterId;
-import io.fireweed.format.schema.MemberId;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -183,7 +183,7 @@ public final class SplitCheck {
   private void checkLeaderless(AnsweringMember other) {
     Optional<String> lack =
         new LeaderlessMember(other.endpoint(), other.first(), other::call)
-            .findLackOf(own::call, unchecked::add);
+            .findLackOf(own::call, names(), unchecked::add);
     if (lack.isPresent()) {
       apart.add(other.id());
       involved.add(other.endpoint());
@@ -231,7 +231,7 @@ public final class SplitCheck {
       if (stopped.isAheadOf(own) && apart.add(stopped.id())) {
         findings.add(
             "the cluster is split: this machine's member %s is stopped, and has writes up to revision %d that the serving members lack, as after --force-new-cluster or a start on old or empty directories"
-                .formatted(new MemberId(stopped.id()), stopped.revision()));
+                .formatted(names().title(stopped.id()), stopped.revision()));
       }
     } catch (MemberFailure silent) {
       unchecked.add("this machine's stopped member was not compared: " + FailureText.of(silent));
@@ -296,6 +296,10 @@ public final class SplitCheck {
     }
   }
 
+  private MemberNames names() {
+    return MemberNames.of(cluster.listOf(own));
+  }
+
   private Set<Long> side() {
     return cluster.listOf(own).stream()
         .map(Member::getID)
@@ -311,7 +315,7 @@ public final class SplitCheck {
       if (foundApart.contains(id) && !agreeing.contains(id) && apart.add(id)) {
         findings.add(
             "the cluster is split: member %s disagreed with the others, and has not answered since"
-                .formatted(new MemberId(id)));
+                .formatted(names().title(id)));
       }
     }
   }
@@ -320,7 +324,7 @@ public final class SplitCheck {
     if (apart.add(id)) {
       findings.add(
           "the cluster is split: it is served by members that %s had removed, as by --force-new-cluster; it has not answered since, and may have writes that they lack"
-              .formatted(new MemberId(id)));
+              .formatted(names().title(id)));
     }
   }
 
