@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.fireweed.archive.object.Keys;
+import io.fireweed.fixtures.EarlierRelease;
 import io.fireweed.fixtures.ProgramRun;
 import io.fireweed.fixtures.Slow;
 import io.fireweed.it.Checkout;
@@ -131,6 +132,51 @@ class ChartTemplatesIT {
       helmWithOnly("template", kept, "--values=" + Files.writeString(home.resolve("v"), pasted))
           .requireSuccess();
     }
+  }
+
+  /// `helm upgrade --reuse-values` gives the new templates the old defaults. A release may then
+  /// change only in its version, and in what lets pods without keys go on backing up.
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "replicas=3",
+        "KEYS,tls.secret=a,auth.secret=b,settings.keep.within=7d",
+        "externalEndpoints={https://a:2379},tls.secret=a"
+      })
+  void aReleaseOfTheLastChartKeepsItsObjects(String given, @TempDir Path old) throws IOException {
+    Path chart = EarlierRelease.assumeSources(EarlierRelease.LAST).resolve("packaging/helm");
+    run("sh", chart + "/package", "1.2.3", old.toString()).requireSuccess();
+    String values = given.replace("KEYS", KEYS);
+    String before =
+        run(
+                HELM.toString(),
+                "template",
+                old + "/fireweed-1.2.3.tgz",
+                "--kube-version=1.34.3",
+                "--set=repository=s3://backups/etcd," + values)
+            .requireSuccess()
+            .out();
+
+    String after =
+        helmWithOnly(
+                "template",
+                given.contains("KEYS")
+                    ? values
+                    : "%s=true,%s=true,%s".formatted(UNENCRYPTED, ANONYMOUS, values),
+                "--values=" + chart.resolve("fireweed/values.yaml"))
+            .requireSuccess()
+            .out();
+
+    assertThat(before).contains("kind: StatefulSet", "fireweed.yaml: |");
+    assertThat(withoutPlainBackups(after)).isEqualTo(withoutPlainBackups(before));
+    assertThat(after.contains("FIREWEED_ENCRYPT")).isNotEqualTo(given.contains("KEYS"));
+  }
+
+  private static List<String> withoutPlainBackups(String manifests) {
+    return manifests
+        .lines()
+        .filter(line -> !line.matches(".*(FIREWEED_ENCRYPT|pod-checksum).*"))
+        .toList();
   }
 
   @Test

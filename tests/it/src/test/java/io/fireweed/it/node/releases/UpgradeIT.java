@@ -25,8 +25,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/// The last release sets three machines up, and fills an encrypted repository. This release then
-/// takes over their configurations, their work directories and their open plan.
+/// The last release sets three machines up, and fills a repository. This release then takes over
+/// their configurations, their work directories and their open plan.
 @Slow
 class UpgradeIT extends Scenarios {
   private static EarlierRelease last;
@@ -75,6 +75,37 @@ class UpgradeIT extends Scenarios {
     agents.values().forEach(agent -> agent.signal("KILL"));
     site.lose(m1, m2, m3);
     site.finish(site.all().stream().map(box -> run(box, "node recover" + withKit())).toList(), 0);
+    site.requireRecovered();
+  }
+
+  /// The last release made such a repository unasked, and this release makes none.
+  @Test
+  void aRepositoryWithoutEncryptionGoesOn() throws IOException {
+    site.all().forEach(Box::start);
+    site.write("base");
+    for (Box box : site.all()) {
+      Files.writeString(
+          configuration(box),
+          """
+          repository: '%s'
+          machine-id: %s
+          cluster: {name: prod, endpoints: [%s]}
+          member: {name: %s, data-dir: '%s', start: 'sh %s/start', stop: 'sh %<s/stop'}
+          """
+              .formatted(site.store(), box.id, site.endpoints(box), box.name, box.data, box.home));
+      runLast(box, "backup").ends(0);
+    }
+    List<Path> histories = histories();
+
+    for (Box box : site.all()) {
+      site.write("upgraded-" + box.name);
+      run(box, "backup").ends(0);
+    }
+
+    assertThat(histories()).isEqualTo(histories).hasSize(3);
+    run(m1, "verify").ends(0);
+    site.lose(m1, m2, m3);
+    site.finish(site.all().stream().map(box -> run(box, "node recover")).toList(), 0);
     site.requireRecovered();
   }
 
@@ -171,7 +202,7 @@ class UpgradeIT extends Scenarios {
 
   private Call run(Box box, String words) {
     return box.process(
-        List.of("env", "STATE_DIRECTORY=" + stateDirectory(box)),
+        List.of("env", "-u", "FIREWEED_ENCRYPT", "STATE_DIRECTORY=" + stateDirectory(box)),
         words + " -c " + configuration(box));
   }
 
