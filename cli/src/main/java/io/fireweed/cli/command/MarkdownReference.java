@@ -1,5 +1,6 @@
 package io.fireweed.cli.command;
 
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -8,11 +9,12 @@ import java.util.stream.Stream;
 
 /// The commands, examples and flags of a program as Markdown, for the manual.
 public final class MarkdownReference {
-  /// A flag that this many commands have is explained once, at the end of the page.
-  private static final int SHARED_FROM_COUNT = 6;
+  /// A flag that this many commands have is explained once, at the end of the page. Of several such
+  /// flags with one name, only the most common is.
+  private static final int SHARED_FROM_COUNT = 4;
 
   private final StringBuilder page = new StringBuilder();
-  private final List<Flag> shared;
+  private final Collection<Flag> shared;
 
   private MarkdownReference(Command program) {
     Map<Flag, Long> counts =
@@ -22,8 +24,13 @@ public final class MarkdownReference {
     shared =
         counts.entrySet().stream()
             .filter(entry -> entry.getValue() >= SHARED_FROM_COUNT)
+            .sorted(
+                Map.Entry.<Flag, Long>comparingByValue()
+                    .reversed()
+                    .thenComparing(entry -> entry.getKey().usage()))
             .map(Map.Entry::getKey)
-            .toList();
+            .collect(Collectors.toMap(Flag::name, flag -> flag, (first, _) -> first))
+            .values();
   }
 
   /// {@return an index, a section for each topic of the program, and its shared flags}
