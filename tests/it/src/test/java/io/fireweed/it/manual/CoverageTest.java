@@ -54,6 +54,7 @@ class CoverageTest {
     "docs/restore/salvage.md, ToolPagesIT",
     "docs/restore/two-histories.md, RecoverPageIT",
     "docs/restore/undo.md, UndoPageIT",
+    "docs/restore/upgrade-etcd.md, RecoverPageIT",
     "docs/restore/web-page.md, UiPageIT",
     "docs/server/discovery.md, DiscoveryPageIT",
     "docs/server/etcdctl.md, ToolPagesIT",

@@ -23,6 +23,9 @@ import org.junit.jupiter.api.io.TempDir;
 /// `systemctl`.
 @Slow
 class RecoverPageIT {
+  private static final String ALL_MEMBERS =
+      "http://10.0.0.1:2379,http://10.0.0.2:2379,http://10.0.0.3:2379";
+
   private final Path folder;
   private final Operator operator;
   private final Page page;
@@ -136,6 +139,39 @@ class RecoverPageIT {
   }
 
   @Test
+  void anUpgradeOfEtcdIsTakenBackWithTheLaterWrites() throws Exception {
+    Page guide = here(Page.of("docs/restore/upgrade-etcd.md"));
+    operator.type("export NEW_ETCD=" + Kind.GO_3_7.programs().etcd());
+    backUp(Kind.GO_3_6);
+    operator.type("export ETCDCTL_ENDPOINTS=" + ALL_MEMBERS);
+    assertThat(operator.follow(guide, "Rehearse the upgrade")).contains("PROVEN");
+
+    operator.install(Kind.GO_3_7, Kind.OURS);
+    operator.follow(guide, "Upgrade the members");
+    for (int n = 1; n <= 3; n++) {
+      awaitStorageVersion(n, "3.7.0");
+    }
+    etcdctl(1, "put saved yes");
+    operator.type("fireweed backup -c fireweed.yaml");
+    etcdctl(1, "put greeting upgraded");
+
+    operator.follow(guide, "Return to the old release");
+    operator.install(Kind.GO_3_6, Kind.OURS);
+    Path configuration = folder.resolve("fireweed.yaml");
+    Files.writeString(
+        configuration, Files.readString(configuration).replace("member:\n", guide.listing("yaml")));
+    finish(begin(guide, "Recover for that release", 1, 2, 3));
+
+    for (int n = 1; n <= 3; n++) {
+      awaitStorageVersion(n, "3.6.0");
+      assertThat(greeting(n)).isEqualTo("upgraded");
+    }
+    assertThat(etcdctl(3, "get saved")).contains("yes");
+    operator.type("fireweed backup -c fireweed.yaml");
+    assertThat(operator.type("fireweed get $REPO@pin:before-upgrade greeting")).contains("later");
+  }
+
+  @Test
   void oneOfTwoHistoriesIsChosen() throws Exception {
     backUp();
     String good = histories().getFirst();
@@ -177,6 +213,14 @@ class RecoverPageIT {
     assertThat(operator.type("fireweed get $REPO@pin:given-up-1-1 greeting")).contains("hello");
   }
 
+  private void awaitStorageVersion(int machine, String version) {
+    String status =
+        "etcdctl --endpoints http://10.0.0.%d:2379 endpoint status -w json".formatted(machine);
+    operator.await(
+        "m" + machine + " stores its data as " + version,
+        () -> operator.attempt(status).out().contains("\"storageVersion\":\"" + version));
+  }
+
   private List<String> histories() {
     return Pattern.compile("\"history\":\"([^\"]+)")
         .matcher(operator.attempt("fireweed points $REPO -w json").out())
@@ -198,9 +242,13 @@ class RecoverPageIT {
                 "$0 -c fireweed.yaml"));
   }
 
-  /// The backup has the greeting "hello", the disks have "later".
   private void backUp() throws Exception {
-    operator.install(Kind.GO_3_4, Kind.OURS);
+    backUp(Kind.GO_3_4);
+  }
+
+  /// The backup has the greeting "hello", the disks have "later".
+  private void backUp(Kind etcd) throws Exception {
+    operator.install(etcd, Kind.OURS);
     operator.found(3);
     String backups =
         """
@@ -246,10 +294,14 @@ class RecoverPageIT {
     IntStream.rangeClosed(1, 3).forEach(n -> operator.machine(n).kill());
   }
 
-  /// Types the one command that each of these machines has under a heading, all at once.
   private List<Future<String>> begin(String heading, Integer... machines) {
+    return begin(runbook, heading, machines);
+  }
+
+  /// Types the one command that each of these machines has under a heading, all at once.
+  private List<Future<String>> begin(Page guide, String heading, Integer... machines) {
     List<Page.Step> steps =
-        runbook.steps().stream()
+        guide.steps().stream()
             .filter(step ->
                 step.heading().equals(heading) && List.of(machines).contains(step.machine()))
             .toList();
