@@ -94,7 +94,7 @@ class NamesInDocumentsTest {
             "backup/monitoring",
             "backup/setup",
             "reference/points",
-            "reference/salvage",
+            "internals/salvage",
             "restore/browse",
             "restore/by-hand",
             "restore/control",
