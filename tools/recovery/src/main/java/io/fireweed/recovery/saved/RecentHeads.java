@@ -4,6 +4,7 @@ import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.Clocks;
 import io.fireweed.archive.catalog.ClusterGenerations;
 import io.fireweed.archive.catalog.Folder;
+import io.fireweed.archive.catalog.MachineTitle;
 import io.fireweed.archive.health.Alarms;
 import io.fireweed.archive.object.Alarm;
 import io.fireweed.archive.object.Head;
@@ -28,11 +29,13 @@ public record RecentHeads(SortedMap<String, Head> byMachine, List<Clocks.Skew> s
       Set.of(Code.REPOSITORY_ON_DATA_DISK, Code.OLD_API_KEYS_NOT_SAVED);
 
   /// What the last run of a machine has found wrong in its configuration.
-  public record WrongSetting(String machine, Code code, String text) {
+  ///
+  /// @param title what messages call that machine
+  public record WrongSetting(String machine, String title, Code code, String text) {
     public Finding finding() {
       return new Finding(
           code,
-          Advice.of("machine " + machine + ": ").and(StoredAdvice.read(text)),
+          Advice.of("machine " + title + ": ").and(StoredAdvice.read(text)),
           Advice.of("on that machine: ").runAnywhere("fireweed doctor"));
     }
   }
@@ -58,7 +61,13 @@ public record RecentHeads(SortedMap<String, Head> byMachine, List<Clocks.Skew> s
             one.getValue().alarms().stream()
                 .filter(alarm -> alarm.kind() == Alarm.Kind.SETTING)
                 .filter(alarm -> !OF_THE_WHOLE_CLUSTER.contains(alarm.code()))
-                .map(alarm -> new WrongSetting(one.getKey(), alarm.code(), alarm.text())))
+                .map(alarm ->
+                    new WrongSetting(
+                        one.getKey(),
+                        MachineTitle.of(
+                            one.getKey(), one.getValue().notes(Head.MEMBER).stream().findFirst()),
+                        alarm.code(),
+                        alarm.text())))
         .toList();
   }
 }

@@ -231,7 +231,7 @@ class WatchedBackupsTest {
             ReplacedBackups.find(world.backups.catalog(), ModelWorld.CLUSTER, world.now())
                 .orElseThrow()
                 .text())
-        .contains(world.plans().getLast().id(), "machine h1");
+        .contains(world.plans().getLast().id(), "machine m1 (h1)");
     world.nanos += Duration.ofHours(1).toNanos();
     assertThat(ReplacedBackups.find(world.backups.catalog(), ModelWorld.CLUSTER, world.now()))
         .isEmpty();

@@ -54,7 +54,8 @@ public class WrongSettingsIT extends Scenarios {
     monitor().ends(3, "member.data-dir");
     m1.node("wait --all").ends(0, Code.WRONG_SETTING, "member.data-dir");
     assertThat(m2.node("wait --all").ends(0).text()).doesNotContain("warning");
-    m2.fireweed("recover --dry-run").ends(0, Code.WRONG_SETTING, "machine box1: member.data-dir");
+    m2.fireweed("recover --dry-run")
+        .ends(0, Code.WRONG_SETTING, "machine m1 (box1): member.data-dir");
     m1.fireweed("doctor")
         .ends(3, "FAILED   settings  " + Code.WRONG_SETTING.tag("member.data-dir"), "not ready");
     m2.fireweed("doctor -w json").ends(3, "\"part\":\"machines\",\"state\":\"failed\"");
@@ -305,8 +306,8 @@ public class WrongSettingsIT extends Scenarios {
     site.begin();
     site.write("later");
     m2.withClock("-3h", "backup").ends(0);
-    m1.fireweed("doctor").says("the clock of machine box2 is at least");
-    m1.fireweed("points").says("the clock of machine box2 is at least");
+    m1.fireweed("doctor").says("the clock of machine m2 (box2) is at least");
+    m1.fireweed("points").says("the clock of machine m2 (box2) is at least");
   }
 
   @Test
