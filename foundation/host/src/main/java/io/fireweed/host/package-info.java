@@ -4,6 +4,7 @@
 /// |---|---|
 /// | [Waiting] | waits for another thread, or for time to pass |
 /// | [Retry] | the pace of a loop that polls or tries again |
+/// | [Reminder] | says what a long wait is for |
 /// | [Progress] | hears how far a long step has come |
 /// | [Room], [TemporaryFolders] | where a file fits |
 /// | [PrivateFolder] | a temporary folder that no killed command leaves for good |

@@ -6,6 +6,7 @@ import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.fault.UnavailableException;
 import io.fireweed.format.wire.Bytes;
+import io.fireweed.host.Reminder;
 import io.fireweed.host.Waiting;
 import io.fireweed.kubernetes.kubeadm.Component;
 import io.fireweed.recovery.kubeadm.StaticPods;
@@ -54,7 +55,7 @@ public final class MachineClients implements Clients {
     if (commands.isPresent() && !hasRunStop) {
       waiter.say("stopping the clients");
       files.write(STOPPED, Bytes.EMPTY);
-      Optional<String> failure = findFailure(commands.get().stop());
+      Optional<String> failure = findFailure("clients.stop", commands.get().stop());
       if (failure.isPresent()) {
         throw new RefusedException(
             Code.COMMAND_FAILED,
@@ -87,7 +88,7 @@ public final class MachineClients implements Clients {
   private void runStartCommand() throws IOException {
     if (commands.isPresent()) {
       waiter.say("starting the clients");
-      Optional<String> failure = findFailure(commands.get().start());
+      Optional<String> failure = findFailure("clients.start", commands.get().start());
       if (failure.isPresent()) {
         throw new UnavailableException(
             Code.COMMAND_FAILED,
@@ -104,9 +105,9 @@ public final class MachineClients implements Clients {
     return files.find(STOPPED).isPresent() || (pods.isPresent() && pods.get().areClientsStopped());
   }
 
-  private Optional<String> findFailure(String command) throws IOException {
+  private Optional<String> findFailure(String setting, String command) throws IOException {
     Process process = shell.launch(command);
-    try {
+    try (Reminder _ = new Reminder(waiter::say, "for " + setting + " to finish")) {
       if (Waiting.on(
               process
                   .onExit()

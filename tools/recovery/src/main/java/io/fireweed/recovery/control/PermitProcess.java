@@ -7,6 +7,7 @@ import io.fireweed.format.fault.Finding;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.fault.UnavailableException;
 import io.fireweed.format.wal.WalMetadata;
+import io.fireweed.host.Reminder;
 import io.fireweed.host.Retry;
 import io.fireweed.host.Waiting;
 import io.fireweed.recovery.directory.Directories;
@@ -42,15 +43,17 @@ final class PermitProcess implements MemberProcess {
   public void stop() throws IOException {
     permit.revoke();
     Retry retry = Retry.every(Duration.ofMillis(100)).within(STOP_LIMIT);
-    while (permit.isInUse() || directories.isInUse()) {
-      if (retry.isOver()) {
-        throw new RefusedException(
-            Code.MEMBER_STILL_RUNNING,
-            "the permit of %s is revoked, but its container has not confirmed that etcd has ended"
-                .formatted(machine.name()),
-            "check that the container etcd is running, and that its command is the script run-etcd");
+    try (Reminder _ = new Reminder(waiter::say, "for etcd to stop")) {
+      while (permit.isInUse() || directories.isInUse()) {
+        if (retry.isOver()) {
+          throw new RefusedException(
+              Code.MEMBER_STILL_RUNNING,
+              "the permit of %s is revoked, but its container has not confirmed that etcd has ended"
+                  .formatted(machine.name()),
+              "check that the container etcd is running, and that its command is the script run-etcd");
+        }
+        Waiting.pause(retry.nextPause());
       }
-      Waiting.pause(retry.nextPause());
     }
   }
 

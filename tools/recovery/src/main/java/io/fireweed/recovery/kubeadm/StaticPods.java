@@ -5,6 +5,8 @@ import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.fault.UnavailableException;
+import io.fireweed.format.text.ListText;
+import io.fireweed.host.Reminder;
 import io.fireweed.host.Retry;
 import io.fireweed.host.Waiting;
 import io.fireweed.kubernetes.kubeadm.Component;
@@ -78,17 +80,23 @@ public record StaticPods(KubeadmFolder folder, Consumer<String> say) {
     }
     Retry retry = Retry.every(POLL_INTERVAL).within(STOP_LIMIT);
     Retry settling = Retry.every(POLL_INTERVAL).within(hasMoved ? SETTLE_TIME : Duration.ZERO);
-    for (List<String> left = running(pods);
-        !left.isEmpty() || !settling.isOver();
-        left = running(pods)) {
-      if (!left.isEmpty() && retry.isOver()) {
-        throw new RefusedException(
-            Code.COMMAND_FAILED,
-            "these pods still run, although their manifests were moved away: "
-                + String.join(", ", left),
-            "start the kubelet, or stop the containers with crictl; then run the command again");
+    try (Reminder _ =
+        new Reminder(
+            say,
+            "for the kubelet to stop "
+                + ListText.of(components.stream().map(Component::podName).toList()))) {
+      for (List<String> left = running(pods);
+          !left.isEmpty() || !settling.isOver();
+          left = running(pods)) {
+        if (!left.isEmpty() && retry.isOver()) {
+          throw new RefusedException(
+              Code.COMMAND_FAILED,
+              "these pods still run, although their manifests were moved away: "
+                  + String.join(", ", left),
+              "start the kubelet, or stop the containers with crictl; then run the command again");
+        }
+        Waiting.pause(retry.nextPause());
       }
-      Waiting.pause(retry.nextPause());
     }
   }
 
@@ -139,14 +147,16 @@ public record StaticPods(KubeadmFolder folder, Consumer<String> say) {
   public void awaitRestartedEtcd() throws IOException {
     PodSigns etcd = new PodSigns(folder.require(Component.ETCD));
     Retry retry = Retry.every(POLL_INTERVAL.multipliedBy(4)).within(START_LIMIT);
-    while (etcd.isOutdated() || !etcd.isReady()) {
-      if (retry.isOver()) {
-        throw new UnavailableException(
-            Code.COMMAND_FAILED,
-            "etcd is not ready again after " + START_LIMIT.toMinutes() + " minutes",
-            "see journalctl -u kubelet, and leave the other machines alone until it is");
+    try (Reminder _ = new Reminder(say, "for etcd to be ready again")) {
+      while (etcd.isOutdated() || !etcd.isReady()) {
+        if (retry.isOver()) {
+          throw new UnavailableException(
+              Code.COMMAND_FAILED,
+              "etcd is not ready again after " + START_LIMIT.toMinutes() + " minutes",
+              "see journalctl -u kubelet, and leave the other machines alone until it is");
+        }
+        Waiting.pause(retry.nextPause());
       }
-      Waiting.pause(retry.nextPause());
     }
   }
 
@@ -195,18 +205,21 @@ public record StaticPods(KubeadmFolder folder, Consumer<String> say) {
     start(Component.API_SERVER);
     Optional<StaticPod> server = folder.find(Component.API_SERVER);
     Retry retry = Retry.every(POLL_INTERVAL.multipliedBy(4)).within(START_LIMIT);
-    while (server.isPresent() && !new PodSigns(server.get()).isReady()) {
-      if (retry.isOver()) {
-        throw new UnavailableException(
-            Code.COMMAND_FAILED,
-            "etcd runs, but kube-apiserver is not ready after "
-                + START_LIMIT.toMinutes()
-                + " minutes",
-            Advice.of(
-                    "see journalctl -u kubelet, and the pod's log under /var/log/pods; then start the other pods: ")
-                .run("fireweed node start"));
+    try (Reminder _ =
+        new Reminder(say, "for kube-apiserver to be ready; its log is under /var/log/pods")) {
+      while (server.isPresent() && !new PodSigns(server.get()).isReady()) {
+        if (retry.isOver()) {
+          throw new UnavailableException(
+              Code.COMMAND_FAILED,
+              "etcd runs, but kube-apiserver is not ready after "
+                  + START_LIMIT.toMinutes()
+                  + " minutes",
+              Advice.of(
+                      "see journalctl -u kubelet, and the pod's log under /var/log/pods; then start the other pods: ")
+                  .run("fireweed node start"));
+        }
+        Waiting.pause(retry.nextPause());
       }
-      Waiting.pause(retry.nextPause());
     }
     start(Component.CONTROLLER_MANAGER);
     start(Component.SCHEDULER);

@@ -5,6 +5,7 @@ import io.fireweed.format.fault.AdviceSink;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Finding;
 import io.fireweed.format.fault.UnavailableException;
+import io.fireweed.host.Reminder;
 import io.fireweed.host.Waiting;
 import java.io.IOException;
 import java.time.Duration;
@@ -13,7 +14,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
 /// Paces a command that polls, enforces its timeout, and prints what it waits for. The pauses grow
-/// with the length of the wait.
+/// with the length of the wait, and a long wait is printed again every [Reminder#INTERVAL].
 public final class Waiter {
   private static final Duration SHORTEST_PAUSE = Duration.ofMillis(100);
   private static final Duration LONGEST_PAUSE = Duration.ofSeconds(5);
@@ -24,8 +25,15 @@ public final class Waiter {
   private final Time time;
   private final long beganNanos;
   private final Set<String> warnings = ConcurrentHashMap.newKeySet();
+  private Watch watch = () -> {};
   private Advice awaited = Advice.NONE;
   private long awaitedNanos;
+  private long saidNanos;
+
+  /// Throws if what is awaited can no longer happen.
+  public interface Watch {
+    void look() throws IOException;
+  }
 
   /// A monotonic clock.
   public interface Time {
@@ -74,6 +82,11 @@ public final class Waiter {
     Waiter next = new Waiter(limit, say, warn, time);
     next.warnings.addAll(warnings);
     return next;
+  }
+
+  /// Has every later pause begin with that look.
+  public void watch(Watch look) {
+    watch = look;
   }
 
   /// {@return how long the command has run}
@@ -151,16 +164,21 @@ public final class Waiter {
   }
 
   private void pause(Code code, Advice what, Advice more) throws IOException {
+    watch.look();
     if (isTimedOut()) {
       throw new UnavailableException(
           code,
           Advice.of("--timeout is over while waiting ").and(what),
-          Advice.of("run the same command again to go on").and(more));
+          Advice.of("run the same command again to go on").and(more).and(diagnosisFor(code, what)));
     }
     if (!what.equals(awaited)) {
       awaited = what;
       awaitedNanos = time.nanos();
+      saidNanos = awaitedNanos;
       say(code.tag(Advice.of("waiting ").and(what)));
+    } else if (time.nanos() - saidNanos >= Reminder.INTERVAL.toNanos()) {
+      saidNanos = time.nanos();
+      say(code.tag(Advice.of("still waiting ").and(what)).and(diagnosisFor(code, what)));
     }
     time.pause(
         Duration.ofNanos(
@@ -168,5 +186,13 @@ public final class Waiter {
                 (time.nanos() - awaitedNanos) / 8,
                 SHORTEST_PAUSE.toNanos(),
                 LONGEST_PAUSE.toNanos())));
+  }
+
+  /// A wait for members may have a lasting cause, which `doctor` finds.
+  private static Advice diagnosisFor(Code code, Advice what) {
+    boolean hasAdvice = what.parts().stream().anyMatch(Advice.Command.class::isInstance);
+    return !hasAdvice && (code == Code.NO_QUORUM || code == Code.MEMBER_NOT_READY)
+        ? Advice.of("; to see what is wrong: ").run("fireweed doctor")
+        : Advice.NONE;
   }
 }

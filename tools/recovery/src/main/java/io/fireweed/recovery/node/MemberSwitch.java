@@ -12,6 +12,7 @@ import io.fireweed.recovery.check.WaitGoal;
 import io.fireweed.recovery.context.NodeOptions;
 import io.fireweed.recovery.control.Clients;
 import io.fireweed.recovery.control.MachineClients;
+import io.fireweed.recovery.control.MemberProcess;
 import io.fireweed.recovery.directory.Directories;
 import io.fireweed.recovery.directory.DiskDirectories;
 import io.fireweed.recovery.machine.Machine;
@@ -68,7 +69,11 @@ public record MemberSwitch(Machine machine, Waiter waiter) {
       boolean wasDown = !directories.isInUse();
       boolean hadQuorum =
           wasDown && StartingChecks.beforeStartingTheMember(member, directories, clusterChoice);
-      member.process().start();
+      MemberProcess process = member.process();
+      process.start();
+      if (wasDown && !machine.isPod()) {
+        waiter.watch(process::requireAlive);
+      }
       boolean isRecovering = plans.flatMap(all -> all.findOpen(clock.instant())).isPresent();
       // In a pod, a learner always means that a join has not finished.
       WaitGoal.Scope alone =
