@@ -15,6 +15,7 @@ public final class Errand<T> {
   private final FutureTask<T> task;
   private final Duration limit;
   private final long beganNanos = System.nanoTime();
+  private volatile boolean isOverdue;
 
   /// Begins the work, and with it the limit.
   public Errand(String name, Duration limit, Callable<T> work) {
@@ -31,6 +32,7 @@ public final class Errand<T> {
     try {
       T _ = task.get(beganNanos + limit.toNanos() - System.nanoTime(), TimeUnit.NANOSECONDS);
     } catch (TimeoutException silent) {
+      isOverdue = true;
       throw new UnavailableException("no answer within " + limit.toSeconds() + " s");
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -38,5 +40,10 @@ public final class Errand<T> {
       // It is thrown below as what it was.
     }
     return Waiting.on(task);
+  }
+
+  /// {@return whether [#await] has given up on the work, which need not have failed}
+  public boolean isOverdue() {
+    return isOverdue;
   }
 }

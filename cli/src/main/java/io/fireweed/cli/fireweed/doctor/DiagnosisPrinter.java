@@ -2,6 +2,7 @@ package io.fireweed.cli.fireweed.doctor;
 
 import io.fireweed.cli.command.Invocation;
 import io.fireweed.cli.fireweed.hint.Hints;
+import io.fireweed.cli.fireweed.node.NextSteps;
 import io.fireweed.cli.fireweed.output.Ages;
 import io.fireweed.cli.fireweed.output.StoredText;
 import io.fireweed.format.fault.Advice;
@@ -23,6 +24,10 @@ import java.util.Optional;
 ///
 /// @param call as the commands of the steps are to inherit it
 record DiagnosisPrinter(Invocation call, Diagnosis diagnosis) {
+  static DiagnosisPrinter of(Invocation call, Diagnosis diagnosis) {
+    return new DiagnosisPrinter(NextSteps.callFor(diagnosis, call), diagnosis);
+  }
+
   /// Prints the lines that `doctor` begins with, and sends them at once.
   void print(PrintStream out) {
     out.println(
@@ -34,18 +39,7 @@ record DiagnosisPrinter(Invocation call, Diagnosis diagnosis) {
     diagnosis.unknown().forEach(text -> out.println(label("unknown") + StoredText.shown(text)));
     diagnosis.cautions().forEach(text -> out.println(label("caution") + text));
     findKitAdvice().ifPresent(text -> out.println(label("kit") + text));
-    for (CureStep step : diagnosis.steps()) {
-      String words =
-          label(step.kind().word())
-              + step.action()
-              + (step.machines().isEmpty()
-                  ? ""
-                  : " on " + StoredText.shown(ListText.of(step.machines())));
-      out.println(
-          step.advice().isEmpty()
-              ? words
-              : Hints.filled(call, Advice.of(words + ": ").and(step.advice())));
-    }
+    diagnosis.steps().forEach(step -> out.println(NextSteps.line(step, call)));
     out.println();
     out.flush();
   }
@@ -87,13 +81,16 @@ record DiagnosisPrinter(Invocation call, Diagnosis diagnosis) {
         prognosis.checks().stream()
             .anyMatch(item -> item.code().equals(Optional.of(Code.KEYS_NEEDED)));
     out.println(
-        label("cure")
+        label("outlook")
             + switch (prognosis.outlook()) {
               case WORKS -> "the steps at the top would work, as far as this machine can check";
               case UNPROVEN ->
-                  "nothing speaks against it, but the backups were not opened"
-                      + (lacksKit ? "; to try them first, add --identity" : "");
-              case BLOCKED -> "may fail or be refused, because of " + obstacles;
+                  "the checks found no obstacle to the steps at the top, but did not try to restore the backups"
+                      + (lacksKit
+                          ? "; to try that first, add --identity with the recovery kit"
+                          : "");
+              case BLOCKED ->
+                  "the steps at the top may fail or be refused, because of " + obstacles;
             });
     out.println(
         label("verdict")

@@ -3,18 +3,14 @@ package io.fireweed.cli.fireweed.doctor;
 import io.fireweed.cli.command.ExitCode;
 import io.fireweed.cli.command.Invocation;
 import io.fireweed.cli.fireweed.flags.Configuration;
-import io.fireweed.cli.fireweed.flags.MachineFlag;
-import io.fireweed.cli.fireweed.flags.RepositoryFlags;
+import io.fireweed.cli.fireweed.node.NextSteps;
 import io.fireweed.cli.fireweed.output.WriteOut;
 import io.fireweed.format.text.Json;
 import io.fireweed.recovery.diagnosis.Diagnosis;
-import io.fireweed.recovery.diagnosis.Reinstalled;
 import io.fireweed.recovery.doctor.Prognosis;
-import io.fireweed.store.Persistence;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.util.List;
-import java.util.Optional;
 
 /// `fireweed doctor --identity KIT` on a machine without a configuration.
 ///
@@ -22,7 +18,7 @@ import java.util.Optional;
 record KitDoctor(Invocation call, String location) {
   ExitCode run() {
     WriteOut format = WriteOut.of(call);
-    Diagnosis diagnosis = diagnose();
+    Diagnosis diagnosis = NextSteps.diagnoseBlank(call, location);
     DiagnosisPrinter printer = new DiagnosisPrinter(call, diagnosis);
     boolean isReadable = diagnosis.saved() instanceof Diagnosis.Saved.UpTo;
     PrintStream out = call.terminal().out();
@@ -30,10 +26,10 @@ record KitDoctor(Invocation call, String location) {
       case TABLE -> {
         printer.print(out);
         out.println(
-            "cure     "
+            "outlook  "
                 + (isReadable
-                    ? "nothing speaks against it, but the checks need a configuration"
-                    : "needs the repository"));
+                    ? "the steps were not checked, because the checks need a configuration"
+                    : "nothing can be restored until the repository answers"));
         out.println("verdict  follow the steps at the top");
       }
       case JSON -> {
@@ -49,12 +45,5 @@ record KitDoctor(Invocation call, String location) {
     return call.isGiven(Configuration.FLAG) && Files.notExists(call.pathFlag(Configuration.FLAG))
         ? ExitCode.NOT_FOUND
         : ExitCode.USAGE;
-  }
-
-  private Diagnosis diagnose() {
-    return new Reinstalled(
-            call.pathFlag(Configuration.FLAG), location, call.findText(MachineFlag.ID), call.now())
-        .diagnose(() ->
-            RepositoryFlags.open(call, Optional.of(location), Optional.empty(), Persistence.NONE));
   }
 }

@@ -42,8 +42,8 @@ public final class ReadinessVerb {
       """
       If something is wrong with the cluster, it begins with what has happened, what the backups hold,
       and the command for each machine. Run the lines that begin with next in their order, and a line
-      that begins with else only if its condition holds. "Side by side" means that the commands wait
-      for each other, so use a terminal for each machine. On a reinstalled machine, give --identity.
+      that begins with else only if its condition holds. If answers are slow, the diagnosis can take a
+      minute. On a reinstalled machine, give --identity.
 
       It then checks whether a recovery would work now. It compares the configuration with
       the running member, tests the storage, and builds the newest restore point. It also checks the

@@ -108,7 +108,10 @@ public record CallContext(Invocation call) {
     return switch (call.path().getLast().name()) {
       case "init", "points", "expire", "status" -> words.stream().limit(1).toList();
       case "recover" ->
-          words.stream().dropWhile(List.of("status", "cancel")::contains).limit(1).toList();
+          words.stream()
+              .dropWhile(List.of("status", "cancel", "stay-smaller")::contains)
+              .limit(1)
+              .toList();
       case "diff" -> Stream.of(0, 1).flatMap(at -> findPlace(at).stream()).distinct().toList();
       case "import" -> List.of(findPlace(0).orElse(words.getLast()));
       default -> words.isEmpty() ? List.of() : findPlace(0).stream().toList();

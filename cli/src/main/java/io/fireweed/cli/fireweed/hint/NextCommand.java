@@ -120,9 +120,12 @@ record NextCommand(PrintedCommand printed, CallContext facts, Machine machine) {
     if (!printed.takes(RepositoryFlags.IDENTITY) || printed.has(RepositoryFlags.IDENTITY)) {
       return false;
     }
-    return facts.hasPipedIdentity()
-        ? !isAboutDirectory()
-        : printed.verb().matches("changes|node (recover|restore|join)") && facts.lacksIdentity();
+    return facts.hasPipedIdentity() ? !isAboutDirectory() : readsBackups() && facts.lacksIdentity();
+  }
+
+  private boolean readsBackups() {
+    return printed.verb().matches("changes|node (recover|restore|join)")
+        || (printed.verb().equals("recover") && printed.has("members"));
   }
 
   private boolean isAboutDirectory() {

@@ -8,6 +8,7 @@ import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.FailureText;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.recovery.build.NewMachine;
+import io.fireweed.recovery.context.NodeOptions;
 import io.fireweed.restore.repository.OpenRepository;
 import io.fireweed.settings.Settings;
 import io.fireweed.store.Persistence;
@@ -22,7 +23,8 @@ final class KubeadmFileRestore {
   /// names if there is no configuration.
   ///
   /// @param copy a directory to use instead of that repository
-  static void ifNeeded(Invocation call, Optional<String> copy) throws IOException {
+  static void ifNeeded(Invocation call, NodeOptions.Verb verb, Optional<String> copy)
+      throws IOException {
     Optional<Settings> settings =
         Configuration.isFilledIn(call) ? Optional.of(Configuration.read(call)) : Optional.empty();
     Optional<String> location =
@@ -42,6 +44,8 @@ final class KubeadmFileRestore {
       boolean _ =
           new NewMachine(
                   access.recentCatalogOfOne(),
+                  verb,
+                  NodeVerbs.givenPeerUrls(call),
                   call.findText("history"),
                   call.pathFlag(Configuration.FLAG),
                   access.kitKeys(),
@@ -49,7 +53,10 @@ final class KubeadmFileRestore {
               .restoreFiles(call.now());
     } catch (Fault failure) {
       if (state == NewMachine.State.BARE) {
-        throw failure;
+        throw failure.code().equals(Optional.of(Code.WRONG_MACHINE))
+            ? NextSteps.withSteps(
+                failure, NextSteps.diagnoseBlank(call, copy.orElse(location.get())))
+            : failure;
       }
       call.terminal()
           .err()

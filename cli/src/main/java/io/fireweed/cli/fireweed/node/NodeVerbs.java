@@ -94,6 +94,8 @@ public final class NodeVerbs {
       Makes this machine a member of the cluster that runs, or that a founder is restoring: a learner,
       promoted when it has caught up. A former member of this name is removed first. During a plan the
       data comes from the repository, else from the leader. The flags of etcd need no change.
+      A new machine may have another address than the one that it replaces. Name that address with
+      --peer-urls, unless it is in etcd's unit or in member.start, or kubeadm is used.
       With --directory ignore, a stopped member whose directory is damaged is replaced too.
       A cluster that the backups do not continue is refused.
       """;
@@ -164,7 +166,7 @@ public final class NodeVerbs {
             Flag.strings(
                 "peer-urls",
                 "",
-                "this machine's peer `URLs`, if neither the cluster nor the plan knows them"),
+                "this machine's peer `URLs`, if they are new, or unknown to the cluster and the plan"),
             KeysFlag.flag(),
             timeoutFlag(),
             MachineFlag.flag());
@@ -252,9 +254,14 @@ public final class NodeVerbs {
 
   private static ExitCode run(Invocation call, NodeOptions.Verb role) throws IOException {
     WriteOut format = WriteOut.of(call);
-    KubeadmFileRestore.ifNeeded(call, call.findText("from"));
+    KubeadmFileRestore.ifNeeded(call, role, call.findText("from"));
     NewerKit.follow(call);
     Machine machine = controlledMachine(call);
+    return NextSteps.advising(call, machine, () -> run(call, machine, role, format));
+  }
+
+  private static ExitCode run(
+      Invocation call, Machine machine, NodeOptions.Verb role, WriteOut format) throws IOException {
     Waiter waiter = waiter(call, machine);
     try (Closeable _ = new CommandTurn(machine).takeForOperator()) {
       if (machine.isPod() && role == NodeOptions.Verb.RECOVER) {
@@ -342,6 +349,10 @@ public final class NodeVerbs {
         && new SocketNetwork().isLocal(machine.ownPod())) {
       return machine.ownPod().peerUrls();
     }
+    return givenPeerUrls(call);
+  }
+
+  static List<String> givenPeerUrls(Invocation call) {
     return call.list("peer-urls").stream()
         .map(url -> PeerUrl.parseTyped(url, "--peer-urls").text())
         .toList();

@@ -32,6 +32,7 @@ import io.fireweed.recovery.node.AbandonCommand;
 import io.fireweed.recovery.node.PlanCommand;
 import io.fireweed.recovery.saved.Backups;
 import io.fireweed.recovery.saved.OtherRepository;
+import io.fireweed.recovery.settings.MissingMembers;
 import io.fireweed.restore.cluster.MembersFile;
 import io.fireweed.restore.plan.Peer;
 import io.fireweed.restore.plan.Plan;
@@ -47,7 +48,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// `fireweed recover [status|cancel] REPO`: writes and shows plans, and touches no machine.
+/// `fireweed recover [status|cancel|stay-smaller] REPO`: writes and shows plans, and touches no
+/// machine.
 public final class RecoverVerb {
   private static final String ID = "id";
   private static final String DETAILS =
@@ -59,8 +61,9 @@ public final class RecoverVerb {
       An earlier point loses its stale locks, and needs --users if users or roles have changed since.
       With only --lost, --without or --uncommitted, it adds that decision to the open plan.
 
-        fireweed recover status REPO    shows every machine of the newest plan
-        fireweed recover cancel REPO    ends the open plan; members that run are not stopped
+        fireweed recover status REPO          shows every machine of the newest plan
+        fireweed recover cancel REPO          ends the open plan; members that run are not stopped
+        fireweed recover stay-smaller REPO    no longer expects the members that were left out
 
       A plan ends when all its members are in, or after 24 hours. Once its cluster may have run,
       the old members stay guarded, until cancel --lost names every member that the plan has made,
@@ -91,7 +94,7 @@ public final class RecoverVerb {
             Flag.string(ID, "", "the `plan` to show or to cancel"));
     return new Command(
         "recover",
-        "[status|cancel] REPO",
+        "[status|cancel|stay-smaller] REPO",
         "Plans a recovery to other machines or an earlier time; shows or cancels a plan",
         DETAILS,
         PointFlags.flags(Stream.concat(own, decisionFlags()).toArray(Flag[]::new)),
@@ -129,6 +132,7 @@ public final class RecoverVerb {
     return switch (call.arguments().stream().findFirst().orElse("")) {
       case "status" -> status(call.without(1), call.text(ID));
       case "cancel" -> cancel(call.without(1));
+      case "stay-smaller" -> staySmaller(call.without(1));
       default -> write(call);
     };
   }
@@ -191,6 +195,17 @@ public final class RecoverVerb {
     return ExitCode.DONE;
   }
 
+  private static ExitCode staySmaller(Invocation call) throws IOException {
+    PlanPrinter printer = new PlanPrinter(call.terminal().out(), WriteOut.of(call), call.clock());
+    try (OpenRepository access = RepositoryFlags.open(call)) {
+      printer.print(MissingMembers.settle(plans(access, sealable(access)), call.now()));
+      RemarkPrinter.note(
+          call,
+          "the members that the recovery has left out are no longer expected; their alarm ends with the next backup, unless cluster.endpoints still lists them");
+    }
+    return ExitCode.DONE;
+  }
+
   private static Optional<Settings> findSettings(Invocation call) throws IOException {
     return RepositoryFlags.findSettings(call, call.arguments().stream().findFirst());
   }
@@ -214,7 +229,8 @@ public final class RecoverVerb {
     if (call.arguments().size() > 1) {
       throw new CommandFailure(
           ExitCode.USAGE,
-          "only status or cancel may come before REPO, not " + call.arguments().getFirst());
+          "only status, cancel or stay-smaller may come before REPO, not "
+              + call.arguments().getFirst());
     }
     PlanPrinter printer = new PlanPrinter(call.terminal().out(), WriteOut.of(call), call.clock());
     OperatorDecisions decisions = decisions(call);

@@ -101,11 +101,18 @@ final class StartStopVerbs {
   private static ExitCode start(Invocation call) throws IOException {
     WriteOut format = WriteOut.of(call);
     Machine machine = NodeVerbs.controlledMachine(call);
-    try (Closeable _ = new CommandTurn(machine).takeForOperator()) {
-      NodeVerbs.print(
-          start(call, machine, NodeVerbs.waiter(call, machine)), format, call.terminal().out());
-    }
-    return ExitCode.DONE;
+    return NextSteps.advising(
+        call,
+        machine,
+        () -> {
+          try (Closeable _ = new CommandTurn(machine).takeForOperator()) {
+            NodeVerbs.print(
+                start(call, machine, NodeVerbs.waiter(call, machine)),
+                format,
+                call.terminal().out());
+          }
+          return ExitCode.DONE;
+        });
   }
 
   static HashAgreement start(Invocation call, Machine machine, Waiter waiter) throws IOException {

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.fireweed.fixtures.ApiServerKey;
 import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.LoggedProcess;
+import io.fireweed.fixtures.PrintedHint;
 import io.fireweed.fixtures.ProgramRun;
 import io.fireweed.fixtures.Slow;
 import io.fireweed.format.disk.LocalDisk;
@@ -73,6 +74,7 @@ class KubeadmIT {
     disasters.put("backBeforeMistake", this::backBeforeMistake);
     disasters.put("keyFileOverwritten", this::keyFileOverwritten);
     disasters.put("newAddresses", this::newAddresses);
+    disasters.put("twoGoneForGood", this::twoGoneForGood);
     try (Plane started = new Plane(folder, kind)) {
       plane = started;
       this.kind = kind;
@@ -449,18 +451,77 @@ class KubeadmIT {
       assertThat(refused.exitCode()).as(refused.err()).isEqualTo(4);
       assertThat(refused.err())
           .contains("must be issued again", "peer.crt", "server.crt", "apiserver.crt");
-      machine.run(
-          refused
-              .err()
-              .lines()
-              .map(String::strip)
-              .filter(line -> line.matches("(rm|kubeadm) .*"))
-              .collect(Collectors.joining("\n")));
+      reissueCertificates(machine, refused);
     }
     assertThat(recover()).contains("load balancer", "systemctl enable --now fireweed-agent");
     assertThat(
             m2.run(
                 "cd /var/lib/kubelet/pki; test -L kubelet-client-current.pem; cat kubelet-client-current.pem; stat -c %a /etc/kubernetes/pki/ca.key /etc/kubernetes/pki/ca.crt"))
         .isEqualTo("m2\n600\n644\n");
+  }
+
+  private static void reissueCertificates(Machine machine, ProgramRun refused) {
+    machine.run(
+        refused
+            .err()
+            .lines()
+            .map(String::strip)
+            .filter(line -> line.matches("(rm|kubeadm) .*"))
+            .collect(Collectors.joining("\n")));
+  }
+
+  /// Two machines are replaced by blank ones at other addresses. Only printed commands are typed.
+  private void twoGoneForGood() throws IOException {
+    for (Machine machine : List.of(m2, m3)) {
+      machine.makeNew();
+      machine.address = "10.0.0.2" + machine.name.substring(1);
+      machine.boot();
+    }
+    assertThat(m2.attempt("fireweed node join" + KIT).requireExit(4).err())
+        .contains("on m1: fireweed doctor")
+        .doesNotContain("--lost");
+    m1.await("fireweed points file:/mnt/backup/etcd --max-age 70s 2>&1 | grep 'limit is 70 s'");
+    assertThat(m1.run(printed(m1, "machine-silent", "node recover --lost m2,m3 --without m2,m3")))
+        .contains("the cluster has 1 of 3 members");
+    m1.await("fireweed backup");
+    assertThat(m1.attempt("fireweed status").requireExit(3).out())
+        .contains("the cluster has 1 of 3 members", "fireweed node join");
+    printed(m1, "recovery-missed: the cluster has 1 of 3 members", "node join");
+
+    assertThat(m2.attempt("fireweed node recover" + KIT).requireExit(4).err())
+        .contains("fireweed node join")
+        .doesNotContain("--lost");
+    assertThat(
+            m2.attempt(
+                    "fireweed recover /mnt/backup/etcd --lost m1,m2,m3 --members m2=https://%s:2380%s"
+                        .formatted(m2.address, KIT))
+                .requireExit(4)
+                .err())
+        .contains("m1");
+    for (Machine machine : List.of(m2, m3)) {
+      String join = printed(machine, "reinstalled", "node join");
+      ProgramRun refused = machine.attempt(join).requireExit(4);
+      assertThat(refused.err()).contains("must be issued again", "peer.crt", "apiserver.crt");
+      assertThat(m1.attempt("fireweed doctor").out())
+          .as("the cluster is unchanged")
+          .contains(machine == m2 ? "has 1 of 3 members" : "has 2 of 3 members");
+      reissueCertificates(machine, refused);
+      assertThat(machine.run(join)).contains("load balancer");
+    }
+    backUp();
+    m1.await("fireweed doctor" + KIT + " >said; grep -q 'verdict  ready' said");
+    assertThat(m1.attempt("fireweed status").out()).doesNotContain("of 3 members");
+  }
+
+  /// {@return the command with those words that `doctor` prints for a situation}
+  private static String printed(Machine machine, String situation, String words) {
+    ProgramRun doctor = machine.attempt("fireweed doctor" + KIT);
+    assertThat(doctor.out()).as(doctor.toString()).startsWith("problem  " + situation);
+    assertThat(doctor.toString()).containsOnlyOnce("problem  ").doesNotContain("\tat ", "\nok  ");
+    return PrintedHint.in(doctor.out()).stream()
+        .map(PrintedHint::text)
+        .filter(command -> command.startsWith("fireweed " + words))
+        .findFirst()
+        .orElseThrow(() -> new AssertionError("no " + words + " in " + doctor));
   }
 }

@@ -50,8 +50,7 @@ public final class DiagnosisWarning {
   /// each has a notification of its own.
   public static Optional<EtcdWarning> find(Survey survey) throws IOException {
     return survey
-        .run(Survey.Depth.GLANCE, Optional.empty())
-        .diagnosis()
+        .glance()
         .filter(found -> !found.situation().isNote() && found.situation() != Situation.DB_FULL)
         .map(found ->
             new EtcdWarning(

@@ -85,8 +85,7 @@ record KubernetesReview(
     next.add(
         "restart the pods that watch the API, such as operators and the network plugin, if they show old objects");
     if (!plan.definition().moved().isEmpty()) {
-      next.add(
-          "put the new addresses into the load balancer; without one, into the kubeconfigs of the other nodes and the ConfigMaps cluster-info and kube-proxy");
+      next.add(KubernetesRestarts.NEW_ADDRESSES);
     }
     return next;
   }

@@ -19,10 +19,13 @@ import io.fireweed.format.wire.Bytes;
 import io.fireweed.kubernetes.kubeadm.Component;
 import io.fireweed.kubernetes.kubeadm.KubeadmFolder;
 import io.fireweed.kubernetes.kubeadm.KubeletService;
+import io.fireweed.recovery.context.NodeOptions;
 import io.fireweed.recovery.kubeadm.Manifests;
 import io.fireweed.recovery.kubeadm.Readdressing;
 import io.fireweed.recovery.kubeadm.Units;
 import io.fireweed.recovery.probe.SocketNetwork;
+import io.fireweed.recovery.settings.NewAddress;
+import io.fireweed.recovery.settings.PortCensus;
 import io.fireweed.restore.files.FileRestore;
 import io.fireweed.restore.files.MachineFiles;
 import io.fireweed.restore.files.SavedConfiguration;
@@ -44,19 +47,26 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// Restores the files that a kubeadm machine has lost, before its recovery begins.
 ///
-/// The machine's address decides which member it is. The static pod manifests are written beside
-/// the folder that the kubelet watches, so that no pod starts yet. The manifest of etcd is written
-/// last, so that an interrupted call leaves the machine recognizably incomplete.
+/// The machine's address decides which member it is. At a new address its host name decides, if it
+/// is to join a cluster that runs.
+///
+/// The static pod manifests are written beside the folder that the kubelet watches, so that no pod
+/// starts yet. The manifest of etcd is written last, so that an interrupted call leaves the machine
+/// recognizably incomplete.
 ///
 /// @param configuration where `fireweed.yaml` belongs
 /// @param kitKeys those of the operator's recovery kit, which the restored configuration gets
+/// @param peerUrls the value of `--peer-urls`
 /// @param say takes a line for the operator
 public record NewMachine(
     Catalog catalog,
+    NodeOptions.Verb verb,
+    List<String> peerUrls,
     Optional<String> history,
     Path configuration,
     Optional<WritingKeys> kitKeys,
@@ -158,18 +168,29 @@ public record NewMachine(
         return here.getFirst();
       }
     }
-    throw new RefusedException(
-        Code.WRONG_MACHINE,
-        "cannot tell which member this machine is: it must have the address of exactly one of "
-            + Stream.concat(saved.stream(), members.stream())
-                .map(peer -> peer.name() + "=" + String.join(",", peer.peerUrls()))
-                .distinct()
-                .toList(),
-        Advice.of("give it that address. Or name the new addresses, once: ")
-            .run(
-                "fireweed recover REPO --members MEMBERS --lost "
-                    + String.join(",", byMember.keySet()))
-            .and("; then run this command again"));
+    return findReplaced(plans)
+        .orElseThrow(() ->
+            new RefusedException(
+                Code.WRONG_MACHINE,
+                "cannot tell which member this machine is: it does not have the address of exactly one of "
+                    + Stream.concat(saved.stream(), members.stream())
+                        .map(peer -> peer.name() + "=" + String.join(",", peer.peerUrls()))
+                        .distinct()
+                        .collect(Collectors.joining(", ")),
+                Advice.of("see what to run: ").run("fireweed doctor")));
+  }
+
+  /// {@return the member whose place this machine takes in a running cluster, at its new address}
+  private Optional<Peer> findReplaced(Plans plans) throws IOException {
+    PortCensus census = PortCensus.take(catalog, plans, new SocketNetwork());
+    return census
+        .findVacancy(PortCensus.hostName())
+        .filter(_ -> verb == NodeOptions.Verb.JOIN && census.mayHaveQuorum())
+        .flatMap(old ->
+            (peerUrls.isEmpty()
+                    ? NewAddress.guess(old).map(NewAddress::peerUrls)
+                    : Optional.of(peerUrls))
+                .map(urls -> new Peer(old.name(), 0, urls, List.of())));
   }
 
   private List<SavedFile> readdressed(FileSet set, Peer own) {
@@ -260,7 +281,7 @@ public record NewMachine(
   /// Warns if the host name differs from the member's name. kubeadm names the member after the
   /// node, and the kubelet's certificate is valid only for that name.
   private void warnOfHostName(String member, FileSet set) throws IOException {
-    String host = String.join("", Files.readAllLines(Path.of("/proc/sys/kernel/hostname"))).strip();
+    String host = PortCensus.hostName();
     if (!host.equalsIgnoreCase(member)
         && set.files().stream().noneMatch(NewMachine::overridesHostName)) {
       say.accept(

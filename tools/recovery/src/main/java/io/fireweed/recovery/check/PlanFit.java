@@ -11,7 +11,6 @@ import io.fireweed.format.wal.WalMetadata;
 import io.fireweed.recovery.context.CommandContext;
 import io.fireweed.recovery.context.NodeOptions;
 import io.fireweed.recovery.fence.PossibleMembers;
-import io.fireweed.recovery.kubeadm.Certificates;
 import io.fireweed.restore.plan.Address;
 import io.fireweed.restore.plan.Peer;
 import io.fireweed.restore.plan.Plan;
@@ -106,22 +105,10 @@ public record PlanFit(CommandContext context) {
 
   /// Refuses kubeadm's certificates if the member moves to this machine, and they lack its address.
   public void requireCertificates(PlanDefinition definition) throws IOException {
-    Optional<String> old =
-        definition.findVoter(context.machine().name()).flatMap(PlanFit::findHost);
-    Optional<String> fresh =
-        definition
-            .findMember(context.machine().name())
-            .filter(context.network()::isLocal)
-            .flatMap(PlanFit::findHost);
-    if (context.machine().findKubeadm().isPresent()
-        && old.isPresent()
-        && fresh.isPresent()
-        && !old.equals(fresh)) {
-      new Certificates(context.machine().findKubeadm().get()).requireFor(old.get(), fresh.get());
+    Optional<Peer> old = definition.findVoter(context.machine().name());
+    Optional<Peer> fresh = definition.findMember(context.machine().name());
+    if (old.isPresent() && fresh.isPresent()) {
+      new MovedCertificates(context).requireCertificates(old.get().peerUrls(), fresh.get());
     }
-  }
-
-  private static Optional<String> findHost(Peer peer) {
-    return Address.all(peer.peerUrls()).stream().map(Address::host).findFirst();
   }
 }

@@ -1,15 +1,20 @@
 package io.fireweed.recovery.control;
 
+import io.fireweed.archive.point.replay.Scratch;
 import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.disk.Disk;
+import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.fault.Finding;
+import io.fireweed.format.schema.EtcdRelease;
 import io.fireweed.recovery.directory.Directories;
+import io.fireweed.recovery.directory.DiskDirectories;
 import io.fireweed.recovery.machine.Machine;
 import io.fireweed.recovery.machine.Waiter;
 import io.fireweed.recovery.process.EtcdFlags;
 import io.fireweed.recovery.process.EtcdUser;
 import io.fireweed.recovery.process.RunningMember;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -24,6 +29,22 @@ public interface MemberProcess {
         .findKubeadm()
         .<MemberProcess>map(folder -> new PodProcess(folder, directories, waiter))
         .orElseGet(() -> new ShellProcess(machine, disk, directories, waiter));
+  }
+
+  /// {@return a process that is only asked about its settings} It works in a temporary folder,
+  /// because this user may not be allowed to write to the real work directory, or a recovery may be
+  /// using it.
+  static MemberProcess toInspect(Machine machine, Scratch scratch, Waiter waiter)
+      throws IOException {
+    Disk disk = new LocalDisk();
+    Path workDir = scratch.fresh("unit");
+    disk.createDirectories(workDir);
+    return of(
+        new Machine(
+            machine.id(), machine.cluster(), machine.member(), workDir, machine.environment()),
+        disk,
+        new DiskDirectories(disk, machine.place()),
+        waiter);
   }
 
   /// Stops the member. Call this even if it is down, so that no service manager restarts it.
@@ -50,6 +71,16 @@ public interface MemberProcess {
   /// {@return the flags with which a systemd unit will start etcd, if the flags and the paths in
   /// them are known for certain}
   default Optional<EtcdFlags> findUnitFlags() throws IOException {
+    return Optional.empty();
+  }
+
+  /// {@return each set of flags with which etcd may start, as far as they can be read}
+  default List<EtcdFlags> configuredFlags() throws IOException {
+    return List.of();
+  }
+
+  /// {@return the release of the etcd program that would start, if that program can be found}
+  default Optional<EtcdRelease> findInstalledRelease() throws IOException {
     return Optional.empty();
   }
 

@@ -2,10 +2,12 @@ package io.fireweed.recovery.control;
 
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.RefusedException;
+import io.fireweed.host.Reminder;
 import io.fireweed.host.Retry;
 import io.fireweed.host.Waiting;
 import io.fireweed.kubernetes.kubeadm.Component;
 import io.fireweed.kubernetes.kubeadm.KubeadmFolder;
+import io.fireweed.kubernetes.kubeadm.StaticPod;
 import io.fireweed.recovery.directory.Directories;
 import io.fireweed.recovery.kubeadm.PodStartWatch;
 import io.fireweed.recovery.kubeadm.StaticPods;
@@ -48,16 +50,18 @@ final class PodProcess implements MemberProcess {
   public void stop() throws IOException {
     pods.stopEtcd();
     Retry retry = Retry.every(Duration.ofMillis(250)).within(UNLOCK_LIMIT);
-    while (directories.isInUse()) {
-      if (retry.isOver()) {
-        throw new RefusedException(
-            Code.MEMBER_STILL_RUNNING,
-            "etcd still runs on "
-                + directories.place().dataDir()
-                + ", although its manifest was moved away",
-            "start the kubelet, or stop that etcd yourself; then run the command again");
+    try (Reminder _ = new Reminder(waiter::say, "for etcd to release its data directory")) {
+      while (directories.isInUse()) {
+        if (retry.isOver()) {
+          throw new RefusedException(
+              Code.MEMBER_STILL_RUNNING,
+              "etcd still runs on "
+                  + directories.place().dataDir()
+                  + ", although its manifest was moved away",
+              "start the kubelet, or stop that etcd yourself; then run the command again");
+        }
+        Waiting.pause(retry.nextPause());
       }
-      Waiting.pause(retry.nextPause());
     }
   }
 
@@ -79,6 +83,15 @@ final class PodProcess implements MemberProcess {
         .map(pod -> pod.file().toString());
   }
 
+  @Override
+  public List<EtcdFlags> configuredFlags() throws IOException {
+    return folder.find(Component.ETCD).map(PodProcess::flagsOf).stream().toList();
+  }
+
+  private static EtcdFlags flagsOf(StaticPod pod) {
+    return new EtcdFlags(pod.words(), List.of(), _ -> "");
+  }
+
   /// Only the manifest's command line is read. So the quota is unknown if the pod may get it from a
   /// variable or a file.
   @Override
@@ -86,7 +99,7 @@ final class PodProcess implements MemberProcess {
     return folder
         .find(Component.ETCD)
         .filter(pod -> !OTHER_QUOTA_SOURCE.matcher(pod.text()).find())
-        .flatMap(pod -> LocalQuota.findIn(new EtcdFlags(pod.words(), List.of(), _ -> "")));
+        .flatMap(pod -> LocalQuota.findIn(flagsOf(pod)));
   }
 
   @Override

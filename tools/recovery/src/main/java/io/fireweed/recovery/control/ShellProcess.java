@@ -9,7 +9,10 @@ import io.fireweed.format.fault.FailureText;
 import io.fireweed.format.fault.Finding;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.fault.UnavailableException;
+import io.fireweed.format.schema.EtcdRelease;
+import io.fireweed.format.text.RawWords;
 import io.fireweed.format.text.ShellWord;
+import io.fireweed.host.Reminder;
 import io.fireweed.host.Retry;
 import io.fireweed.host.Waiting;
 import io.fireweed.recovery.directory.Directories;
@@ -20,6 +23,7 @@ import io.fireweed.recovery.process.EtcdFlags;
 import io.fireweed.recovery.process.EtcdUser;
 import io.fireweed.recovery.process.RunningMember;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -29,11 +33,15 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /// Stops and starts this machine's member, by the commands of the configuration.
 final class ShellProcess implements MemberProcess {
   private static final Duration STOP_LIMIT = Duration.ofMinutes(2);
+
+  private static final Duration VERSION_LIMIT = Duration.ofSeconds(10);
+  private static final Pattern VERSION = Pattern.compile("etcd Version: (\\d+\\.\\d+)");
 
   /// The member's locks are tested rarely, because a test at the moment when etcd takes them makes
   /// its start fail.
@@ -65,18 +73,20 @@ final class ShellProcess implements MemberProcess {
   public void stop() throws IOException {
     Process command = stop.launch(machine.member().stop().orElseThrow());
     Retry retry = Retry.every(Duration.ofMillis(20)).within(STOP_LIMIT);
-    while (command.isAlive() || directories.isInUse()) {
-      if (retry.isOver()
-          || (!command.isAlive()
-              && (command.exitValue() != 0 || waiter.isTimedOut())
-              && directories.isInUse())) {
-        command.destroy();
-        throw new RefusedException(
-            Code.COMMAND_FAILED,
-            "member.stop did not stop the member on " + machine.place().dataDir() + stop.output(),
-            "stop it, or correct member.stop; then run the command again");
+    try (Reminder _ = new Reminder(waiter::say, "for member.stop to stop etcd")) {
+      while (command.isAlive() || directories.isInUse()) {
+        if (retry.isOver()
+            || (!command.isAlive()
+                && (command.exitValue() != 0 || waiter.isTimedOut())
+                && directories.isInUse())) {
+          command.destroy();
+          throw new RefusedException(
+              Code.COMMAND_FAILED,
+              "member.stop did not stop the member on " + machine.place().dataDir() + stop.output(),
+              "stop it, or correct member.stop; then run the command again");
+        }
+        Waiting.pause(retry.nextPause());
       }
-      Waiting.pause(retry.nextPause());
     }
     if (command.exitValue() != 0) {
       waiter.warn(
@@ -167,6 +177,33 @@ final class ShellProcess implements MemberProcess {
             .filter(StartedUnit::areFlagsCertain)
             .map(StartedUnit::flags)
         : Optional.empty();
+  }
+
+  @Override
+  public List<EtcdFlags> configuredFlags() throws IOException {
+    return List.copyOf(settings().values());
+  }
+
+  /// Only a program that is named `etcd` is run, and only with `--version`.
+  @Override
+  public Optional<EtcdRelease> findInstalledRelease() throws IOException {
+    List<String> programs =
+        configuredFlags().stream()
+            .flatMap(flags -> flags.words().stream())
+            .filter(word -> word.matches("/.*/etcd") && Files.isRegularFile(RawWords.path(word)))
+            .distinct()
+            .toList();
+    if (programs.size() != 1) {
+      return Optional.empty();
+    }
+    return VERSION
+        .matcher(
+            new SystemQuery(machine.environment(), VERSION_LIMIT)
+                .ask(ShellWord.of(programs.getFirst()), "--version")
+                .text())
+        .results()
+        .findFirst()
+        .flatMap(found -> EtcdRelease.find(found.group(1)));
   }
 
   @Override

@@ -7,8 +7,10 @@ import io.fireweed.backup.workdir.KeptHead;
 import io.fireweed.recovery.evidence.BackupLineage;
 import io.fireweed.recovery.machine.DiskNote;
 import io.fireweed.recovery.machine.Machine;
+import io.fireweed.recovery.probe.ClientProbe;
 import io.fireweed.recovery.probe.MemberRound;
 import io.fireweed.recovery.saved.OtherRepository;
+import io.fireweed.recovery.settings.MissingMembers;
 import io.fireweed.restore.plan.Address;
 import io.fireweed.restore.plan.Peer;
 import java.io.IOException;
@@ -27,6 +29,7 @@ import java.util.stream.Stream;
 record Background(
     Optional<SavedFacts> stored,
     Diagnosis.Saved saved,
+    boolean isEncrypted,
     OtherRepository other,
     PlanFacts otherPlans,
     OwnDisk disk,
@@ -50,10 +53,14 @@ record Background(
     return disk.cluster().filter(this::isReplaced).isPresent();
   }
 
+  /// {@return the heads, without those of clusters that a recovery has replaced}
   List<Head> heads() {
+    return allHeads().stream().filter(head -> !isReplaced(head.clusterId())).toList();
+  }
+
+  List<Head> allHeads() {
     return Stream.concat(
             stored.stream().flatMap(all -> all.heads().stream()), kept.map(KeptHead::head).stream())
-        .filter(head -> !isReplaced(head.clusterId()))
         .toList();
   }
 
@@ -159,23 +166,53 @@ record Background(
         .orElse(Facts.DiskState.UNKNOWN);
   }
 
-  /// {@return the names of the members that have missed a recovery} A member that the operator has
-  /// removed from `cluster.endpoints` is not expected back, and is not listed.
-  List<String> leftOut(MemberRound.Answer serving, Machine machine) {
-    List<String> listed = serving.listed().stream().map(Member::getName).toList();
-    List<Address> configured =
-        machine.cluster().client().endpoints().stream()
-            .flatMap(one -> Address.find(one).stream())
+  List<Peer> expected(MemberRound.Answer serving) {
+    return plans().expected().getOrDefault(serving.responder().clusterId(), List.of());
+  }
+
+  /// {@return the voters that a recovery has left out, and that are still expected}
+  Optional<MissingMembers> findMissing(
+      MemberRound.Answer serving, MemberRound round, Machine machine) {
+    List<Peer> listed = serving.listed().stream().map(ClientProbe::peerOf).toList();
+    List<Optional<String>> idle =
+        configured(machine).stream()
+            .filter(address -> !round.heard().contains(address))
+            .filter(address -> listed.stream().noneMatch(member -> member.isAt(address)))
+            .map(address ->
+                plans().unjoined().stream()
+                    .filter(member -> member.isAt(address))
+                    .map(Peer::name)
+                    .findFirst())
             .toList();
+    return listed.isEmpty() || machine.isPod()
+        ? Optional.empty()
+        : MissingMembers.find(machine, Peer.names(expected(serving)), serving.voters(), idle);
+  }
+
+  /// {@return the names of the members that have missed a recovery}
+  List<String> leftOut(
+      MemberRound.Answer serving, Optional<MissingMembers> missing, Machine machine) {
+    List<String> listed = serving.listed().stream().map(Member::getName).toList();
     Stream<String> unjoined =
         plans().unjoined().stream()
             .filter(peer ->
-                peer.name().equals(machine.name()) || configured.stream().anyMatch(peer::isAt))
+                peer.name().equals(machine.name())
+                    || configured(machine).stream().anyMatch(peer::isAt))
             .map(Peer::name)
             .filter(name -> !listed.isEmpty() && !listed.contains(name));
-    return Stream.concat(unjoined, Stream.of(machine.name()).filter(_ -> isDiskOutdated()))
+    return Stream.of(
+            unjoined,
+            missing.stream().flatMap(voters -> voters.names().stream()),
+            Stream.of(machine.name()).filter(_ -> isDiskOutdated()))
+        .flatMap(names -> names)
         .distinct()
         .sorted()
+        .toList();
+  }
+
+  private static List<Address> configured(Machine machine) {
+    return machine.cluster().client().endpoints().stream()
+        .flatMap(one -> Address.find(one).stream())
         .toList();
   }
 }

@@ -9,11 +9,14 @@ import io.fireweed.format.fault.Finding;
 import io.fireweed.format.text.ListText;
 import io.fireweed.format.text.ShellWord;
 import io.fireweed.recovery.machine.Machine;
+import io.fireweed.recovery.settings.NewAddress;
 import io.fireweed.restore.plan.Peer;
+import io.fireweed.settings.Settings;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /// Describes a situation, and lists the steps that resolve it. Each situation has a method that
@@ -24,6 +27,12 @@ final class Cures {
   private static final Advice JOIN = Advice.toRun("fireweed node join");
   private static final Advice RECOVER = Advice.toRun("fireweed node recover");
   private static final Advice DOCTOR = Advice.toRun("fireweed doctor");
+
+  /// Follows a step whose commands wait for each other.
+  private static final String TOGETHER = ", in one terminal each and at the same time,";
+
+  private static final Set<Situation> JOINING =
+      Set.of(Situation.DISK_LOST, Situation.RECOVERY_MISSED);
 
   private final Machine machine;
   private final Observation seen;
@@ -42,12 +51,19 @@ final class Cures {
   }
 
   Diagnosis of(Situation situation) {
+    if (seen.hasWaitingPlan() && JOINING.contains(situation)) {
+      steps.next(
+          "an open recovery plan would keep members from joining, so cancel it",
+          here,
+          Advice.toRun("fireweed recover cancel REPO"));
+    }
     String summary =
         switch (situation) {
           case MEMBER_STOPPED -> memberStopped();
           case MEMBER_SILENT -> memberSilent();
           case MEMBER_UNSTARTED -> memberUnstarted();
           case DISK_LOST -> diskLost();
+          case ETCD_TOO_OLD -> etcdTooOld(seen.own().downgrade().orElseThrow());
           case QUORUM_DOWN -> quorumDown();
           case NO_LEADER -> noLeader();
           case QUORUM_LOST -> quorumLost();
@@ -84,7 +100,8 @@ final class Cures {
         cautions,
         all,
         readsBackups && seen.isEncrypted(),
-        seen.isPlanInSecondRepository());
+        seen.isPlanInSecondRepository(),
+        seen.own().newAddress().isPresent());
   }
 
   private static boolean runsAny(List<CureStep> steps, String verbs) {
@@ -97,21 +114,16 @@ final class Cures {
     List<String> stopped = facts.names(Facts.Voter::mayStart);
     noteUnexaminedDisks();
     steps.next("start the member", stopped, START);
+    replaceSilentMachines();
     return withVerb(stopped, " is stopped", " are stopped")
         + "; the cluster has a quorum, and serves";
   }
 
   private String memberSilent() {
-    List<String> silent = facts.names(Facts.Voter::isSilent);
     List<String> hanging = facts.names(voter -> voter.reach() == Facts.Reach.LISTENS);
     unknown.add("whether that will pass, as when a member is starting, overloaded or cut off");
-    checkMachines(silent);
-    if (!machine.isPod()) {
-      steps.otherwise(
-          "if the machine is gone for good, reinstall it, and begin with the recovery kit",
-          silent,
-          Advice.toRun("fireweed doctor --identity KIT"));
-    }
+    checkMachines(facts.names(Facts.Voter::isSilent));
+    replaceSilentMachines();
     steps.next("if it stays so, stop the member", hanging, STOP);
     steps.next("then start it again", hanging, START);
     return withVerb(
@@ -145,7 +157,7 @@ final class Cures {
           STOP);
       steps.otherwise(
           "if you have stopped the members for that, recover without it"
-              + (machine.isPod() || everyVoter().size() == 1 ? "" : ", side by side"),
+              + (machine.isPod() ? "" : together(everyVoter())),
           machine.isPod() ? here : everyVoter(),
           RECOVER);
     }
@@ -156,9 +168,33 @@ final class Cures {
 
   private String diskLost() {
     notePossiblyUnmountedDisks();
-    replaceLostMembers("replace the member");
-    steps.next("start the member", facts.names(Facts.Voter::mayStart), START);
+    List<String> stopped = facts.names(Facts.Voter::mayStart);
+    if (machine.isPod()) {
+      steps.next("start the member", stopped, START);
+    }
+    // The disks of the stopped members may be lost too. A join starts those that are not.
+    replaceLostMembers(
+        stopped.isEmpty() || machine.isPod()
+            ? "replace the member"
+            : "replace the members that have lost their data, and start the others",
+        machine.isPod() ? List.of() : stopped);
+    replaceSilentMachines();
     return lostDisks() + "; the other members have a quorum, and serve";
+  }
+
+  private String etcdTooOld(OwnMember.Downgrade releases) {
+    String needed = releases.needed().label();
+    String installed = releases.installed().label();
+    steps.next("install etcd " + needed + " again", here, Advice.NONE);
+    steps.next(
+        "then start the " + (facts.any(Facts.Voter::mayStart) ? "members" + TOGETHER : "member"),
+        facts.names(voter -> voter.needsNewerEtcd() || voter.mayStart()),
+        START);
+    cautions.add(
+        "to go back to etcd %s with all data instead, follow docs/upgrade-etcd.md"
+            .formatted(installed));
+    return "%s cannot start, because its data is of etcd %s, and this machine has etcd %s"
+        .formatted(machine.name(), needed, installed);
   }
 
   private String quorumDown() {
@@ -166,11 +202,10 @@ final class Cures {
     List<String> unseen = noteUnexaminedDisks();
     steps.next(
         stopped.size() > 1 && !machine.isPod()
-            ? "start the members side by side"
+            ? "start the members" + TOGETHER
             : "start the member",
         stopped,
         START);
-    replaceLostMembers("when the cluster serves, replace the member");
     boolean isCertain =
         facts.most(voter -> voter.runs() || (voter.mayStart() && !unseen.contains(voter.name())));
     if (!isCertain && facts.any(Facts.Voter::isSilent)) {
@@ -181,11 +216,10 @@ final class Cures {
           here,
           recoverInPods());
     } else if (!isCertain) {
-      steps.otherwise(
-          "if so many starts are refused that no quorum is left, interrupt the others, and recover side by side",
-          everyVoter(),
-          RECOVER);
+      recoverIfStartsFail(everyVoter(), RECOVER);
     }
+    replaceLostMembers("once the started members serve, replace the member", List.of());
+    replaceSilentMachines();
     return "the cluster has no quorum, because "
         + withVerb(facts.names(voter -> !voter.runs()), " is down", " are down")
         + "; starting "
@@ -229,23 +263,46 @@ final class Cures {
     checkMachines(silent);
     steps.next("when every machine is back, diagnose again", here, DOCTOR);
     String lost = commas(machine.isPod() ? lostPods() : silent);
-    if (!silent.contains(machine.name())) {
+    boolean isNewMachine = facts.any(Facts.Voter::isReplacedHere);
+    if (isNewMachine && answering.isEmpty()) {
+      recoverOnNewMachines(steps::otherwise, here, silent);
+    } else if (isNewMachine || !silent.contains(machine.name())) {
       steps.otherwise(
-          "only if what is silent is switched off for good, recover without it"
-              + (machine.isPod() || answering.size() == 1 ? "" : ", side by side"),
+          "only if %s switched off for good, recover without %s"
+                  .formatted(withVerb(silent, " is", " are"), silent.size() == 1 ? "it" : "them")
+              + (machine.isPod() ? "" : together(answering)),
           machine.isPod() ? here : answering,
           Advice.toRun("fireweed node recover --lost " + lost + " --without " + commas(silent))
               .and(
                   ". This loses the writes that only a silent machine has. If old members still run, you can end up with two clusters"));
+      if (isNewMachine) {
+        join(steps::otherwise, "if you have recovered like that, join with a new machine", silent);
+      }
     }
     return "the cluster has no quorum here: "
         + (facts.any(Facts.Voter::hasLostDisk) ? lostDisks() + ", and " : "")
         + withVerb(silent, " is silent", " are silent");
   }
 
+  /// Adds the steps for a cluster none of whose machines is left.
+  static void recoverOnNewMachines(Steps.Adder otherwise, List<String> here, List<String> all) {
+    otherwise.add(
+        "only if all old machines are switched off for good, write a plan with %s in place of MEMBERS"
+            .formatted(all.stream().map(name -> name + "=URL").collect(Collectors.joining(","))),
+        here,
+        Advice.toRun("fireweed recover REPO --members MEMBERS --lost " + commas(all))
+            .and(
+                ". This loses the writes that only the old machines have. If their members still run, you end up with two clusters"));
+    otherwise.add(
+        "if you have written that plan, recover from the backups" + together(all), all, RECOVER);
+  }
+
   private String recoveryWaiting(PlanFacts.Open plan) {
     List<String> silent =
-        facts.names(voter -> voter.isSilent() && plan.awaited().contains(voter.name()));
+        facts.names(voter ->
+            voter.isSilent()
+                && plan.awaited().contains(voter.name())
+                && !plan.gone().contains(voter.name()));
     List<String> others =
         plan.unfinished().stream().filter(name -> !plan.awaited().contains(name)).toList();
     checkMachines(silent);
@@ -254,18 +311,22 @@ final class Cures {
           "see why the pod waits, and what ends the wait", plan.awaited(), "logs -c fireweed");
     } else {
       steps.next(
-          "unless the command is already running, take part in the recovery",
+          "unless the command is already running, take part in the recovery"
+              + together(plan.awaited()),
           plan.awaited(),
           RECOVER);
-      steps.otherwise("if the command was interrupted, run it again", others, RECOVER);
     }
     if (!silent.isEmpty()) {
       steps.otherwise(
-          "only if what is silent is switched off for good, go on without it",
+          "only if %s switched off for good, go on without %s"
+              .formatted(withVerb(silent, " is", " are"), silent.size() == 1 ? "it" : "them"),
           here,
           Advice.toRun(
                   "fireweed recover REPO --lost " + commas(silent) + " --without " + commas(silent))
               .and(". This loses the writes that only a silent machine has"));
+    }
+    if (!machine.isPod()) {
+      steps.otherwise("if the command was interrupted, run it again", others, RECOVER);
     }
     if (plan.rewind().isPresent()) {
       cautions.add(
@@ -284,14 +345,28 @@ final class Cures {
   }
 
   private String recoveryMissed() {
-    steps.next("join the recovered cluster", facts.leftOut(), JOIN);
+    steps.next("start the member", facts.names(Facts.Voter::mayStart), START);
+    join(
+        steps::next,
+        machine.isPod()
+            ? "join the recovered cluster"
+            : "join the recovered cluster, with the old machine or a new one at any address,",
+        facts.leftOut());
     if (!facts.leftOut().contains(machine.name()) && !machine.isPod()) {
-      steps.otherwise(
-          "if that machine is gone for good, remove it from cluster.endpoints",
-          everyVoter(),
-          Advice.NONE);
+      if (machine.cluster().listing() == Settings.Listing.EVERY_MEMBER) {
+        steps.otherwise(
+            "if the cluster is to stay smaller, remove the member from cluster.endpoints",
+            everyVoter(),
+            Advice.NONE);
+      } else {
+        steps.otherwise(
+            "if the cluster is to stay smaller, say so",
+            here,
+            Advice.toRun("fireweed recover stay-smaller REPO"));
+      }
     }
-    return withVerb(facts.leftOut(), " has", " have")
+    return seen.missing().map(missing -> missing.size() + ": ").orElse("")
+        + withVerb(facts.leftOut(), " has", " have")
         + " missed a recovery; the recovered cluster serves";
   }
 
@@ -309,10 +384,7 @@ final class Cures {
     List<String> absent = all.stream().filter(name -> !everyVoter().contains(name)).toList();
     if (absent.size() > all.size() / 2) {
       returnToMajority(absent);
-      steps.otherwise(
-          "if so many starts are refused that no quorum is left, interrupt the others, and recover side by side",
-          machine.isPod() ? here : all,
-          recovery);
+      recoverIfStartsFail(all, recovery);
     } else {
       recover(recovery, all);
     }
@@ -329,7 +401,7 @@ final class Cures {
     unknown.add(
         "whether %s, which this cluster does not list, still have the real one"
             .formatted(ListText.of(absent)));
-    steps.next("unless they run, start the members side by side", absent, START);
+    steps.next("unless they run, start the members" + together(absent), absent, START);
     steps.next("when those serve, replace the member", everyVoter(), JOIN);
   }
 
@@ -406,10 +478,59 @@ final class Cures {
       steps.next("recover once, and the other pods follow", here, command);
       return;
     }
-    steps.next(voters.size() > 1 ? "recover side by side" : "recover", voters, command);
+    steps.next("recover from the backups" + together(voters), voters, command);
     if (!controlsClients) {
       steps.next("wait until clients may come in", here, Advice.toRun("fireweed node wait --all"));
     }
+  }
+
+  private void recoverIfStartsFail(List<String> voters, Advice command) {
+    String condition =
+        voters.size() == 1
+            ? "only if the member cannot start, "
+            : "only if fewer than %d members can run, end the waiting starts with Ctrl-C, and "
+                .formatted(voters.size() / 2 + 1);
+    List<String> machines = machine.isPod() ? here : voters;
+    steps.otherwise(condition + "recover from the backups" + together(machines), machines, command);
+  }
+
+  /// Adds the steps for silent machines, once the other members have a quorum. etcd accepts no new
+  /// member while a voter is down, so several replacements must run at the same time.
+  private void replaceSilentMachines() {
+    List<String> silent = facts.names(Facts.Voter::isSilent);
+    if (machine.isPod() || silent.isEmpty()) {
+      return;
+    }
+    join(
+        steps::otherwise,
+        (silent.size() == 1
+                ? "if the silent machine is gone for good, switch it off, and join with a new one"
+                : "if the silent machines are gone for good, switch them off, and join with new ones")
+            + " at any address"
+            + together(silent),
+        silent);
+    if (machine.findKubeadm().isEmpty() && !silent.equals(here)) {
+      steps.otherwise(
+          "if a new machine has no configuration yet, begin with the recovery kit",
+          silent.stream().filter(name -> !here.contains(name)).toList(),
+          Advice.toRun("fireweed doctor --identity KIT"));
+    }
+  }
+
+  /// Adds a step that joins some machines. This machine gets its own command if it must name its
+  /// new address.
+  private void join(Steps.Adder step, String action, List<String> machines) {
+    Advice own = seen.own().newAddress().map(NewAddress::join).orElse(JOIN);
+    boolean isApart = !own.equals(JOIN) && machines.containsAll(here);
+    if (isApart) {
+      step.add(action, here, own);
+    }
+    step.add(
+        action, machines.stream().filter(name -> !isApart || !here.contains(name)).toList(), JOIN);
+  }
+
+  static String together(List<String> machines) {
+    return machines.size() > 1 ? TOGETHER : "";
   }
 
   private Advice recoverInPods() {
@@ -425,14 +546,21 @@ final class Cures {
         voter -> !voter.runs() && !(here.contains(voter.name()) && voter.mayStart()));
   }
 
-  private void replaceLostMembers(String action) {
+  /// etcd accepts no new member while another voter is down, so all joins must run at the same
+  /// time.
+  ///
+  /// @param others further members that are to join
+  private void replaceLostMembers(String action, List<String> others) {
+    List<String> damaged =
+        facts.names(voter -> voter.hasLostDisk() && voter.disk() == Facts.DiskState.DAMAGED);
+    List<String> joining =
+        facts.names(voter ->
+            others.contains(voter.name())
+                || (voter.hasLostDisk() && !damaged.contains(voter.name())));
+    steps.next(action + (machine.isPod() ? "" : together(joining)), joining, JOIN);
     steps.next(
-        action,
-        facts.names(voter -> voter.hasLostDisk() && voter.disk() != Facts.DiskState.DAMAGED),
-        JOIN);
-    steps.next(
-        action,
-        facts.names(voter -> voter.hasLostDisk() && voter.disk() == Facts.DiskState.DAMAGED),
+        joining.isEmpty() ? action : "without waiting for that, replace the member",
+        damaged,
         Advice.toRun("fireweed node join --directory ignore")
             .and(
                 ". The cluster loses any write that only the damaged directory has, which is kept under another name"));

@@ -12,6 +12,7 @@ import java.util.Set;
 /// @param needsKit whether a step reads encrypted backups
 /// @param isInSecondRepository whether the commands must use the second repository, which has the
 ///   newest recovery plan
+/// @param isOnNewMachine whether this machine is to take a member's place at another address
 public record Diagnosis(
     Situation situation,
     String summary,
@@ -20,7 +21,8 @@ public record Diagnosis(
     List<String> cautions,
     List<CureStep> steps,
     boolean needsKit,
-    boolean isInSecondRepository) {
+    boolean isInSecondRepository,
+    boolean isOnNewMachine) {
 
   /// What the backups hold.
   public sealed interface Saved {

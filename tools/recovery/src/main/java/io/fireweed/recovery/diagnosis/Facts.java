@@ -52,7 +52,11 @@ record Facts(
     /// The disk holds a member of a cluster that a recovery has replaced.
     OUTDATED,
     /// The member was added, and has never started.
-    NEW
+    NEW,
+    /// The disk is sound, but this machine's etcd is too old for it.
+    TOO_NEW,
+    /// This machine has no data, and is to take the member's place at another address.
+    MOVED
   }
 
   record Voter(String name, Reach reach, DiskState disk) {
@@ -76,7 +80,15 @@ record Facts(
 
     /// {@return whether the member is stopped, and there is no known reason not to start it}
     boolean mayStart() {
-      return reach == Reach.STOPPED && !hasLostDisk() && !isUnstarted();
+      return reach == Reach.STOPPED && !hasLostDisk() && !isUnstarted() && !needsNewerEtcd();
+    }
+
+    boolean needsNewerEtcd() {
+      return disk == DiskState.TOO_NEW;
+    }
+
+    boolean isReplacedHere() {
+      return disk == DiskState.MOVED && !runs();
     }
 
     boolean hasFullDisk() {

@@ -15,25 +15,32 @@ import java.util.stream.Stream;
 final class KnownVoters {
   private KnownVoters() {}
 
-  /// {@return the voters from the first source that lists any: a running member, the backups, or
-  /// this machine's disk}
+  /// {@return the voters from the first source that lists any: a running member, the backups, this
+  /// machine's disk, or the last recovery}
   ///
   /// @param answers the members' answers. Like `heads`, they must not include clusters that a
   ///   recovery has replaced.
   /// @param onDisk the voters in this machine's db; empty if a recovery has replaced that db's
   ///   cluster
-  static List<Peer> of(List<MemberRound.Answer> answers, List<Head> heads, List<Peer> onDisk) {
+  static List<Peer> of(
+      List<MemberRound.Answer> answers, List<Head> heads, List<Peer> onDisk, List<Peer> recovered) {
     return Stream.of(
             answers.stream()
                 .sorted(Comparator.comparing(answer -> !answer.serves()))
                 .map(MemberRound.Answer::voters),
-            Stream.of(inBackups(heads), onDisk))
+            Stream.of(inBackups(heads), onDisk, recovered))
         .flatMap(lists -> lists)
         .filter(voters -> !voters.isEmpty())
         .findFirst()
         .orElse(List.of())
         .stream()
         .sorted(Comparator.comparing(Peer::name))
+        .toList();
+  }
+
+  static List<Peer> unheard(List<Peer> voters, List<MemberRound.Answer> answers) {
+    return voters.stream()
+        .filter(voter -> answers.stream().noneMatch(answer -> answer.isFrom(voter)))
         .toList();
   }
 

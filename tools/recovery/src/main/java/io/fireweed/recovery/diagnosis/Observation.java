@@ -2,6 +2,7 @@ package io.fireweed.recovery.diagnosis;
 
 import io.fireweed.archive.pin.Pin;
 import io.fireweed.format.fault.Finding;
+import io.fireweed.recovery.settings.MissingMembers;
 import io.fireweed.restore.plan.Peer;
 import java.util.List;
 import java.util.Optional;
@@ -14,8 +15,9 @@ import java.util.Optional;
 /// @param earlierHistory the history to recover, if the running cluster has begun backups of its
 ///   own beside it
 /// @param savedVoters the voters that the backups to recover have recorded
-/// @param isComplete whether the repository was read, the cluster compared with it, and the disk
-///   examined within the time limit
+/// @param missing the voters that a recovery has left out
+/// @param hasWaitingPlan whether a plan is open that has not begun, because its cluster still
+///   serves
 record Observation(
     Facts facts,
     List<Peer> voters,
@@ -28,4 +30,6 @@ record Observation(
     Optional<String> earlierHistory,
     List<String> savedVoters,
     Optional<Pin> massDeletion,
-    boolean isComplete) {}
+    OwnMember own,
+    Optional<MissingMembers> missing,
+    boolean hasWaitingPlan) {}

@@ -7,7 +7,6 @@ import io.fireweed.recovery.directory.Directories;
 import io.fireweed.recovery.directory.DiskDirectories;
 import io.fireweed.recovery.machine.DiskNote;
 import io.fireweed.recovery.settings.MemberCheck;
-import io.fireweed.restore.doctor.Doctor;
 import io.fireweed.restore.plan.Peer;
 import java.io.IOException;
 import java.util.List;
@@ -39,15 +38,6 @@ record OwnDisk(Facts.DiskState state, Optional<Long> cluster, List<Peer> voters)
     return switch (note) {
       case EMPTY -> Facts.DiskState.EMPTY;
       case FULL -> Facts.DiskState.FULL;
-    };
-  }
-
-  /// Reads the whole directory of a stopped member, as `fireweed doctor DIR` does.
-  static Facts.DiskState examine(MemberDir place) throws IOException {
-    return switch (Doctor.examine(new LocalDisk(), place).verdict()) {
-      case HEALTHY, IMPAIRED -> Facts.DiskState.SOUND;
-      case DAMAGED -> Facts.DiskState.DAMAGED;
-      case IN_USE -> Facts.DiskState.UNKNOWN;
     };
   }
 }

@@ -4,27 +4,26 @@ import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.ClusterGeneration;
 import io.fireweed.archive.catalog.ClusterGenerations;
 import io.fireweed.format.fault.Advice;
-import io.fireweed.format.fault.FailureText;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.text.ListText;
 import io.fireweed.format.text.ShellWord;
 import io.fireweed.host.Errand;
+import io.fireweed.host.Reminder;
 import io.fireweed.recovery.machine.LastSeenMember;
 import io.fireweed.recovery.probe.Network;
 import io.fireweed.recovery.probe.SocketNetwork;
+import io.fireweed.recovery.settings.PortCensus;
 import io.fireweed.restore.files.MachineFiles;
 import io.fireweed.restore.plan.Peer;
+import io.fireweed.restore.plan.Plans;
 import io.fireweed.restore.repository.OpenRepository;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /// Diagnoses a machine that has a recovery kit but no configuration.
 ///
@@ -33,8 +32,9 @@ import java.util.Optional;
 /// @param machineId the id under which this machine has backed up, if the operator has given it
 public record Reinstalled(
     Path configuration, String location, Optional<String> machineId, Instant now) {
-  private static final Duration LIMIT = Duration.ofSeconds(8);
   private static final List<String> HERE = List.of("this machine");
+  private static final Advice JOIN = Advice.toRun("fireweed node join");
+  private static final Advice DOCTOR = Advice.NONE.runAnywhere("fireweed doctor");
 
   /// Opens the repository with the keys of the kit.
   public interface Opener {
@@ -49,29 +49,35 @@ public record Reinstalled(
   }
 
   /// @param own the name of the member that belongs on this machine, if that is known
-  /// @param mayHaveQuorum whether most members accept connections
+  /// @param hasOldAddress whether this machine has the address of some member
   private record Found(
       Diagnosis.Saved saved,
-      List<String> members,
+      PortCensus census,
       Optional<String> own,
-      SavedFiles files,
-      boolean mayHaveQuorum) {}
+      boolean hasOldAddress,
+      SavedFiles files) {
+    List<String> members() {
+      return Peer.names(census.members());
+    }
+  }
 
-  public Diagnosis diagnose(Opener opener) {
+  /// @param say takes the lines that say what this waits for
+  public Diagnosis diagnose(Opener opener, Consumer<String> say) {
     List<String> unknown = new ArrayList<>();
     List<CureStep> steps = new ArrayList<>();
+    Errand<Found> looking =
+        new Errand<>("reinstalled", Patience.forRepositoryAlone(), () -> look(opener));
     Found found;
-    try {
-      found = new Errand<>("reinstalled", LIMIT, () -> look(opener)).await();
+    try (Reminder _ = new Reminder(say, "for the repository")) {
+      found = looking.await();
     } catch (Fault | IOException unread) {
       steps.add(
           step(
-              "mount the repository or export its credentials, and diagnose again",
-              Advice.NONE.runAnywhere("fireweed doctor")));
-      return diagnosis(
-          new Diagnosis.Saved.Unknown("the repository cannot be read: " + FailureText.of(unread)),
-          unknown,
-          steps);
+              looking.isOverdue()
+                  ? "check the network to the repository, and diagnose again"
+                  : "mount the repository or export its credentials, and diagnose again",
+              DOCTOR));
+      return diagnosis(SavedFacts.unknown(looking, unread), unknown, List.of(), steps);
     }
     switch (found.files()) {
       case BY_KUBEADM_RECOVERY -> addKubeadmSteps(found, unknown, steps);
@@ -99,43 +105,76 @@ public record Reinstalled(
         steps.add(again());
       }
     }
-    return diagnosis(found.saved(), unknown, steps);
+    return diagnosis(found.saved(), unknown, List.of(needs(found)), steps);
+  }
+
+  private static String needs(Found found) {
+    if (found.files() == SavedFiles.BY_KUBEADM_RECOVERY) {
+      return "the machine needs the host name of the one that it replaces, and no data of etcd";
+    }
+    return found.hasOldAddress()
+        ? "the machine needs its old host name, and an etcd that is stopped and has no data"
+        : "this machine has a new address. Its etcd must be stopped and have no data, and must get that address in its URLs and certificates after the old files are back";
   }
 
   private static void addKubeadmSteps(Found found, List<String> unknown, List<CureStep> steps) {
-    if (found.mayHaveQuorum()) {
+    PortCensus census = found.census();
+    List<String> silent = census.names(Network.Port.SILENT);
+    List<String> left = found.members().stream().filter(name -> !silent.contains(name)).toList();
+    if (found.own().isEmpty()) {
       steps.add(
-          step("get the files back, and join the cluster", Advice.toRun("fireweed node join")));
-      return;
+          step(
+              "take the host name of the machine that is gone, which is one of "
+                  + ListText.of(silent.isEmpty() ? found.members() : silent)
+                  + ",",
+              Advice.toRun("hostnamectl set-hostname NAME")));
     }
-    unknown.add(
-        "whether the other machines have their data, so that starting them would bring the quorum back; ask there first");
-    steps.add(
-        new CureStep(
-            CureStep.Kind.NEXT,
-            "get the files back, and recover side by side",
-            found.members(),
-            Advice.NONE.runAnywhere("fireweed node recover")));
+    if (census.mayHaveQuorum()) {
+      steps.add(step("get the files back, and join the cluster", JOIN));
+    } else if (found.hasOldAddress()) {
+      unknown.add(
+          "whether the other machines have their data, so that starting them would bring the quorum back; ask there first");
+      steps.add(
+          new CureStep(
+              CureStep.Kind.NEXT,
+              "get the files back, and recover from the backups" + Cures.together(found.members()),
+              found.members(),
+              Advice.NONE.runAnywhere("fireweed node recover")));
+    } else if (left.isEmpty()) {
+      Cures.recoverOnNewMachines(
+          (action, machines, advice) ->
+              steps.add(new CureStep(CureStep.Kind.ELSE, action, machines, advice)),
+          HERE,
+          silent);
+    } else {
+      steps.add(
+          new CureStep(
+              CureStep.Kind.NEXT,
+              "bring the quorum back with the machines that are left, by the steps that this prints",
+              List.of(left.getFirst()),
+              DOCTOR));
+      steps.add(step("when the cluster serves, get the files back, and join it", JOIN));
+    }
   }
 
   private static CureStep again() {
-    return step(
-        "then find out whether to join or to recover", Advice.NONE.runAnywhere("fireweed doctor"));
+    return step("then find out whether to join or to recover", DOCTOR);
   }
 
   private static CureStep step(String action, Advice advice) {
     return new CureStep(CureStep.Kind.NEXT, action, HERE, advice);
   }
 
-  private Diagnosis diagnosis(Diagnosis.Saved saved, List<String> unknown, List<CureStep> steps) {
+  private Diagnosis diagnosis(
+      Diagnosis.Saved saved, List<String> unknown, List<String> cautions, List<CureStep> steps) {
     return new Diagnosis(
         Situation.REINSTALLED,
         "this machine has no configuration in " + configuration + ", as after a reinstallation",
         saved,
         unknown,
-        List.of(
-            "the machine needs its old address and host name, and an etcd that is stopped and has no data"),
+        cautions,
         steps,
+        false,
         false,
         false);
   }
@@ -148,26 +187,20 @@ public record Reinstalled(
 
   private Found lookAt(Catalog catalog) throws IOException {
     Network network = new SocketNetwork();
-    Map<String, LastSeenMember> byMachine = LastSeenMember.all(catalog);
-    List<Peer> members =
-        byMachine.values().stream()
-            .map(seen -> new Peer(seen.name(), 0, seen.peerUrls(), List.of()))
-            .distinct()
-            .sorted(Comparator.comparing(Peer::name))
-            .toList();
-    List<String> local = Peer.names(members.stream().filter(network::isLocal).toList());
-    SavedFiles files = filesIn(catalog);
+    PortCensus census =
+        PortCensus.take(
+            catalog, new Plans(catalog.repository(), catalog.clusters().getFirst()), network);
+    List<String> local = Peer.names(census.members().stream().filter(network::isLocal).toList());
+    Optional<String> namesake = census.findVacancy(PortCensus.hostName()).map(Peer::name);
     return new Found(
         SavedFacts.newestIn(catalog, now),
-        Peer.names(members).stream().distinct().toList(),
+        census,
         machineId
-            .map(byMachine::get)
+            .map(LastSeenMember.all(catalog)::get)
             .map(LastSeenMember::name)
-            .or(() -> local.stream().findFirst().filter(_ -> local.size() == 1)),
-        files,
-        files == SavedFiles.BY_KUBEADM_RECOVERY
-            && Collections.frequency(network.probePeers(members).values(), Network.Port.OPEN)
-                > members.size() / 2);
+            .or(() -> local.size() == 1 ? Optional.of(local.getFirst()) : namesake),
+        !local.isEmpty(),
+        filesIn(catalog));
   }
 
   private static SavedFiles filesIn(Catalog catalog) throws IOException {

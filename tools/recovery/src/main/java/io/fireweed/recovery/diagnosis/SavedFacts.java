@@ -10,6 +10,9 @@ import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.object.Repository;
 import io.fireweed.archive.pin.Pin;
 import io.fireweed.archive.pin.Pins;
+import io.fireweed.format.fault.FailureText;
+import io.fireweed.host.Errand;
+import io.fireweed.recovery.machine.Machine;
 import io.fireweed.recovery.saved.SavedPlans;
 import io.fireweed.restore.plan.Plan;
 import io.fireweed.restore.plan.Plans;
@@ -31,8 +34,9 @@ record SavedFacts(
     Optional<Pin> massDeletion) {
   private static final Duration RECENT = Duration.ofHours(2);
 
-  static SavedFacts read(Repository repository, String cluster, Instant now) throws IOException {
-    Catalog catalog = Catalog.readRecent(repository, "").ofCluster(Optional.of(cluster));
+  static SavedFacts read(Repository repository, Machine machine, Instant now) throws IOException {
+    String cluster = machine.cluster().name();
+    Catalog catalog = MachineCatalog.read(repository, machine);
     List<Plan> plans = SavedPlans.readFully(new Plans(repository, cluster));
     return new SavedFacts(
         catalog,
@@ -44,6 +48,14 @@ record SavedFacts(
                 .filter(
                     pin -> pin.maker() == Pin.Maker.AGENT && pin.time().plus(RECENT).isAfter(now))
                 .findFirst());
+  }
+
+  /// {@return why nothing is known of the backups} A repository that is slow may well be sound.
+  static Diagnosis.Saved.Unknown unknown(Errand<?> read, Exception failure) {
+    return new Diagnosis.Saved.Unknown(
+        read.isOverdue()
+            ? "not known, because the repository has not answered in time; it may only be slow"
+            : "the repository cannot be read: " + FailureText.of(failure));
   }
 
   static Diagnosis.Saved newestIn(Catalog catalog, Instant now) throws IOException {

@@ -10,6 +10,8 @@ public enum Situation {
   /// A voter was added, and has never started. That may have cost the quorum.
   MEMBER_UNSTARTED,
   DISK_LOST,
+  /// This machine's etcd is of an older release than the member's data, and exits at each start.
+  ETCD_TOO_OLD,
   /// Starting the stopped members would bring the quorum back, unless disks that were not examined
   /// are lost.
   QUORUM_DOWN,

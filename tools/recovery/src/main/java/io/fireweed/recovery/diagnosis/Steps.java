@@ -13,6 +13,11 @@ final class Steps {
   private final Machine machine;
   private final List<CureStep> all = new ArrayList<>();
 
+  /// [#next] or [#otherwise].
+  interface Adder {
+    void add(String action, List<String> machines, Advice advice);
+  }
+
   Steps(Machine machine) {
     this.machine = machine;
   }

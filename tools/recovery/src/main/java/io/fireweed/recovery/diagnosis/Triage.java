@@ -24,10 +24,21 @@ final class Triage {
     };
   }
 
+  /// {@return whether the decision holds even if the members that run were merely slow to answer}
+  static boolean isSure(Facts facts) {
+    return switch (facts.service()) {
+      case NO_QUORUM -> !facts.most(Facts.Voter::runs);
+      case SERVES, NO_SPACE -> !facts.any(voter -> voter.reach() == Facts.Reach.LISTENS);
+      case DISPUTED, CONTRADICTS_BACKUPS, REFUSES_ACCESS -> true;
+    };
+  }
+
   /// Problems with members come before a full db, because the defragmentation that frees space
   /// needs all members.
   private static Optional<Situation> withQuorum(Facts facts) {
-    if (!facts.leftOut().isEmpty()) {
+    if (facts.any(Facts.Voter::needsNewerEtcd)) {
+      return Optional.of(Situation.ETCD_TOO_OLD);
+    } else if (!facts.leftOut().isEmpty()) {
       return Optional.of(Situation.RECOVERY_MISSED);
     } else if (facts.any(Facts.Voter::hasFullDisk)) {
       return Optional.of(Situation.DISK_FULL);
@@ -53,6 +64,8 @@ final class Triage {
       return Optional.empty();
     } else if (facts.any(Facts.Voter::hasFullDisk)) {
       return Optional.of(Situation.DISK_FULL);
+    } else if (facts.any(Facts.Voter::needsNewerEtcd)) {
+      return Optional.of(Situation.ETCD_TOO_OLD);
     } else if (facts.most(Facts.Voter::runs)) {
       return Optional.of(Situation.NO_LEADER);
     } else if (facts.most(voter -> voter.runs() || voter.mayStart())) {

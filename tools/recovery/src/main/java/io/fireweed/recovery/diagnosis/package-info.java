@@ -3,8 +3,9 @@
 ///
 /// | step | type | job |
 /// |---|---|---|
-/// | 1. Look | [Survey] | makes an [Observation] within a time limit |
-/// | |  [SavedFacts], [PlanFacts], [OwnDisk] | the sources of a survey |
+/// | 1. Look | [Survey], [Patience] | look again until the result is sure, or time is up |
+/// | | [Observer] | makes an [Observation] of one look |
+/// | | [SavedFacts], [PlanFacts], [OwnDisk], [OwnMember] | the sources of a survey |
 /// | | [Background], [KnownVoters], [BackupComparison] | turn those sources into facts |
 /// | 2. Decide | [Triage] | names the [Situation] from plain [Facts] |
 /// | 3. Advise | [Cures] | puts the situation into words and steps: a [Diagnosis] |

@@ -4,14 +4,17 @@ import io.fireweed.api.rpc.Member;
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.object.EtcdAlarm;
 import io.fireweed.archive.object.EtcdWarning;
+import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.Repository;
 import io.fireweed.backup.connect.MemberListing;
+import io.fireweed.client.ClientOptions;
 import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Finding;
 import io.fireweed.format.fault.UnavailableException;
 import io.fireweed.format.schema.ClusterId;
 import io.fireweed.format.schema.MemberId;
+import io.fireweed.format.text.ShellWord;
 import io.fireweed.recovery.check.ClusterCheck;
 import io.fireweed.recovery.context.NodeOptions;
 import io.fireweed.recovery.doctor.Readiness.Part;
@@ -23,19 +26,24 @@ import io.fireweed.recovery.machine.WorkFiles;
 import io.fireweed.recovery.node.LocalContext;
 import io.fireweed.recovery.probe.ClientProbe;
 import io.fireweed.recovery.probe.HashAgreement;
+import io.fireweed.recovery.probe.KnownEndpoint;
 import io.fireweed.recovery.probe.Network;
 import io.fireweed.recovery.probe.QuorumSearch;
 import io.fireweed.recovery.saved.Backups;
+import io.fireweed.recovery.saved.FormerAddresses;
 import io.fireweed.recovery.saved.OtherClusterNames;
 import io.fireweed.recovery.saved.OtherRepository;
 import io.fireweed.recovery.saved.SavedPlans;
 import io.fireweed.recovery.settings.MemberCheck;
 import io.fireweed.recovery.settings.SettingsCheck;
+import io.fireweed.restore.plan.Address;
 import io.fireweed.restore.plan.Peer;
 import io.fireweed.restore.plan.Plans;
 import java.io.IOException;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.Collection;
+import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -55,18 +63,12 @@ record ClusterReadiness(
 
   /// {@return the members of the cluster}
   Members examine(Optional<Catalog> catalog, Optional<String> history) throws IOException {
-    try (QuorumSearch search = QuorumSearch.run(network, machine.cluster().client())) {
+    try (QuorumSearch search = findQuorum(catalog)) {
       ClientProbe probe = search.probe();
-      ClientProbe.Responder serving =
-          search
-              .serving()
-              .orElseThrow(() ->
-                  new UnavailableException(
-                      Code.NO_QUORUM,
-                      "no quorum answered in time, so the settings cannot be compared with the cluster",
-                      Advice.of(
-                              "try again if the machine is overloaded, and check the configured endpoints and certificates; if the quorum is lost for good, on each machine: ")
-                          .runAnywhere("fireweed node recover")));
+      if (search.serving().isEmpty()) {
+        throw withoutQuorum();
+      }
+      ClientProbe.Responder serving = search.serving().get();
       MemberListing seen =
           new MemberListing(
               serving.clusterId(),
@@ -157,10 +159,58 @@ record ClusterReadiness(
       checks.attempt(
           Part.SETTINGS,
           () ->
-              new SettingsReadiness(machine, repository, other, network, checks)
+              new SettingsReadiness(machine, repository, other, network, now, checks)
                   .examine(seen, catalog));
       return new Members(voters, learners);
     }
+  }
+
+  /// A configuration may name only this machine's member. If that is down, the others are asked at
+  /// the addresses that the last backup has seen.
+  private QuorumSearch findQuorum(Optional<Catalog> catalog) throws IOException {
+    ClientOptions configured = machine.cluster().client();
+    ClientOptions learned =
+        catalog.stream()
+            .flatMap(FormerAddresses::heads)
+            .max(Comparator.comparing(Head::reached))
+            .map(head -> KnownEndpoint.clientOf(machine.cluster(), head))
+            .orElse(configured);
+    QuorumSearch search = QuorumSearch.run(network, configured);
+    if (!search.probe().responders().isEmpty()
+        || configured.endpoints().containsAll(learned.endpoints())) {
+      return search;
+    }
+    search.close();
+    return QuorumSearch.run(network, learned);
+  }
+
+  /// A port that refuses connections shows that its member is down, and not merely slow.
+  private UnavailableException withoutQuorum() throws IOException {
+    Collection<Network.Port> ports =
+        network
+            .probe(
+                machine.cluster().client().endpoints().stream()
+                    .flatMap(endpoint -> Address.find(endpoint).stream())
+                    .toList())
+            .values();
+    String consequence = ", so the settings cannot be compared with the cluster";
+    Advice recovery =
+        Advice.of("; if the quorum is lost for good, on each machine: ")
+            .runAnywhere("fireweed node recover");
+    if (Set.copyOf(ports).equals(Set.of(Network.Port.CLOSED))) {
+      return new UnavailableException(
+          Code.NO_QUORUM,
+          "no member runs at cluster.endpoints" + consequence,
+          Advice.of("check the configured endpoints. If etcd exits at its start, see why: ")
+              .run("fireweed doctor " + ShellWord.of(machine.place().dataDir()))
+              .and(recovery));
+    }
+    return new UnavailableException(
+        Code.NO_QUORUM,
+        "no quorum answered in time" + consequence,
+        Advice.of(
+                "try again if the machine is overloaded, and check the configured endpoints and certificates")
+            .and(recovery));
   }
 
   /// A learner accepts no login, so it counts as running if its peer port is open.

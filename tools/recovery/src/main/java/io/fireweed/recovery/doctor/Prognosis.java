@@ -58,16 +58,13 @@ public record Prognosis(Diagnosis diagnosis, List<Readiness.Item> checks) {
         .toList();
   }
 
-  /// {@return whether a check of the cluster has found a symptom of the diagnosed situation}
-  public boolean isConfirmed() {
+  /// {@return the checks that have found something, with hints only for the failures that the steps
+  /// do not cover} Warnings lose their hints too, because they can wait until the cluster is
+  /// healthy.
+  public List<Readiness.Item> findings() {
     return checks.stream()
-        .anyMatch(item -> item.part() == Readiness.Part.CLUSTER && isExplained(item));
-  }
-
-  /// {@return the checks, with hints only for the failures that the steps do not cover} Warnings
-  /// lose their hints too, because they can wait until the cluster is healthy.
-  public List<Readiness.Item> checksWithoutRepeatedAdvice() {
-    return checks.stream()
+        .filter(item -> item.state() != Readiness.State.OK)
+        .filter(item -> !item.message().equals(Readiness.NOT_CHECKED))
         .map(item ->
             isExplained(item) || item.state() != Readiness.State.FAILED
                 ? new Readiness.Item(
@@ -82,20 +79,19 @@ public record Prognosis(Diagnosis diagnosis, List<Readiness.Item> checks) {
 
   private boolean explains(Code code) {
     boolean isOfOutage = OUTAGE_SYMPTOMS.contains(code);
+    boolean isOfDisk = code == Code.DATA_DIR_DAMAGED || code == Code.DATA_DIR_OUTDATED;
     return switch (diagnosis.situation()) {
       case KEYS_DELETED, REINSTALLED -> false;
       case DB_FULL -> code == Code.NOSPACE_ALARM || code == Code.DB_FILLING_UP;
-      case MEMBER_STOPPED, MEMBER_SILENT, MEMBER_UNSTARTED, NO_LEADER -> isOfOutage;
+      case MEMBER_STOPPED, MEMBER_SILENT, MEMBER_UNSTARTED, NO_LEADER, ETCD_TOO_OLD -> isOfOutage;
       case DISK_FULL -> isOfOutage || code == Code.NOT_ENOUGH_SPACE;
-      case DISK_LOST, QUORUM_DOWN, QUORUM_LOST, MACHINE_SILENT ->
-          isOfOutage || code == Code.DATA_DIR_DAMAGED || code == Code.DATA_DIR_OUTDATED;
-      case RECOVERY_WAITING ->
+      case QUORUM_DOWN, QUORUM_LOST, MACHINE_SILENT -> isOfOutage || isOfDisk;
+      case DISK_LOST -> isOfOutage || isOfDisk || code == Code.RECOVERY_IN_PROGRESS;
+      case RECOVERY_WAITING, RECOVERY_MISSED ->
           isOfOutage
               || code == Code.RECOVERY_IN_PROGRESS
               || code == Code.DATA_DIR_OUTDATED
               || code == Code.MEMBER_LEFT_OUT;
-      case RECOVERY_MISSED ->
-          isOfOutage || code == Code.DATA_DIR_OUTDATED || code == Code.MEMBER_LEFT_OUT;
       case WRONG_DATA ->
           isOfOutage || code == Code.CLUSTER_CONTRADICTS_BACKUPS || code == Code.SEVERAL_HISTORIES;
       case ACCESS_REFUSED ->
@@ -111,6 +107,7 @@ public record Prognosis(Diagnosis diagnosis, List<Readiness.Item> checks) {
           MEMBER_SILENT,
           MEMBER_UNSTARTED,
           DISK_LOST,
+          ETCD_TOO_OLD,
           QUORUM_DOWN,
           NO_LEADER,
           RECOVERY_MISSED,

@@ -8,6 +8,7 @@ import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Finding;
 import io.fireweed.host.Progress;
 import io.fireweed.recovery.certificates.SavedCertificates;
+import io.fireweed.recovery.diagnosis.MachineCatalog;
 import io.fireweed.recovery.evidence.V2Keys;
 import io.fireweed.recovery.kubeadm.KubeadmSettings;
 import io.fireweed.recovery.machine.Machine;
@@ -29,6 +30,7 @@ import java.util.function.UnaryOperator;
 /// `fireweed doctor -c FILE`: checks whether a recovery would work now, by trying each of its steps
 /// as far as that changes nothing.
 public final class Readiness {
+  static final String NOT_CHECKED = "not checked, because of another finding";
 
   private final Machine machine;
   private final Repository repository;
@@ -121,8 +123,7 @@ public final class Readiness {
     checks.attempt(
         Part.STORE,
         () -> {
-          read.add(
-              Catalog.readRecent(repository, "").ofCluster(Optional.of(machine.cluster().name())));
+          read.add(MachineCatalog.read(repository, machine));
           List<Item> more = store.run(read.getFirst());
           checks.ok(Part.STORE, repository.store().location() + " can be written, read and listed");
           checks.addAll(more);
@@ -197,10 +198,7 @@ public final class Readiness {
         () -> new GuardReadiness(machine, other, hintForOther, now, checks).examine(catalog));
     for (Part part : Part.values()) {
       if (!checks.has(part) && !(part == Part.FILES && settings.files().isEmpty())) {
-        checks.add(
-            part,
-            State.WARNING,
-            new Finding(Code.CHECK_SKIPPED, "not checked, because of another finding", ""));
+        checks.add(part, State.WARNING, new Finding(Code.CHECK_SKIPPED, NOT_CHECKED, ""));
       }
     }
     return checks.sorted();

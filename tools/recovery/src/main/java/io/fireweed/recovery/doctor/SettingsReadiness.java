@@ -15,10 +15,14 @@ import io.fireweed.recovery.saved.OtherRepository;
 import io.fireweed.recovery.saved.SavedPlans;
 import io.fireweed.recovery.settings.LeftOutMembers;
 import io.fireweed.recovery.settings.MemberCheck;
+import io.fireweed.recovery.settings.MissingMembers;
 import io.fireweed.recovery.settings.RemovedAddresses;
 import io.fireweed.recovery.settings.SettingsCheck;
+import io.fireweed.restore.plan.Peer;
+import io.fireweed.restore.plan.Plan;
 import io.fireweed.restore.plan.Plans;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
@@ -28,6 +32,7 @@ record SettingsReadiness(
     Repository repository,
     OtherRepository other,
     Network network,
+    Instant now,
     Checklist checks) {
   void examine(MemberListing seen, Optional<Catalog> catalog) throws IOException {
     List<KnownEndpoint> before =
@@ -36,21 +41,26 @@ record SettingsReadiness(
             .flatMap(folder -> folder.head().stream())
             .flatMap(head -> KnownEndpoint.all(head).stream())
             .toList();
-    LeftOutMembers.Source plans =
-        () ->
-            LeftOutMembers.unjoined(
-                SavedPlans.inOrder(
-                    List.of(
-                        catalog.isPresent()
-                            ? new Plans(catalog.get().repository(), machine.cluster().name()).all()
-                            : List.of(),
-                        other.plans())));
+    List<Plan> all =
+        SavedPlans.inOrder(
+            List.of(
+                catalog.isPresent()
+                    ? new Plans(catalog.get().repository(), machine.cluster().name()).all()
+                    : List.of(),
+                other.plans()));
+    LeftOutMembers.Source plans = () -> LeftOutMembers.unjoined(all);
     List<KnownEndpoint> awaited =
         RemovedAddresses.of(catalog.stream().flatMap(FormerAddresses::heads).toList())
             .leaveOut(
                 new SettingsCheck(machine.cluster(), Optional.of(machine), repository, plans)
                     .endpoints(before, seen));
-    LeftOutMembers leftOut = LeftOutMembers.among(awaited, seen, Optional.empty(), plans, network);
+    LeftOutMembers leftOut =
+        LeftOutMembers.among(awaited, seen, Optional.empty(), plans, network)
+            .expecting(
+                Peer.names(MissingMembers.expectedIn(all, seen.clusterId(), now)),
+                machine,
+                awaited,
+                seen);
     MemberCheck.Result result = new MemberCheck(machine, network, leftOut).of(seen, awaited);
     for (Finding flaw : result.flaws()) {
       if (flaw.code() == Code.MEMBER_LEFT_OUT) {

@@ -1,8 +1,6 @@
 package io.fireweed.recovery.doctor;
 
 import io.fireweed.archive.point.replay.Scratch;
-import io.fireweed.format.disk.Disk;
-import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Finding;
 import io.fireweed.recovery.certificates.CertificateUse;
@@ -11,14 +9,12 @@ import io.fireweed.recovery.certificates.SavedCertificates;
 import io.fireweed.recovery.certificates.UsedCertificates;
 import io.fireweed.recovery.check.MachinePreflight;
 import io.fireweed.recovery.control.MemberProcess;
-import io.fireweed.recovery.directory.DiskDirectories;
 import io.fireweed.recovery.doctor.Readiness.Item;
 import io.fireweed.recovery.doctor.Readiness.Part;
 import io.fireweed.recovery.machine.Machine;
 import io.fireweed.recovery.machine.Waiter;
 import io.fireweed.restore.plan.Peer;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,7 +28,7 @@ record StartReadiness(Machine machine, List<Peer> voters) {
       throws IOException {
     List<Item> items = new ArrayList<>();
     Waiter waiter = Waiter.collecting(one -> items.add(Item.warning(Part.SETTINGS, one)));
-    MemberProcess process = process(scratch, waiter);
+    MemberProcess process = MemberProcess.toInspect(machine, scratch, waiter);
     MachinePreflight preflight =
         MachinePreflight.run(
             machine,
@@ -71,20 +67,6 @@ record StartReadiness(Machine machine, List<Peer> voters) {
               "the peer certificate was not checked: no flag of etcd that can be read here names one"));
     }
     return items;
-  }
-
-  /// Uses a temporary work directory. The output of `systemctl` is written to the work directory,
-  /// and this user may not be allowed to write to the real one, or a recovery may be using it.
-  private MemberProcess process(Scratch scratch, Waiter waiter) throws IOException {
-    Disk disk = new LocalDisk();
-    Path workDir = scratch.fresh("unit");
-    disk.createDirectories(workDir);
-    return MemberProcess.of(
-        new Machine(
-            machine.id(), machine.cluster(), machine.member(), workDir, machine.environment()),
-        disk,
-        new DiskDirectories(disk, machine.place()),
-        waiter);
   }
 
   private List<String> peerUrlsOfOthers() {

@@ -29,8 +29,7 @@ public record Certificates(KubeadmFolder folder) {
   /// A certificate that a program presents to its callers, with its key.
   private record ServerCertificate(Path certificate, Path key) {}
 
-  /// Refuses unless etcd's manifest and the server certificates name the address that a plan gives
-  /// this member.
+  /// Refuses unless etcd's manifest and the server certificates name this member's new address.
   public void requireFor(String oldHost, String newHost) throws IOException {
     StaticPod etcd = folder.require(Component.ETCD);
     String host = Readdressing.bare(newHost);
@@ -38,7 +37,7 @@ public record Certificates(KubeadmFolder folder) {
         .noneMatch(own -> own.host().equals(newHost))) {
       throw new RefusedException(
           Code.WRONG_SETTING,
-          "the recovery plan moves this member to %s, but %s still has %s"
+          "this member is to move to %s, but %s still has %s"
               .formatted(host, etcd.file(), String.join(", ", KubeadmSettings.peerUrls(etcd))),
           "replace the old address in the manifests and kubeconfigs; then run the command again");
     }

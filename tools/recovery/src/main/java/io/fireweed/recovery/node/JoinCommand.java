@@ -8,11 +8,15 @@ import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.text.ShellWord;
 import io.fireweed.recovery.certificates.PeerHandshakes;
 import io.fireweed.recovery.context.CommandContext;
+import io.fireweed.recovery.context.NodeOptions;
 import io.fireweed.recovery.directory.Directories;
 import io.fireweed.recovery.probe.ClientProbe;
 import io.fireweed.recovery.safety.JoiningChecks;
 import io.fireweed.recovery.settings.IdentityCheck;
+import io.fireweed.recovery.settings.NewAddress;
 import io.fireweed.restore.plan.Peer;
+import io.fireweed.restore.plan.Plan;
+import io.fireweed.restore.plan.Step;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -37,7 +41,8 @@ record JoinCommand(CommandContext context) {
       }
     }
     context.plans().refresh();
-    if (listed.isEmpty() || context.plans().findOpen(context.now()).isPresent()) {
+    Optional<Plan> open = context.plans().findOpen(context.now());
+    if (listed.isEmpty() || (open.isPresent() && !mayBypass(open.get()))) {
       return Optional.empty();
     }
     List<Peer> members = listed.stream().map(ClientProbe::peerOf).toList();
@@ -52,6 +57,9 @@ record JoinCommand(CommandContext context) {
                     Advice.of("if member.name is right, name them: ")
                         .run("fireweed node join --peer-urls " + formerUrls())));
     checks.afterFindingThePeerUrls(own, members);
+    if (open.isPresent()) {
+      open.get().note(Step.WITHOUT, own.name());
+    }
     PeerHandshakes handshakes =
         new PeerHandshakes(
             context.machine(),
@@ -71,6 +79,21 @@ record JoinCommand(CommandContext context) {
                 serving.get().status().getDbSize()));
   }
 
+  /// {@return whether this machine joins without following an open plan} That is for a new machine
+  /// at another address than the plan has for its lost member, once the plan's cluster runs.
+  boolean mayBypass(Plan plan) throws IOException {
+    String name = context.machine().name();
+    Optional<Peer> planned = plan.definition().findMember(name);
+    if (context.options().verb() != NodeOptions.Verb.JOIN
+        || planned.isEmpty()
+        || plan.having(Step.IN).isEmpty()
+        || !plan.isLost(name)
+        || plan.has(Step.BUILT, name)) {
+      return false;
+    }
+    return !withOwnUrls(planned.get()).peerUrls().equals(planned.get().peerUrls());
+  }
+
   /// {@return the peer URLs at which the backups last saw this member, or a placeholder}
   private String formerUrls() {
     return new IdentityCheck(context)
@@ -84,16 +107,32 @@ record JoinCommand(CommandContext context) {
     String name = context.machine().name();
     Optional<Peer> listed =
         members.stream().filter(member -> member.name().equals(name)).findFirst();
-    return Stream.of(
-            Stream.of(context.options().peerUrls()),
-            listed.stream().map(Peer::peerUrls),
-            context.directories().findNote().stream().map(Directories.Note::peerUrls),
-            context.plans().all().reversed().stream()
-                .flatMap(plan -> plan.definition().findMember(name).stream())
-                .map(Peer::peerUrls))
-        .flatMap(known -> known)
-        .filter(known -> !known.isEmpty())
-        .findFirst()
-        .map(urls -> new Peer(name, listed.map(Peer::id).orElse(0L), urls, List.of()));
+    Optional<Peer> known =
+        Stream.of(
+                Stream.of(context.options().peerUrls()),
+                listed.stream().map(Peer::peerUrls),
+                context.directories().findNote().stream().map(Directories.Note::peerUrls),
+                context.plans().all().reversed().stream()
+                    .flatMap(plan -> plan.definition().findMember(name).stream())
+                    .map(Peer::peerUrls))
+            .flatMap(urls -> urls)
+            .filter(urls -> !urls.isEmpty())
+            .findFirst()
+            .map(urls -> new Peer(name, listed.map(Peer::id).orElse(0L), urls, List.of()));
+    return known.isEmpty() ? known : Optional.of(withOwnUrls(known.get()));
+  }
+
+  /// {@return the member with the URLs of `--peer-urls`, or else with those that etcd's flags give
+  /// a new machine}
+  private Peer withOwnUrls(Peer known) throws IOException {
+    List<String> urls = context.options().peerUrls();
+    if (urls.isEmpty()) {
+      urls =
+          NewAddress.find(context, known)
+              .filter(NewAddress::isCertain)
+              .map(NewAddress::peerUrls)
+              .orElse(known.peerUrls());
+    }
+    return new Peer(known.name(), known.id(), urls, List.of());
   }
 }

@@ -5,12 +5,14 @@ import io.fireweed.format.fault.Advice;
 import io.fireweed.format.wal.WalMetadata;
 import io.fireweed.recovery.check.LeftOutWrites;
 import io.fireweed.recovery.check.OwnMemberCheck;
+import io.fireweed.recovery.check.MovedCertificates;
 import io.fireweed.recovery.context.ClientNotes;
 import io.fireweed.recovery.context.CommandContext;
 import io.fireweed.recovery.directory.Directories;
 import io.fireweed.recovery.kubeadm.Units;
 import io.fireweed.recovery.probe.HashAgreement;
 import io.fireweed.recovery.safety.JoiningChecks;
+import io.fireweed.restore.cluster.KubernetesRestarts;
 import io.fireweed.restore.plan.Plan;
 import io.fireweed.restore.plan.Step;
 import java.io.IOException;
@@ -76,7 +78,10 @@ record JoinPhase(CommandContext context, LearnerJoin.Wait waiting) {
               new ClientNotes(
                   List.of(),
                   List.of(),
-                  List.of(),
+                  context.machine().findKubeadm().isPresent()
+                          && new MovedCertificates(context).hasMovedTo(urls)
+                      ? List.of(KubernetesRestarts.NEW_ADDRESSES)
+                      : List.of(),
                   context
                       .machine()
                       .findKubeadm()

@@ -8,6 +8,7 @@ import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Finding;
 import io.fireweed.format.fault.RefusedException;
+import io.fireweed.format.text.ListText;
 import io.fireweed.format.text.RawWords;
 import io.fireweed.recovery.certificates.PeerHandshakes;
 import io.fireweed.recovery.context.CommandContext;
@@ -18,6 +19,7 @@ import io.fireweed.recovery.machine.Machine;
 import io.fireweed.recovery.machine.Waiter;
 import io.fireweed.recovery.safety.OpeningChecks;
 import io.fireweed.recovery.saved.Backups;
+import io.fireweed.recovery.settings.MissingMembers;
 import io.fireweed.recovery.settings.PlanRole;
 import io.fireweed.restore.plan.OpeningTurn;
 import io.fireweed.restore.plan.Peer;
@@ -102,7 +104,31 @@ public final class NodeRecovery {
   public RecoveryOutcome carryOut() throws IOException {
     try (Closeable _ = context.files().lock()) {
       context.updateGuard();
-      return joinOrRecover();
+      RecoveryOutcome outcome = joinOrRecover();
+      if (outcome.plan().isPresent() && outcome.agreement().isPresent()) {
+        tellOfMissingMembers(plans.require(outcome.plan().get()));
+      }
+      return outcome;
+    }
+  }
+
+  private void tellOfMissingMembers(Plan plan) {
+    List<String> all = Peer.names(plan.definition().members());
+    List<String> leftOut =
+        all.stream()
+            .filter(name -> plan.has(Step.WITHOUT, name) && !plan.has(Step.IN, name))
+            .toList();
+    if (!leftOut.isEmpty() && !machine.isPod()) {
+      context
+          .waiter()
+          .say(
+              Advice.of(
+                      "note: %s. Run this on %s, or on new machines in their place: "
+                          .formatted(
+                              new MissingMembers(leftOut, all.size() - leftOut.size(), all.size())
+                                  .size(),
+                              ListText.of(leftOut)))
+                  .runAnywhere("fireweed node join"));
     }
   }
 
@@ -123,8 +149,9 @@ public final class NodeRecovery {
       new ExtractedDirectory(context).claim();
     }
     Optional<Plan> plan = findPlan();
-    while (plan.isEmpty() && options.verb() == NodeOptions.Verb.JOIN) {
-      Optional<RecoveryOutcome> joined = new JoinCommand(context).tryJoin();
+    JoinCommand join = new JoinCommand(context);
+    while (plan.isEmpty() ? options.verb() == NodeOptions.Verb.JOIN : join.mayBypass(plan.get())) {
+      Optional<RecoveryOutcome> joined = join.tryJoin();
       if (joined.isPresent()) {
         return joined.get();
       }
@@ -133,8 +160,8 @@ public final class NodeRecovery {
           .pause(
               Code.NO_QUORUM,
               Advice.of(
-                      "for a cluster to join, or for its founder to be restored; if the quorum is lost and no machine is a founder, run instead: ")
-                  .run("fireweed node recover"));
+                      "for a cluster to join, or for its founder to be restored; if the quorum is lost, see what to run instead: ")
+                  .run("fireweed doctor"));
       plans.refresh();
       plan = plans.findOpen(context.now());
     }

@@ -7,6 +7,7 @@ import io.fireweed.recovery.check.ClusterCheck;
 import io.fireweed.recovery.check.ClusterToJoin;
 import io.fireweed.recovery.check.FormerMember;
 import io.fireweed.recovery.check.LeftOutWrites;
+import io.fireweed.recovery.check.MovedCertificates;
 import io.fireweed.recovery.check.OpenPlanCheck;
 import io.fireweed.recovery.check.OtherClusterWarning;
 import io.fireweed.recovery.check.OwnMemberCheck;
@@ -95,6 +96,9 @@ public record JoiningChecks(CommandContext context) {
     IdentityCheck identity = new IdentityCheck(context);
     CHECKS.run("another machine's name", () -> identity.requireOwn(own, members));
     CHECKS.run("wrong directories", () -> identity.requireDirectories(own));
+    CHECKS.run(
+        "certificates that lack the member's new address",
+        () -> new MovedCertificates(context).requireCertificatesFor(own));
   }
 
   /// {@return the id of the member in the data directory, if that member may start}

@@ -151,7 +151,7 @@ public record IdentityCheck(CommandContext context) {
               .filter(found -> found.reach() == LastSeenMember.Reach.DIRECT)
               .isPresent();
       if (isDirect || !isKnownAs(own)) {
-        throw elsewhere(own, "it lacks the address " + String.join(", ", own.peerUrls()));
+        throw withoutAddress(own);
       }
     } else if (!isKnownAs(own) && members.stream().filter(this::isHere).count() > 1) {
       requireNotSeenElsewhere(own, members, mine);
@@ -201,13 +201,29 @@ public record IdentityCheck(CommandContext context) {
         LastSeenMember.all(context.backups().catalog()).get(context.machine().id()));
   }
 
-  private static RefusedException elsewhere(Peer own, String reason) {
-    return new Finding(
-            Code.WRONG_MACHINE,
-            "this does not seem to be the machine of " + own.name() + ": " + reason,
-            "correct member.name, or run the command on that member's machine; if this is that one, run the command again with --peer-urls "
-                + String.join(",", own.peerUrls()))
+  private RefusedException withoutAddress(Peer own) throws IOException {
+    Finding flaw = findingOf(own, "it lacks the address " + String.join(", ", own.peerUrls()));
+    return NewAddress.find(context, own)
+        .map(fresh ->
+            flaw.withHint(
+                flaw.hint()
+                    .and(
+                        ". If this machine replaces that one, which is switched off, and the others serve: ")
+                    .and(fresh.join())))
+        .orElse(flaw)
         .refusal();
+  }
+
+  private static RefusedException elsewhere(Peer own, String reason) {
+    return findingOf(own, reason).refusal();
+  }
+
+  private static Finding findingOf(Peer own, String reason) {
+    return new Finding(
+        Code.WRONG_MACHINE,
+        "this does not seem to be the machine of " + own.name() + ": " + reason,
+        "correct member.name, or run the command on that member's machine; if this is that one, run the command again with --peer-urls "
+            + String.join(",", own.peerUrls()));
   }
 
   /// Refuses unless the configured directories are those on which this machine's member runs, or

@@ -5,6 +5,8 @@ import io.fireweed.backup.connect.MemberListing;
 import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Finding;
+import io.fireweed.format.text.ListText;
+import io.fireweed.recovery.machine.Machine;
 import io.fireweed.recovery.probe.ClientProbe;
 import io.fireweed.recovery.probe.KnownEndpoint;
 import io.fireweed.recovery.probe.Network;
@@ -24,12 +26,15 @@ import java.util.stream.Stream;
 /// back, so it is no mistake that `cluster.endpoints` lists them.
 ///
 /// @param namesByUrl the members' names, by their entries in `cluster.endpoints`
-public record LeftOutMembers(SortedMap<String, String> namesByUrl) {
+/// @param missing the voters among them, including those that `cluster.endpoints` does not list
+public record LeftOutMembers(
+    SortedMap<String, String> namesByUrl, Optional<MissingMembers> missing) {
   public static final Advice HINT =
-      Advice.of("when it is back, run on its machine: ")
+      Advice.of("run on its machine, or on a new machine that takes its place: ")
           .runAnywhere("fireweed node join")
           .and(
-              ". Use that machine's own configuration, and add --peer-urls for a former learner. If the machine is gone for good, remove it from cluster.endpoints");
+              ". Use that machine's own configuration, and add --peer-urls for a former learner. If the cluster is to stay smaller, remove the member from cluster.endpoints, and run: ")
+          .run("fireweed recover stay-smaller REPO");
 
   /// The note in a head that holds an endpoint and its member's name. With it, later runs need not
   /// read the plans, which may be unreachable.
@@ -90,7 +95,33 @@ public record LeftOutMembers(SortedMap<String, String> namesByUrl) {
       }
     }
     found.values().removeAll(Peer.names(seen.members().stream().map(ClientProbe::peerOf).toList()));
-    return new LeftOutMembers(found);
+    return new LeftOutMembers(found, Optional.empty());
+  }
+
+  /// {@return these members, together with the voters that the cluster lacks}
+  ///
+  /// @param expected the names of all members that the cluster is meant to have
+  public LeftOutMembers expecting(
+      List<String> expected, Machine machine, List<KnownEndpoint> endpoints, MemberListing seen) {
+    return new LeftOutMembers(
+        namesByUrl,
+        MissingMembers.find(
+            machine,
+            expected,
+            SettingsCheck.voters(seen),
+            endpoints.stream()
+                .filter(one -> one.member().isEmpty())
+                .map(one -> Optional.ofNullable(namesByUrl.get(one.url())))
+                .toList()));
+  }
+
+  List<String> names() {
+    return Stream.concat(
+            missing.stream().flatMap(voters -> voters.names().stream()),
+            namesByUrl.values().stream())
+        .distinct()
+        .sorted()
+        .toList();
   }
 
   Head recordIn(Head head) {
@@ -99,14 +130,15 @@ public record LeftOutMembers(SortedMap<String, String> namesByUrl) {
         namesByUrl.entrySet().stream().map(one -> one.getKey() + " " + one.getValue()).toList());
   }
 
-  List<Finding> findings() {
-    return namesByUrl.values().stream()
-        .distinct()
-        .map(name ->
-            new Finding(
-                Code.MEMBER_LEFT_OUT,
-                name + " was left out when the cluster was recovered, and has not joined since",
-                HINT))
-        .toList();
+  Optional<Finding> findFlaw() {
+    List<String> names = names();
+    String message =
+        missing.map(voters -> voters.size() + ": ").orElse("")
+            + ListText.of(names)
+            + (names.size() == 1
+                ? " was left out when the cluster was recovered, and has not joined since"
+                : " were left out when the cluster was recovered, and have not joined since");
+    return Optional.of(new Finding(Code.MEMBER_LEFT_OUT, message, HINT))
+        .filter(_ -> !names.isEmpty());
   }
 }

@@ -184,7 +184,7 @@ public final class MemberCheck {
             ? Optional.of(here.getFirst())
             : held.or(() -> named.filter(one -> runsHere || here.contains(one)));
     boolean isUnnamed = own.filter(Peer::isUnnamed).isPresent();
-    boolean isLeftOut = own.isEmpty() && leftOut.namesByUrl().containsValue(machine.name());
+    boolean isLeftOut = own.isEmpty() && leftOut.names().contains(machine.name());
     if (!isUnnamed && !isLeftOut && (own.isEmpty() || !own.equals(named))) {
       flaws.add(
           new Finding(
@@ -290,7 +290,7 @@ public final class MemberCheck {
     if (!unlisted.isEmpty()) {
       flaws.add(UnlistedMembers.flaw(unlisted));
     }
-    flaws.addAll(leftOut.findings());
+    leftOut.findFlaw().ifPresent(flaws::add);
     List<String> idle =
         endpoints.stream()
             .filter(one -> one.member().isEmpty() && !leftOut.namesByUrl().containsKey(one.url()))

@@ -26,6 +26,7 @@ import java.util.TreeMap;
 public record MovedMember(CommandContext context) {
   /// Refuses to report for a moved member in a recovery, unless `--lost` names it.
   public void requireHere(PlanDefinition definition) throws IOException {
+    requirePlannedAddress(definition);
     Optional<Peer> own = definition.findVoter(context.machine().name());
     if (own.isPresent() && !context.options().decisions().callsLost(own.get())) {
       Optional<String> machine = find(definition.oldClusters(), own.get(), definition.oldVoters());
@@ -43,6 +44,29 @@ public record MovedMember(CommandContext context) {
               : Advice.of(
                       "If that machine is gone for good, and to lose the writes that only it has: ")
                   .runAnywhere("fireweed node recover --lost " + ShellWord.of(own.get().name())));
+    }
+  }
+
+  /// Refuses a plan that has this machine's member at another address than etcd's own flags.
+  void requirePlannedAddress(PlanDefinition definition) throws IOException {
+    Optional<Peer> planned = definition.findMember(context.machine().name());
+    if (planned.isEmpty()
+        || definition.moved().contains(planned.get().name())
+        || !context.options().peerUrls().isEmpty()) {
+      return;
+    }
+    Optional<NewAddress> own = NewAddress.find(context, planned.get());
+    if (own.filter(NewAddress::isCertain).isPresent()) {
+      throw new Finding(
+              Code.WRONG_MACHINE,
+              "the recovery has %s at %s, but this machine is at %s"
+                  .formatted(
+                      planned.get().name(),
+                      String.join(", ", planned.get().peerUrls()),
+                      String.join(", ", own.get().peerUrls())),
+              Advice.of("correct member.name. If this is a new machine, see how it gets in: ")
+                  .run("fireweed doctor"))
+          .refusal();
     }
   }
 

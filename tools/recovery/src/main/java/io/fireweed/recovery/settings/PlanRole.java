@@ -61,6 +61,7 @@ public record PlanRole(String name, Optional<Peer> voter) {
     if (role.voter().isPresent() && !plan.has(Step.POINT, "") && !plan.isLost(name)) {
       new MovedMember(context).requireHere(definition);
     }
+    new MovedMember(context).requirePlannedAddress(definition);
     role.requireOwn(new IdentityCheck(context), plan, held);
     role.requireOnlyOne(context, plan);
     return role;

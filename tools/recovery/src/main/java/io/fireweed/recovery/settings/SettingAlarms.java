@@ -4,6 +4,7 @@ import io.fireweed.api.rpc.Member;
 import io.fireweed.archive.object.Alarm;
 import io.fireweed.archive.object.Head;
 import io.fireweed.backup.connect.MemberListing;
+import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Finding;
 import java.time.Duration;
 import java.util.Collections;
@@ -55,12 +56,20 @@ public final class SettingAlarms {
         wrong.stream()
             .collect(
                 Collectors.partitioningBy(
-                    alarm -> !recent.isEmpty() && !head.alarms().contains(alarm),
+                    alarm -> !recent.isEmpty() && !isRaised(alarm, head),
                     Collectors.mapping(Alarm::stored, Collectors.toList())));
     return head.withNotes(CHANGED, recent)
         .withNotes(PENDING, byPending.getOrDefault(true, List.of()))
         .withNotes(Head.CHECKED_URL, urls)
         .withAlarms(Alarm.Kind.SETTING, byPending.getOrDefault(false, List.of()));
+  }
+
+  /// The alarm about members that were left out changes its text with each member that joins.
+  private static boolean isRaised(Alarm alarm, Head head) {
+    return head.alarms().stream()
+        .anyMatch(raised ->
+            raised.equals(alarm)
+                || (raised.code() == Code.MEMBER_LEFT_OUT && alarm.code() == raised.code()));
   }
 
   /// A recovery gives all members new ids. It counts as a change only if it brings a new URL, so

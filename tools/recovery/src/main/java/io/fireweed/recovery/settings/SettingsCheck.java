@@ -102,8 +102,10 @@ public final class SettingsCheck implements MachineCheck {
     if (machine.isPresent()) {
       List<KnownEndpoint> awaited =
           RemovedAddresses.of(List.of(head)).leaveOut(KnownEndpoint.all(head));
+      head = MissingMembers.recordIn(head, seen, repository, cluster.name());
       LeftOutMembers leftOut =
-          LeftOutMembers.among(awaited, seen, Optional.of(before), plans, network);
+          LeftOutMembers.among(awaited, seen, Optional.of(before), plans, network)
+              .expecting(MissingMembers.expectedIn(head), machine.get(), awaited, seen);
       head = leftOut.recordIn(head);
       MemberCheck.Result result =
           new MemberCheck(machine.get(), network, leftOut).of(seen, awaited);

@@ -8,9 +8,10 @@
 /// | when the agent, `backup` or `doctor` reads a configuration | [OwnClusterCheck] |
 /// | in each backup run, and in `doctor` | [SettingsCheck], [MemberCheck], [SettingAlarms] |
 /// | at the same times, for a cluster of one member | [SameDiskCheck] |
-/// | at the same times, after a recovery without some machines | [LeftOutMembers] |
+/// | at the same times, after a recovery without some machines | [LeftOutMembers], [MissingMembers] |
 /// | at the same times, after members were removed | [RemovedAddresses], with [LoggedRemovals] |
 /// | before a command acts for a member | [IdentityCheck], with [DirectoryCheck] and [Mounts] |
+/// | on a machine that takes the place of another | [NewAddress]; [PortCensus] if it is blank |
 /// | when a machine enters a plan | [PlanRole], with [MovedMember] and [MemberHosts] |
 ///
 /// A wrong setting raises an alarm, but does not change the exit code of `backup`, because

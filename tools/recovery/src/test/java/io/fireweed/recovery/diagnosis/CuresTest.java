@@ -51,7 +51,9 @@ class CuresTest {
             Optional.empty(),
             List.of("m1", "m2", "m3"),
             Optional.empty(),
-            true);
+            OwnMember.with(Facts.DiskState.UNKNOWN),
+            Optional.empty(),
+            false);
     return new Cures(machine, seen)
         .of(Triage.decide(facts).orElseThrow()).steps().stream()
             .flatMap(step ->

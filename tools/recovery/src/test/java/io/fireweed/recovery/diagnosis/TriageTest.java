@@ -17,6 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /// | `L` | listens | `?` | unknown |
 /// | `X` | is stopped | `e`, `d`, `o` | empty, damaged, outdated |
 /// | `-` | is silent | `f`, `n` | full, new |
+/// | | | `t`, `m` | too new for etcd, moved to this machine |
 class TriageTest {
   @ParameterizedTest
   @CsvSource({
@@ -29,6 +30,10 @@ class TriageTest {
     "SERVES, A? A? Xe, , DISK_LOST",
     "SERVES, A? A? Xd, , DISK_LOST",
     "SERVES, A? A? Ae, ,",
+    "SERVES, A? A? Xt, , ETCD_TOO_OLD",
+    "NO_QUORUM, Xt X? X?, , ETCD_TOO_OLD",
+    "SERVES, A? A? -m, , MEMBER_SILENT",
+    "NO_QUORUM, A? -m -?, , MACHINE_SILENT",
     "SERVES, A? A? A? Xs Xe, , DISK_LOST",
     "SERVES, A? A? A? Xn, , MEMBER_UNSTARTED",
     "SERVES, A? A? A? -n, , MEMBER_UNSTARTED",
@@ -82,6 +87,21 @@ class TriageTest {
     assertThat(Triage.decide(facts)).isEqualTo(Optional.ofNullable(expected));
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "SERVES, A? A? -?, true",
+    "SERVES, A? A? L?, false",
+    "NO_QUORUM, L? L? L?, false",
+    "NO_QUORUM, A? A? Xe, false",
+    "NO_QUORUM, L? Xe Xe, true",
+    "REFUSES_ACCESS, L? L? L?, true"
+  })
+  void aDecisionIsNotSureWhileALateAnswerCouldChangeIt(
+      Facts.Service service, String voters, boolean isSure) {
+    assertThat(Triage.isSure(new Facts(service, voters(voters), List.of(), List.of(), false)))
+        .isEqualTo(isSure);
+  }
+
   static List<Facts.Voter> voters(String letters) {
     List<Facts.Voter> voters = new ArrayList<>();
     for (int at = 0; at < letters.length(); at += 3) {
@@ -89,7 +109,7 @@ class TriageTest {
           new Facts.Voter(
               "m" + (voters.size() + 1),
               List.of(Facts.Reach.values()).get("ALX-".indexOf(letters.charAt(at))),
-              List.of(Facts.DiskState.values()).get("s?fedon".indexOf(letters.charAt(at + 1)))));
+              List.of(Facts.DiskState.values()).get("s?fedontm".indexOf(letters.charAt(at + 1)))));
     }
     return voters;
   }

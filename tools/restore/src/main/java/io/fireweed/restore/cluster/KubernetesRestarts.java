@@ -7,6 +7,10 @@ import java.util.List;
 public final class KubernetesRestarts {
   public static final String KUBELETS = "on every node, workers too: systemctl restart kubelet";
 
+  /// For a control plane whose machines have new addresses.
+  public static final String NEW_ADDRESSES =
+      "put the new addresses into the load balancer; without one, into the kubeconfigs of the other nodes and the ConfigMaps cluster-info and kube-proxy";
+
   /// The steps where no command of Fireweed has restarted the control plane.
   public static final List<String> ALL =
       List.of(

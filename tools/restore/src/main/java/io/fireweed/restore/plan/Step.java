@@ -31,6 +31,9 @@ public enum Step {
   BUILT,
   /// A new member votes, and has caught up.
   IN,
+  /// The members that the plan has left out are no longer expected. Either the new cluster has had
+  /// as many voters as planned, or the operator has said that it is to stay smaller.
+  SETTLED,
   CANCELLED,
   /// The operator has declared that the new members do not run and never will, so the old cluster
   /// may run again.

@@ -2,10 +2,6 @@ package io.fireweed.it.node.doctor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fireweed.cli.command.CommandLine;
-import io.fireweed.cli.command.Dialect;
-import io.fireweed.cli.command.Terminal;
-import io.fireweed.cli.etcdctl.EtcdCtl;
 import io.fireweed.client.EtcdClient;
 import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.PlayedServer;
@@ -16,6 +12,7 @@ import io.fireweed.format.fault.Code;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.host.Room;
 import io.fireweed.it.backup.RunningAgent;
+import io.fireweed.it.cluster.Kind;
 import io.fireweed.it.node.site.Box;
 import io.fireweed.it.node.site.Call;
 import io.fireweed.it.node.site.Scenarios;
@@ -28,7 +25,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -43,18 +39,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class EmergenciesIT extends Scenarios {
   private Optional<Path> kit = Optional.empty();
 
-  /// Asks again if a busy machine has answered too late, which `doctor` then says.
   private Prescription ask(Box box, String situation) {
-    List<Call> calls = new ArrayList<>();
-    Eventually.within(
-        Site.PATIENCE,
-        site::lastWords,
-        () -> {
-          calls.add(box.fireweed("doctor"));
-          return calls.getLast().exitCode() >= 0
-              && !calls.getLast().text().contains("have come late");
-        });
-    return require(box, calls.getLast(), situation);
+    return require(box, box.fireweed("doctor"), situation);
   }
 
   private Prescription require(Box box, Call doctor, String situation) {
@@ -63,10 +49,15 @@ class EmergenciesIT extends Scenarios {
         .isIn(situation.equals("reinstalled") ? List.of(5) : List.of(0, 3));
     assertThat(doctor.text())
         .containsPattern(
-            "\\A(problem|note) +" + situation + ": .*\nbackups  safe up to revision \\d+, ")
+            "\\A(waiting .*\n)*(problem|note) +"
+                + situation
+                + ": .*\nbackups  safe up to revision \\d+, ")
         .doesNotContain("not ready", "may fail or be refused");
-    if (doctor.text().startsWith("problem")) {
-      assertThat(doctor.text()).as("advice beside the steps").doesNotContain("  next: ");
+    if (doctor.text().contains("problem  ")) {
+      assertThat(doctor.text())
+          .containsOnlyOnce("problem  ")
+          .as("advice beside the steps, or lines that do not matter now")
+          .doesNotContain("  next: ", "\nok  ");
     }
     return new Prescription(site, box, doctor, kit);
   }
@@ -88,13 +79,7 @@ class EmergenciesIT extends Scenarios {
   }
 
   private Call etcdctl(Prescription.Line line) {
-    List<String> words = new PrintedHint(line.command()).words();
-    return site.call(
-        "etcdctl",
-        out ->
-            new CommandLine(
-                    EtcdCtl.program(), Dialect.ETCD, new Terminal(out, out, false, Map.of()))
-                .run(words.toArray(String[]::new)));
+    return Prescription.etcdctl(site, new PrintedHint(line.command()));
   }
 
   private void encrypt() throws IOException {
@@ -144,6 +129,17 @@ class EmergenciesIT extends Scenarios {
 
     ask(m3, "disk-lost").follow();
 
+    requireHealthy();
+  }
+
+  @Test
+  void aStartThatEtcdDoesNotSurviveEndsWithTheCure() throws IOException {
+    beginWithBackupsEverywhere();
+    m3.kill();
+    m1.header();
+    Files.writeString(m3.db(), "x".repeat(1 << 15));
+    Call start = m3.node("start").ends(6, Code.COMMAND_FAILED, "directory of m3 is damaged");
+    m3.follow(start, "node join --directory ignore").ends(0);
     requireHealthy();
   }
 
@@ -231,7 +227,7 @@ class EmergenciesIT extends Scenarios {
 
     cure.doctor()
         .says("kit      the backups are encrypted")
-        .says("cure     nothing speaks against it");
+        .says("did not try to restore the backups");
 
     m1.fireweed("doctor -w json -i " + kit.orElseThrow())
         .ends(
@@ -529,10 +525,89 @@ class EmergenciesIT extends Scenarios {
 
     Call doctor = m1.fireweed("doctor").says("do not recover");
 
-    assertThat(doctor.text()).startsWith("problem  no-leader: ").doesNotContain("verdict");
+    assertThat(doctor.text())
+        .startsWith("waiting up to 30 s for members")
+        .contains("\nproblem  no-leader: ")
+        .doesNotContain("verdict");
     List.of(m2, m3).forEach(box -> box.signal("CONT"));
     doctor.says("verdict  ");
     requireHealthy();
+  }
+
+  @Test
+  void membersThatAreOnlySlowGetNoDiagnosis() {
+    beginWithBackupsEverywhere();
+    site.all().forEach(box -> box.signal("STOP"));
+    Call doctor = m1.fireweed("doctor").says("waiting up to 30 s for members");
+    site.all().forEach(box -> box.signal("CONT"));
+    assertThat(doctor.ends(0, "verdict  ready").text()).doesNotContain("problem  ");
+  }
+
+  @Test
+  void aRefusalHasTheStepsOfDoctor() {
+    beginWithBackupsEverywhere();
+    site.lose(m3);
+    m1.header();
+    List<Prescription.Step> steps = Prescription.stepsIn(ask(m3, "disk-lost").doctor().text());
+    for (String wrong : List.of("start", "recover")) {
+      assertThat(Prescription.stepsIn(m3.node(wrong).ends(4).text())).isEqualTo(steps);
+    }
+  }
+
+  @Test
+  void aPlanThatNobodyHasBegunIsEndedBeforeAJoin() {
+    beginWithBackupsEverywhere();
+    m1.fireweed("recover --members " + site.initialCluster(m1)).ends(0);
+    site.lose(m3);
+    m1.header();
+    Call refused = m3.node("join").ends(4, Code.CLUSTER_HAS_QUORUM);
+    assertThat(PrintedHint.in(refused.text()).getFirst().words()).startsWith("recover", "cancel");
+    ask(m3, "disk-lost").follow();
+    requireHealthy();
+  }
+
+  @Test
+  void anEtcdThatIsTooOldForItsDataIsNotStarted() {
+    site.size = 1;
+    m1.kind = Kind.GO_3_7;
+    m1.startWords = " " + Kind.GO_3_6.programs().etcd();
+    site.begin();
+    m1.kill();
+    m1.kind = Kind.GO_3_6;
+    Prescription cure = ask(m1, "etcd-too-old");
+    cure.doctor().says("its data is of etcd 3.7, and this machine has etcd 3.6");
+    m1.kind = Kind.GO_3_7;
+    m1.startWords = "";
+    m1.configure();
+    cure.follow();
+    requireHealthy();
+  }
+
+  @Test
+  void aShareThatIsNotMountedGetsNoFirstBackup() throws IOException {
+    beginWithBackupsEverywhere();
+    Files.move(site.store(), site.folder.resolve("unmounted"));
+    Files.createDirectory(site.store());
+    assertThat(m1.fireweed("doctor").ends(3, "mount its share").text())
+        .contains("although this machine has made backups")
+        .doesNotContain("fireweed backup");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aDbWithoutContentIsNoOverload(boolean hasBackups) throws IOException {
+    site.size = 1;
+    m1.start();
+    site.write("base");
+    if (hasBackups) {
+      site.backup();
+    }
+    m1.kill();
+    Files.writeString(m1.db(), "");
+    Call doctor = m1.fireweed("doctor").ends(3);
+    assertThat(doctor.text())
+        .contains(hasBackups ? "the data directory of m1 is damaged" : "doctor " + m1.data)
+        .doesNotContain("overloaded");
   }
 
   @Test

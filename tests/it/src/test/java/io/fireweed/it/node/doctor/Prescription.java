@@ -2,6 +2,10 @@ package io.fireweed.it.node.doctor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fireweed.cli.command.CommandLine;
+import io.fireweed.cli.command.Dialect;
+import io.fireweed.cli.command.Terminal;
+import io.fireweed.cli.etcdctl.EtcdCtl;
 import io.fireweed.fixtures.PrintedHint;
 import io.fireweed.it.node.site.Box;
 import io.fireweed.it.node.site.Call;
@@ -9,6 +13,7 @@ import io.fireweed.it.node.site.Site;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
@@ -17,17 +22,33 @@ import java.util.regex.Pattern;
 /// @param kit what the operator puts in the place of `KIT`
 record Prescription(Site site, Box asked, Call doctor, Optional<Path> kit) {
   private static final Pattern STEP =
-      Pattern.compile("(?m)^(next|else) +[^:\n]*? on (this machine|m\\d(?:, m\\d)*): (.*)$");
+      Pattern.compile("(?m)^(next|else) +([^:\n]*?) on (this machine|m\\d(?:, m\\d)*)(?:: (.*))?$");
 
   record Line(List<Box> machines, String command) {}
+
+  /// A line that begins with `next` or `else`.
+  ///
+  /// @param command empty for a step that is done by hand
+  record Step(String label, String action, String machines, String command) {}
+
+  static List<Step> stepsIn(String printed) {
+    return STEP.matcher(printed)
+        .results()
+        .map(step ->
+            new Step(
+                step.group(1),
+                step.group(2),
+                step.group(3),
+                Objects.requireNonNullElse(step.group(4), "")))
+        .toList();
+  }
 
   /// {@return the commands of the lines with a label, in their order}
   List<Line> lines(String label) {
     String diagnosis = doctor.text().substring(0, doctor.text().indexOf("\n\n"));
-    return STEP.matcher(diagnosis)
-        .results()
-        .filter(step -> step.group(1).equals(label))
-        .map(step -> new Line(machines(step.group(2)), step.group(3)))
+    return stepsIn(diagnosis).stream()
+        .filter(step -> step.label().equals(label) && !step.command().isEmpty())
+        .map(step -> new Line(machines(step.machines()), step.command()))
         .toList();
   }
 
@@ -66,6 +87,17 @@ record Prescription(Site site, Box asked, Call doctor, Optional<Path> kit) {
                     "KIT",
                     kit.map(Path::toString).orElse("KIT"))))
         .toList();
+  }
+
+  /// Begins a printed command of Fireweed's `etcdctl`.
+  static Call etcdctl(Site site, PrintedHint command) {
+    List<String> words = command.words();
+    return site.call(
+        "etcdctl",
+        out ->
+            new CommandLine(
+                    EtcdCtl.program(), Dialect.ETCD, new Terminal(out, out, false, Map.of()))
+                .run(words.toArray(String[]::new)));
   }
 
   static String configurationOf(Box box) {
