@@ -191,7 +191,7 @@ final class Cures {
         facts.names(voter -> voter.needsNewerEtcd() || voter.mayStart()),
         START);
     cautions.add(
-        "to go back to etcd %s with all data instead, follow docs/upgrade-etcd.md"
+        "to go back to etcd %s with all data instead, follow docs/restore/upgrade-etcd.md"
             .formatted(installed));
     return "%s cannot start, because its data is of etcd %s, and this machine has etcd %s"
         .formatted(machine.name(), needed, installed);

@@ -82,6 +82,26 @@ class CuresTest {
   }
 
   @Test
+  void aNewMachineDeclaresOnlySilentMembersLost() {
+    Machine plain = machine(Optional.empty(), List.of());
+    assertThat(commands(plain, Facts.Service.NO_QUORUM, "-m A? -?"))
+        .endsWith(
+            "else [m2] fireweed node recover --lost m1,m3 --without m1,m3",
+            "else [m1, m3] fireweed node join");
+    assertThat(commands(plain, Facts.Service.NO_QUORUM, "-m -? -?"))
+        .endsWith(
+            "else [m1] fireweed recover REPO --members MEMBERS --lost m1,m2,m3",
+            "else [m1, m2, m3] fireweed node recover");
+  }
+
+  @Test
+  void membersWhoseDisksMayBeLostTooJoinAtTheSameTime() {
+    assertThat(
+            commands(machine(Optional.empty(), List.of()), Facts.Service.SERVES, "Xe X? A? A? A?"))
+        .containsExactly("next [m1, m2] fireweed node join");
+  }
+
+  @Test
   void aClusterWithWrongDataDoesNotSayWhoTheMembersAre() {
     Machine kubeadm = machine(Optional.of(Path.of("kubernetes")), List.of());
 
