@@ -18,6 +18,11 @@ public final class Reminder implements AutoCloseable {
     this(say, what, FIRST_PAUSE, INTERVAL);
   }
 
+  /// {@return a reminder for work that is expected to take a while}
+  public static Reminder ofLongWork(Consumer<String> say, String what) {
+    return new Reminder(say, what, INTERVAL, INTERVAL);
+  }
+
   Reminder(Consumer<String> say, String what, Duration first, Duration interval) {
     this.thread =
         Thread.ofPlatform()

@@ -7,6 +7,7 @@ import io.fireweed.cli.fireweed.node.NextSteps;
 import io.fireweed.cli.fireweed.node.NodeVerbs;
 import io.fireweed.cli.fireweed.output.WriteOut;
 import io.fireweed.format.text.Json;
+import io.fireweed.host.Reminder;
 import io.fireweed.recovery.diagnosis.Diagnosis;
 import io.fireweed.recovery.doctor.FleetReadiness;
 import io.fireweed.recovery.doctor.Prognosis;
@@ -33,7 +34,10 @@ record MemberDoctor(Invocation call, Settings settings, WriteOut format) {
       if (format == WriteOut.TABLE) {
         diagnosis.ifPresent(found -> DiagnosisPrinter.of(call, found).print(call.terminal().out()));
       }
-      items.addAll(ReadinessVerb.examine(call, settings, machine, access, history));
+      try (Reminder _ =
+          Reminder.ofLongWork(call.terminal().err()::println, "for the checks of a recovery")) {
+        items.addAll(ReadinessVerb.examine(call, settings, machine, access, history));
+      }
     }
     items.addAll(FleetReadiness.examineBesideMember(settings));
     items.sort(Comparator.comparing(Readiness.Item::part));

@@ -345,7 +345,12 @@ final class Cures {
   }
 
   private String recoveryMissed() {
-    steps.next("start the member", facts.names(Facts.Voter::mayStart), START);
+    seen.missing()
+        .filter(missing -> missing.names().size() > missing.lackingCount())
+        .ifPresent(missing ->
+            cautions.add(
+                "members with other names have joined, so take only %d of %s"
+                    .formatted(missing.lackingCount(), ListText.of(missing.names()))));
     join(
         steps::next,
         machine.isPod()

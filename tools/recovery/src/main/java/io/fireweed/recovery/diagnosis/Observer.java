@@ -63,8 +63,9 @@ final class Observer {
   }
 
   /// @param round the answers at the configured endpoints
-  Observation observe(MemberRound round) throws IOException {
-    Map<Address, Network.Port> ports = askTheOthers(round);
+  /// @param asked the voters that the round has asked at their own addresses too
+  Observation observe(MemberRound round, List<Peer> asked) throws IOException {
+    Map<Address, Network.Port> ports = askTheOthers(round, asked);
     List<Peer> voters = voters(round);
     Optional<MemberRound.Answer> serving = known.findServing(round);
     Errand<Optional<BackupComparison>> comparing =
@@ -124,15 +125,20 @@ final class Observer {
 
   /// Asks the voters that have not answered, and returns the state of their ports. Their answers
   /// may list further voters, which are then asked too.
-  private Map<Address, Network.Port> askTheOthers(MemberRound round) throws IOException {
+  private Map<Address, Network.Port> askTheOthers(MemberRound round, List<Peer> asked)
+      throws IOException {
     List<Peer> voters = voters(round);
-    Map<Address, Network.Port> ports = new HashMap<>(ask(voters, round));
+    Map<Address, Network.Port> ports = new HashMap<>(ask(voters, asked, round));
     ports.putAll(
-        ask(voters(round).stream().filter(voter -> !voters.contains(voter)).toList(), round));
+        ask(
+            voters(round).stream().filter(voter -> !voters.contains(voter)).toList(),
+            asked,
+            round));
     return ports;
   }
 
-  private Map<Address, Network.Port> ask(List<Peer> voters, MemberRound round) throws IOException {
+  private Map<Address, Network.Port> ask(List<Peer> voters, List<Peer> asked, MemberRound round)
+      throws IOException {
     List<Address> addresses =
         KnownVoters.unheard(voters, known.current(round)).stream()
             .flatMap(one -> Stream.of(one.peerUrls(), one.clientUrls()))
@@ -141,7 +147,9 @@ final class Observer {
     Errand<Map<Address, Network.Port>> probing =
         new Errand<>("survey-ports", patience.forWork(), () -> network.probe(addresses));
     if (round.findRefusal().isEmpty() || known.findServing(round).isPresent()) {
-      round.askMissing(voters, patience.forLaterCall());
+      round.askMissing(
+          voters.stream().filter(voter -> !asked.contains(voter)).toList(),
+          patience.forLaterCall());
     }
     return Survey.findResult(probing).orElse(Map.of());
   }

@@ -2,6 +2,8 @@ package io.fireweed.recovery.diagnosis;
 
 import io.fireweed.host.Reminder;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -11,7 +13,10 @@ final class Patience {
   private static final Duration LONGEST = Duration.ofSeconds(50);
 
   /// After this time, members that accept connections and give no answer count as hanging.
-  private static final Duration FOR_MEMBERS = Duration.ofSeconds(30);
+  private static final Duration FOR_MEMBERS = Duration.ofSeconds(40);
+
+  /// Each further look gives a member this much more time than the look before.
+  private static final Duration MORE_FOR_EACH_LOOK = Duration.ofSeconds(10);
 
   private static final Duration FOR_REPOSITORY = Duration.ofSeconds(35);
   private static final Duration FOR_ONE_CALL = Duration.ofMillis(4500);
@@ -50,6 +55,15 @@ final class Patience {
     return operator.isPresent() ? FOR_ONE_CALL : AT_A_GLANCE;
   }
 
+  /// {@return the time that a member has for its answers, after so many looks without them}
+  Duration forAnotherLook(int lookCount) {
+    Duration left = FOR_MEMBERS.minus(elapsed());
+    return Collections.max(
+        List.of(
+            FOR_ONE_CALL,
+            Collections.min(List.of(left, MORE_FOR_EACH_LOOK.multipliedBy(lookCount)))));
+  }
+
   /// {@return the limit for work that may be long, such as reading a db}
   Duration forWork() {
     Duration left = LONGEST.minus(elapsed());
@@ -59,15 +73,12 @@ final class Patience {
   /// {@return whether the members are asked again if the diagnosis is not sure yet} They always get
   /// a second chance, because the first one may have gone into the start of this program.
   boolean allowsAnotherLook(int lookCount) {
-    Duration limit = lookCount == 1 ? LONGEST.minus(FOR_ONE_CALL.multipliedBy(2)) : FOR_MEMBERS;
+    Duration limit = lookCount == 1 ? LONGEST.minus(FOR_ONE_CALL) : FOR_MEMBERS.minus(FOR_ONE_CALL);
     return operator.isPresent() && elapsed().compareTo(limit) < 0;
   }
 
   void announceAnotherLook() {
-    operator.ifPresent(say ->
-        say.accept(
-            "waiting up to %d s for members that run, but have not answered"
-                .formatted(FOR_MEMBERS.toSeconds())));
+    operator.ifPresent(say -> say.accept("waiting for members that run, but have not answered"));
   }
 
   Reminder waiting(String what) {

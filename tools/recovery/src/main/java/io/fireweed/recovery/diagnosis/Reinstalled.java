@@ -120,7 +120,7 @@ public record Reinstalled(
   private static void addKubeadmSteps(Found found, List<String> unknown, List<CureStep> steps) {
     PortCensus census = found.census();
     List<String> silent = census.names(Network.Port.SILENT);
-    List<String> left = found.members().stream().filter(name -> !silent.contains(name)).toList();
+    List<String> left = census.votersInReach();
     if (found.own().isEmpty()) {
       steps.add(
           step(
@@ -137,23 +137,27 @@ public record Reinstalled(
       steps.add(
           new CureStep(
               CureStep.Kind.NEXT,
-              "get the files back, and recover from the backups" + Cures.together(found.members()),
-              found.members(),
+              "get the files back, and recover from the backups" + Cures.together(census.voters()),
+              census.voters(),
               Advice.NONE.runAnywhere("fireweed node recover")));
-    } else if (left.isEmpty()) {
-      Cures.recoverOnNewMachines(
-          (action, machines, advice) ->
-              steps.add(new CureStep(CureStep.Kind.ELSE, action, machines, advice)),
-          HERE,
-          silent);
     } else {
-      steps.add(
-          new CureStep(
-              CureStep.Kind.NEXT,
-              "bring the quorum back with the machines that are left, by the steps that this prints",
-              List.of(left.getFirst()),
-              DOCTOR));
-      steps.add(step("when the cluster serves, get the files back, and join it", JOIN));
+      if (!left.isEmpty()) {
+        steps.add(
+            new CureStep(
+                CureStep.Kind.NEXT,
+                "bring the quorum back with the machines that are left, by the steps that this prints",
+                List.of(left.getFirst()),
+                DOCTOR));
+        steps.add(step("when the cluster serves, get the files back, and join it", JOIN));
+      }
+      // An address that refuses connections may have been given to an unrelated machine.
+      if (census.names(Network.Port.OPEN).stream().noneMatch(left::contains)) {
+        Cures.recoverOnNewMachines(
+            (action, machines, advice) ->
+                steps.add(new CureStep(CureStep.Kind.ELSE, action, machines, advice)),
+            HERE,
+            census.voters());
+      }
     }
   }
 

@@ -4,6 +4,7 @@ import io.fireweed.archive.object.Repository;
 import io.fireweed.archive.point.replay.Scratch;
 import io.fireweed.backup.workdir.KeptHead;
 import io.fireweed.client.ClientOptions;
+import io.fireweed.client.Endpoint;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.host.Errand;
 import io.fireweed.host.Reminder;
@@ -12,6 +13,7 @@ import io.fireweed.recovery.control.MemberProcess;
 import io.fireweed.recovery.machine.Machine;
 import io.fireweed.recovery.machine.Waiter;
 import io.fireweed.recovery.machine.WorkFiles;
+import io.fireweed.recovery.probe.ClientProbe;
 import io.fireweed.recovery.probe.MemberRound;
 import io.fireweed.recovery.probe.Network;
 import io.fireweed.recovery.probe.SocketNetwork;
@@ -26,6 +28,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /// Looks at the members, the repository and this machine's disk, and makes a [Diagnosis].
 ///
@@ -106,7 +109,7 @@ public final class Survey {
                 history,
                 process,
                 now);
-        seen = observer.observe(round);
+        seen = observer.observe(round, List.of());
       }
       for (int lookCount = 1;
           !observer.isSure(seen, lookCount) && patience.allowsAnotherLook(lookCount);
@@ -116,12 +119,19 @@ public final class Survey {
         }
         Waiting.pause(BETWEEN_LOOKS);
         try (MemberRound round = new MemberRound(network, machine.cluster().client())) {
-          round.ask(machine.cluster().client().endpoints(), patience.forLaterCall());
-          seen = observer.observe(round);
+          round.ask(endpointsWith(seen.voters()), patience.forAnotherLook(lookCount));
+          seen = observer.observe(round, seen.voters());
         }
       }
       return Triage.decide(seen.facts()).map(new Cures(machine, seen)::of);
     }
+  }
+
+  private List<Endpoint> endpointsWith(List<Peer> voters) {
+    return Stream.concat(
+            machine.cluster().client().endpoints().stream(),
+            ClientProbe.endpoints(voters.stream().flatMap(voter -> voter.clientUrls().stream())))
+        .toList();
   }
 
   private OtherRepository openOther() {

@@ -1,5 +1,6 @@
 package io.fireweed.recovery.diagnosis;
 
+import java.util.List;
 import java.util.Optional;
 
 /// Names the one situation that an operator must deal with first.
@@ -38,10 +39,10 @@ final class Triage {
   private static Optional<Situation> withQuorum(Facts facts) {
     if (facts.any(Facts.Voter::needsNewerEtcd)) {
       return Optional.of(Situation.ETCD_TOO_OLD);
-    } else if (!facts.leftOut().isEmpty()) {
-      return Optional.of(Situation.RECOVERY_MISSED);
     } else if (facts.any(Facts.Voter::hasFullDisk)) {
       return Optional.of(Situation.DISK_FULL);
+    } else if (mayTakeLeftOutMembers(facts)) {
+      return Optional.of(Situation.RECOVERY_MISSED);
     } else if (facts.any(Facts.Voter::hasLostDisk)) {
       return Optional.of(Situation.DISK_LOST);
     } else if (facts.any(Facts.Voter::mayStart)) {
@@ -54,6 +55,15 @@ final class Triage {
       return Optional.of(Situation.DB_FULL);
     }
     return Optional.of(Situation.KEYS_DELETED).filter(_ -> facts.hasMassDeletion());
+  }
+
+  /// etcd accepts no new member while a voter is down. A full db harms clients, and so comes first
+  /// too.
+  private static boolean mayTakeLeftOutMembers(Facts facts) {
+    List<String> down = facts.names(voter -> voter.reach() != Facts.Reach.ANSWERS);
+    return !facts.leftOut().isEmpty()
+        && facts.leftOut().containsAll(down)
+        && (facts.service() == Facts.Service.SERVES || !down.isEmpty());
   }
 
   private static Optional<Situation> withoutQuorum(Facts facts) {

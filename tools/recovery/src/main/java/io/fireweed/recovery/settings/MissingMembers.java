@@ -146,6 +146,10 @@ public record MissingMembers(List<String> names, int voterCount, int formerCount
         .filter(_ -> voters.size() < formerCount);
   }
 
+  public int lackingCount() {
+    return formerCount - voterCount;
+  }
+
   /// {@return the size in words, such as `the cluster has 1 of 3 members`}
   public String size() {
     return "the cluster has %d of %d members".formatted(voterCount, formerCount);

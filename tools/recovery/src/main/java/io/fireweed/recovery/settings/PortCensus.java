@@ -22,7 +22,7 @@ import java.util.TreeMap;
 /// The members of a cluster as a blank machine can see them. It has no certificates to ask them
 /// with, so it goes by the repository and by their peer ports.
 ///
-/// @param members every member that the cluster has or is meant to have, at its latest address
+/// @param members every member that the backups and plans know, at its latest address
 /// @param voters the names of those that vote now
 public record PortCensus(List<Peer> members, List<String> voters, Map<Peer, Network.Port> ports) {
   public PortCensus {
@@ -67,6 +67,14 @@ public record PortCensus(List<Peer> members, List<String> voters, Map<Peer, Netw
   /// {@return the names of the members whose peer ports are in that state}
   public List<String> names(Network.Port state) {
     return Peer.names(members.stream().filter(member -> ports.get(member) == state).toList());
+  }
+
+  /// {@return the voters whose machines answer, even if only by refusing the connection}
+  public List<String> votersInReach() {
+    return voters.stream()
+        .filter(name ->
+            names(Network.Port.OPEN).contains(name) || names(Network.Port.CLOSED).contains(name))
+        .toList();
   }
 
   /// {@return whether most voters accept connections}

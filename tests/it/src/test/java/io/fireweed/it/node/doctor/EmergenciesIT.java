@@ -526,7 +526,7 @@ class EmergenciesIT extends Scenarios {
     Call doctor = m1.fireweed("doctor").says("do not recover");
 
     assertThat(doctor.text())
-        .startsWith("waiting up to 30 s for members")
+        .startsWith("waiting for members")
         .contains("\nproblem  no-leader: ")
         .doesNotContain("verdict");
     List.of(m2, m3).forEach(box -> box.signal("CONT"));
@@ -538,7 +538,7 @@ class EmergenciesIT extends Scenarios {
   void membersThatAreOnlySlowGetNoDiagnosis() {
     beginWithBackupsEverywhere();
     site.all().forEach(box -> box.signal("STOP"));
-    Call doctor = m1.fireweed("doctor").says("waiting up to 30 s for members");
+    Call doctor = m1.fireweed("doctor").says("waiting for members");
     site.all().forEach(box -> box.signal("CONT"));
     assertThat(doctor.ends(0, "verdict  ready").text()).doesNotContain("problem  ");
   }

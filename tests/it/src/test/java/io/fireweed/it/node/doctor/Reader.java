@@ -94,7 +94,8 @@ final class Reader {
     Eventually.within(
         Site.PATIENCE,
         this::toString,
-        () -> doctor.hasEnded() || doctor.text().matches("(?s).*(waiting up to|problem  ).*"));
+        () ->
+            doctor.hasEnded() || doctor.text().matches("(?s).*(waiting for members|problem  ).*"));
     running.forEach(box -> box.signal("CONT"));
     return doctor;
   }
