@@ -245,7 +245,7 @@ public record LostMembers(
                     member.name(), seen.evidence(), seen.hasQuorum() ? ", and has a quorum" : ""),
             seen.hasQuorum()
                 ? Advice.of(
-                        "a cluster that serves needs no recovery; on its machine, see what it lacks:  ")
+                        "a cluster that serves needs no recovery; on its machine, see what it lacks: ")
                     .runAnywhere("fireweed doctor")
                     .and(
                         ". To replace it all the same, leave %s out of --lost"
@@ -253,7 +253,8 @@ public record LostMembers(
                 : Advice.of(
                         "leave %s out of --lost, and run the command again. Then, on its machine too: "
                             .formatted(member.name()))
-                    .runAnywhere("fireweed node recover"))
+                    .runAnywhere("fireweed node recover")
+                    .and(". If that machine is gone, and a proxy holds its port, close that port"))
         .refusal();
   }
 }

@@ -80,7 +80,8 @@ record JoinCommand(CommandContext context) {
   }
 
   /// {@return whether this machine joins without following an open plan} That is for a new machine
-  /// at another address than the plan has for its lost member, once the plan's cluster runs.
+  /// at another address than the plan has for its lost member, once the plan's cluster runs. It is
+  /// not for a member to which the plan has given a new machine, or whose machine has taken part.
   boolean mayBypass(Plan plan) throws IOException {
     String name = context.machine().name();
     Optional<Peer> planned = plan.definition().findMember(name);
@@ -88,7 +89,8 @@ record JoinCommand(CommandContext context) {
         || planned.isEmpty()
         || plan.having(Step.IN).isEmpty()
         || !plan.isLost(name)
-        || plan.has(Step.BUILT, name)) {
+        || plan.definition().moved().contains(name)
+        || plan.has(Step.REPORT, name)) {
       return false;
     }
     return !withOwnUrls(planned.get()).peerUrls().equals(planned.get().peerUrls());

@@ -176,7 +176,7 @@ class WatchedBackupsTest {
   void aSurvivorWaitsUntilTheLastBackupNoLongerCounts() throws IOException {
     assertThat(recover(survivor(), List.of("m2", "m3"), _ -> {}))
         .isBetween(RUN.multipliedBy(2), RUN.multipliedBy(2).plusSeconds(10));
-    assertThat(said).filteredOn(line -> line.contains("waiting for up to 6")).hasSize(1);
+    assertThat(said).filteredOn(line -> line.contains("] waiting for up to 6")).hasSize(1);
     assertThat(world.plans().getLast().state(world.now())).isEqualTo(Plan.State.FINISHED);
   }
 
