@@ -13,7 +13,7 @@
   <description>The keys and values of Kubernetes, and kubeadm's files; no network</description>
   <properties>
     <test.forks>1</test.forks>
-    <!-- docs/reference/objects.md names this version. -->
+    <!-- docs/internals/tool-details.md names this version. -->
     <kubernetes.proto.version>27.0.1</kubernetes.proto.version>
     <kubernetes.jars>${project.build.directory}/descriptors</kubernetes.jars>
     <maven.resources.skip>false</maven.resources.skip>

@@ -45,7 +45,7 @@ public record MonthlyUse(
   private static final Duration MONTH = Duration.ofDays(30);
   private static final int USUAL_MACHINES = 3;
 
-  /// The list prices of Amazon S3, which `docs/backup/cost.md` gives too.
+  /// The list prices of Amazon S3, which `docs/internals/tool-details.md` gives too.
   private static final double DOLLARS_A_THOUSAND_WRITES = 0.005;
 
   private static final double DOLLARS_A_THOUSAND_READS = 0.0004;
