@@ -19,12 +19,13 @@ class QuickStartIT {
   /// Prints two facts that the page's own commands do not show.
   private static final String AFTERWARDS =
       """
+      unset FIREWEED_IDENTITY
       fireweed ls backups@latest >without-kit.txt 2>&1 || grep -o keys-needed without-kit.txt
       test -e agent.pid || test -e etcd.pid || echo both have stopped
       """;
 
   @Test
-  void theAgentsEncryptedBackupsUndoADeletionAndRecoverTheCluster(@TempDir Path folder) {
+  void theAgentsEncryptedBackupsUndoABadChangeAndRecoverTheCluster(@TempDir Path folder) {
     String script = String.join("", Page.of("docs/quickstart.md").listings("sh"));
     String order = "/orders/1\npaid\n";
     String shop = "/shop/coffee\n3.20\n/shop/tea\n4.50\n";
@@ -36,7 +37,7 @@ class QuickStartIT {
                   .out())
           .containsSubsequence(
               ": covered, says this machine's agent",
-              "last revision before: 3",
+              "fireweed undo",
               "done: 2 written",
               order + shop,
               "with HashKV",
