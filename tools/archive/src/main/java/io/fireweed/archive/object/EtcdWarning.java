@@ -99,10 +99,6 @@ public record EtcdWarning(Kind kind, String text, Advice hint) {
   }
 
   /// {@return one warning for each type among the alarms}
-  public static List<EtcdWarning> ofAlarms(List<EtcdAlarm> alarms) {
-    return ofAlarms(alarms, MemberNames.UNKNOWN);
-  }
-
   public static List<EtcdWarning> ofAlarms(List<EtcdAlarm> alarms, MemberNames names) {
     return ofAlarms(alarms, names, NOSPACE_HINT);
   }

@@ -52,11 +52,6 @@ public record LeaderlessMember(Endpoint endpoint, StatusResponse status, Calls c
   /// lacks}
   ///
   /// @param unchecked receives a message if the comparison fails
-  public Optional<String> findLackOf(Calls serving, Consumer<String> unchecked) {
-    return findLackOf(serving, MemberNames.UNKNOWN, unchecked);
-  }
-
-  /// {@return the same, for a caller that knows the members' names}
   public Optional<String> findLackOf(Calls serving, MemberNames names, Consumer<String> unchecked) {
     long revision = status.getHeader().getRevision();
     long id = status.getHeader().getMemberId();

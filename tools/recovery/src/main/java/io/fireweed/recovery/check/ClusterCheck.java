@@ -2,6 +2,7 @@ package io.fireweed.recovery.check;
 
 import io.fireweed.api.rpc.Member;
 import io.fireweed.archive.object.Head;
+import io.fireweed.archive.object.MemberNames;
 import io.fireweed.backup.connect.LeaderlessMember;
 import io.fireweed.backup.job.BackupHints;
 import io.fireweed.format.fault.Advice;
@@ -269,7 +270,8 @@ public record ClusterCheck(
             responder -> responder.status().getLeader() == 0 || responder.status().getIsLearner())
         .map(responder ->
             new LeaderlessMember(responder.endpoint(), responder.status(), responder::ask))
-        .flatMap(member -> member.findLackOf(serving::ask, unchecked).stream())
+        .flatMap(member ->
+            member.findLackOf(serving::ask, MemberNames.of(serving.members()), unchecked).stream())
         .findFirst()
         .map(ClusterCheck::outvoted);
   }

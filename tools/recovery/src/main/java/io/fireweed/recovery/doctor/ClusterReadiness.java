@@ -5,6 +5,7 @@ import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.object.EtcdAlarm;
 import io.fireweed.archive.object.EtcdWarning;
 import io.fireweed.archive.object.Head;
+import io.fireweed.archive.object.MemberNames;
 import io.fireweed.archive.object.Repository;
 import io.fireweed.backup.connect.MemberListing;
 import io.fireweed.client.ClientOptions;
@@ -155,7 +156,7 @@ record ClusterReadiness(
       List<Peer> learners =
           seen.members().stream().filter(Member::getIsLearner).map(ClientProbe::peerOf).toList();
       warnOfStoppedLearners(probe, serving.clusterId(), learners);
-      warnOfEtcdAlarms(probe, serving.clusterId());
+      warnOfEtcdAlarms(probe, serving.clusterId(), MemberNames.of(seen.members()));
       checks.attempt(
           Part.SETTINGS,
           () ->
@@ -230,14 +231,14 @@ record ClusterReadiness(
     }
   }
 
-  private void warnOfEtcdAlarms(ClientProbe probe, long cluster) {
+  private void warnOfEtcdAlarms(ClientProbe probe, long cluster, MemberNames names) {
     List<EtcdAlarm> alarms =
         EtcdAlarm.reportedIn(
             probe.answers().stream()
                 .filter(responder -> responder.clusterId() == cluster)
                 .map(ClientProbe.Responder::status)
                 .toList());
-    EtcdWarning.ofAlarms(alarms)
+    EtcdWarning.ofAlarms(alarms, names)
         .forEach(warning -> checks.add(Part.CLUSTER, State.WARNING, warning.finding()));
   }
 

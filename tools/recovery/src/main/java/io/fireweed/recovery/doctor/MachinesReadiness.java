@@ -37,7 +37,7 @@ record MachinesReadiness(Machine machine, Repository repository, Instant now, Ch
             State.FAILED,
             new Finding(
                 wrong.code(),
-                "on the machine " + wrong.machine() + ": " + wrong.text(),
+                "on the machine " + wrong.title() + ": " + wrong.text(),
                 Advice.of("on that machine: ").runAnywhere("fireweed doctor -c FILE")));
       }
     }
