@@ -69,7 +69,12 @@ class LargeDbProofIT {
 
   private void start(Kind kind) throws IOException {
     // An election or a missed run would be a reason for a scan.
-    site = new Site(folder, kind, 3, "--election-timeout=10000");
+    List<String> flags = new ArrayList<>(List.of("--election-timeout=10000"));
+    if (kind == Kind.OURS) {
+      // Otherwise a member that restarts has all members scan, which is not the backup's doing.
+      flags.add("--feature-gates=InitialCorruptCheck=false");
+    }
+    site = new Site(folder, kind, 3, flags.toArray(String[]::new));
     saver = new Saver(folder, site.urls());
     saver.keys = keys;
     saver.schedule =
