@@ -1,5 +1,8 @@
 package io.fireweed.undo.putback;
 
+import static java.nio.file.StandardOpenOption.CREATE_NEW;
+import static java.nio.file.StandardOpenOption.DSYNC;
+
 import io.fireweed.format.checksum.Sha256Trailer;
 import io.fireweed.format.wire.ProtoWriter;
 import io.fireweed.host.NamedOutput;
@@ -13,6 +16,10 @@ import java.security.MessageDigest;
 
 /// Writes a [PlanFile] into scratch.
 final class PlanWriter implements AutoCloseable {
+  /// A plan goes to the disk in pieces of this size. The disk may be a member's, whose writes would
+  /// all wait while the kernel flushes a large plan at once.
+  static final int PIECE_BYTES = 1 << 20;
+
   private final MessageDigest sha256 = Sha256Trailer.digest();
   private final Path path;
   private final DataOutputStream out;
@@ -22,7 +29,8 @@ final class PlanWriter implements AutoCloseable {
     this.out =
         new DataOutputStream(
             new BufferedOutputStream(
-                new DigestOutputStream(NamedOutput.open(path), sha256), 1 << 16));
+                new DigestOutputStream(NamedOutput.open(path, CREATE_NEW, DSYNC), sha256),
+                PIECE_BYTES));
     out.write(head.order().magic().toArray());
     write(PlanRecords.encode(head));
   }

@@ -244,10 +244,11 @@ public final class PutBack {
   private static void publish(Path source, Path target) throws IOException {
     try (InputStream in = Files.newInputStream(source);
         AtomicFile copy = AtomicFile.create(LocalDisk.allowingShares(), target)) {
-      byte[] block = new byte[1 << 20];
+      byte[] block = new byte[PlanWriter.PIECE_BYTES];
       long offset = 0;
       for (int count = in.read(block); count > 0; count = in.read(block)) {
         copy.file().write(ByteBuffer.wrap(block, 0, count), offset);
+        copy.file().forceData();
         offset += count;
       }
       copy.publish();
