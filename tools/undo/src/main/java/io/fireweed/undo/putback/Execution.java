@@ -3,15 +3,11 @@ package io.fireweed.undo.putback;
 import io.fireweed.format.schema.KeyValue;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.host.Progress;
-import io.fireweed.host.Waiting;
 import io.fireweed.kubernetes.meta.Metadata;
 import io.fireweed.kubernetes.meta.Ownership;
 import io.fireweed.kubernetes.revival.Manner;
 import io.fireweed.kubernetes.revival.Volumes;
 import io.fireweed.kubernetes.revival.Workloads;
-import java.io.InterruptedIOException;
-import java.io.UncheckedIOException;
-import java.time.Duration;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -89,7 +85,7 @@ final class Execution {
           .finish(plan.wishes(PlanFile.Order.BACKWARDS), wish -> wish.isWritten(Manner.ORPHANED));
     }
     if (stage != 0 && stageCount > 0) {
-      pause(pace.afterLastStage(stageCount));
+      Pace.pause(pace.afterLastStage(stageCount));
     }
     if (isCheckedForGates && !isHeldBack()) {
       forEachWritten(this::wake);
@@ -102,7 +98,7 @@ final class Execution {
 
   private void awaitRemovals() {
     if (stageCount > 0) {
-      pause(pace.afterRemoval());
+      Pace.pause(pace.afterRemoval());
       stageCount = 0;
     }
   }
@@ -166,7 +162,7 @@ final class Execution {
     }
     Set<Bytes> stopping = deletion.awaitShutdown(pods, pace.beyondGracePeriod(), tally.progress());
     // A kubelet forgets a pod a few seconds after it is gone.
-    pause(pace.afterRemoval());
+    Pace.pause(pace.afterRemoval());
     writeUnless(pods, pod -> stopping.contains(pod.key()));
   }
 
@@ -258,7 +254,7 @@ final class Execution {
     long began = System.nanoTime();
     Map<Bytes, Verdict> missed = transactions.write(wishes);
     stageCount += wishes.size();
-    pause(pace.of(wishes.size()).minusNanos(System.nanoTime() - began));
+    Pace.pause(pace.of(wishes.size()).minusNanos(System.nanoTime() - began));
     return missed;
   }
 
@@ -266,7 +262,7 @@ final class Execution {
   private void enter(int next) {
     if (next != stage) {
       if (stage != 0 && stageCount > 0) {
-        pause(pace.afterStage(stageCount));
+        Pace.pause(pace.afterStage(stageCount));
       }
       stage = next;
       stageCount = 0;
@@ -314,15 +310,5 @@ final class Execution {
                         && !Metadata.find(now).orElseThrow().isTerminating()))
             .isPresent();
     return isThere ? Verdict.CHANGED_SINCE : Verdict.GONE_AGAIN;
-  }
-
-  private static void pause(Duration time) {
-    try {
-      if (time.isPositive()) {
-        Waiting.pause(time);
-      }
-    } catch (InterruptedIOException interrupted) {
-      throw new UncheckedIOException(interrupted);
-    }
   }
 }

@@ -44,7 +44,7 @@ final class LivingKeys implements Keyspace {
 
   private final EtcdClient client;
   private final Map<Long, Boolean> leases = new HashMap<>();
-  private final Waves waves = new Waves(MAX_OPERATIONS, System::nanoTime);
+  private final Waves waves = new Waves(MAX_OPERATIONS);
   private volatile int operationLimit = MAX_OPERATIONS;
   private volatile boolean hasAnswered;
 

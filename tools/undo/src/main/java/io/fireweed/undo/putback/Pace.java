@@ -1,5 +1,8 @@
 package io.fireweed.undo.putback;
 
+import io.fireweed.host.Waiting;
+import java.io.InterruptedIOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 
 /// How fast to write.
@@ -37,5 +40,15 @@ public record Pace(long keysPerSecond, Duration settling) {
     return keysPerSecond == 0
         ? Duration.ZERO
         : Duration.ofSeconds(keyCount).dividedBy(keysPerSecond);
+  }
+
+  static void pause(Duration time) {
+    try {
+      if (time.isPositive()) {
+        Waiting.pause(time);
+      }
+    } catch (InterruptedIOException interrupted) {
+      throw new UncheckedIOException(interrupted);
+    }
   }
 }

@@ -31,8 +31,8 @@ final class Transactions {
 
   private final EtcdClient client;
   private final LivingKeys living;
-  private final Waves plainWaves = new Waves(LEAST_KEYS, System::nanoTime);
-  private final Waves objectWaves = new Waves(LEAST_KEYS, System::nanoTime);
+  private final Waves plainWaves = new Waves(LEAST_KEYS);
+  private final Waves objectWaves = new Waves(LEAST_KEYS);
   private volatile int operationLimit = LivingKeys.MAX_OPERATIONS;
 
   Transactions(EtcdClient client, LivingKeys living) {
