@@ -2,8 +2,6 @@ package io.fireweed.restore.drill;
 
 import io.fireweed.format.bbolt.Bucket;
 import io.fireweed.format.bbolt.Cursor;
-import io.fireweed.format.bbolt.DbFile;
-import io.fireweed.format.bbolt.Finding;
 import io.fireweed.format.bbolt.ReadTx;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.fault.CorruptException;
@@ -16,13 +14,12 @@ import io.fireweed.format.schema.EtcdRelease;
 import io.fireweed.format.schema.MemberRow;
 import io.fireweed.format.schema.MetaKey;
 import io.fireweed.format.schema.MetaRows;
-import io.fireweed.format.schema.check.SchemaFinding;
+import io.fireweed.format.schema.SnapshotImage;
 import io.fireweed.format.schema.hash.HashKv;
 import io.fireweed.format.schema.hash.StatusHash;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.host.Progress;
-import io.fireweed.host.verify.Verification;
-import io.fireweed.host.verify.VerifyReport;
+import io.fireweed.host.verify.Examination;
 import io.fireweed.restore.cluster.Placement;
 import io.fireweed.restore.cluster.RestorePlan;
 import java.io.IOException;
@@ -78,20 +75,18 @@ final class FileComparison {
   Compared compare(Placement placement) throws IOException {
     Differences differences = new Differences();
     List<String> adjusted = new ArrayList<>();
-    Path path = placement.places().db();
-    try {
-      VerifyReport report = Verification.of(disk, path);
-      damage(report, differences);
-      if (!differences.isEmpty()) {
+    try (SnapshotImage image = SnapshotImage.open(disk, placement.places().db())) {
+      Optional<Examination.Contents> contents = findSound(image, differences);
+      if (contents.isEmpty()) {
         return new Compared(differences.result(""), Optional.empty(), 0, List.of());
       }
-      try (DbFile db = DbFile.open(disk, path);
-          ReadTx restored = db.read()) {
-        HashKv hashKv = report.hashKv().orElseGet(() -> HashKv.computeCurrent(restored));
+      try (ReadTx restored = image.db().read()) {
+        HashKv hashKv = contents.get().hashKv();
         compareHash(facts.hashKv(), hashKv, differences);
         long rows = compareRows(placement.member().name(), restored, differences, adjusted);
         String equal = "equal: %d rows, %s".formatted(rows, hash(hashKv));
-        return new Compared(differences.result(equal), report.status(), rows, adjusted);
+        return new Compared(
+            differences.result(equal), Optional.of(contents.get().status()), rows, adjusted);
       }
     } catch (CorruptException | NotFoundException damage) {
       differences.add(new Difference.Damage(String.valueOf(damage.getMessage())));
@@ -102,14 +97,18 @@ final class FileComparison {
   /// {@return how a db that a real etcd has worked on compares: history, users and roles}
   StepResult compareAfterUse(Path path) throws IOException {
     Differences differences = new Differences();
-    try {
-      damage(Verification.of(disk, path), differences);
-      if (!differences.isEmpty()) {
+    try (SnapshotImage image = SnapshotImage.open(disk, path)) {
+      Optional<Examination.Contents> contents = findSound(image, differences);
+      if (contents.isEmpty()) {
         return differences.result("");
       }
-      try (DbFile db = DbFile.open(disk, path);
-          ReadTx used = db.read()) {
-        HashKv hashKv = HashKv.compute(used, facts.revision());
+      try (ReadTx used = image.db().read()) {
+        // A lease that has ended meanwhile has added a revision.
+        HashKv newest = contents.get().hashKv();
+        HashKv hashKv =
+            newest.hashRevision() == facts.revision()
+                ? newest
+                : HashKv.compute(used, facts.revision());
         compareHash(facts.hashKv(), hashKv, differences);
         BucketComparison rows =
             new BucketComparison("comparing users", facts.userCount(), progress, differences);
@@ -141,14 +140,12 @@ final class FileComparison {
     return "%08x".formatted(hashKv.hash());
   }
 
-  private static void damage(VerifyReport report, Differences differences) {
-    for (Finding finding : report.structure().findings()) {
-      differences.add(new Difference.Damage(finding.message()));
-    }
-    report.schema().stream()
-        .flatMap(schema -> schema.findings().stream())
-        .filter(finding -> finding.severity() == SchemaFinding.Severity.ERROR)
-        .forEach(finding -> differences.add(new Difference.Damage(finding.message())));
+  /// {@return what is in a db} If a page or a row is damaged, that is added to the differences.
+  private static Optional<Examination.Contents> findSound(
+      SnapshotImage image, Differences differences) throws IOException {
+    Examination examined = Examination.of(image);
+    examined.damage().forEach(line -> differences.add(new Difference.Damage(line)));
+    return examined.contents().filter(_ -> examined.isSound());
   }
 
   private long compareRows(

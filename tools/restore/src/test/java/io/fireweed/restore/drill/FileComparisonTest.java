@@ -28,6 +28,7 @@ class FileComparisonTest extends RehearsedTest {
   void whatARestoreWritesIsEqual() throws IOException {
     for (String member : List.of("m1", "m2", "m3")) {
       assertThat(rehearsal.compareFiles(member)).isInstanceOf(StepResult.Passed.class);
+      assertThat(rehearsal.compareAfterUse(member)).isInstanceOf(StepResult.Passed.class);
     }
   }
 
@@ -53,6 +54,7 @@ class FileComparisonTest extends RehearsedTest {
     assertThat(planted(tx -> keys(tx).put(place, other.encode())))
         .anyMatch(line -> line.startsWith("hashkv: expected "))
         .anyMatch(line -> line.startsWith("bucket key: row 0x" + place.toHex()));
+    assertThat(rehearsal.compareAfterUse("m2")).isInstanceOf(StepResult.Different.class);
   }
 
   @Test
@@ -64,12 +66,13 @@ class FileComparisonTest extends RehearsedTest {
   }
 
   @Test
-  void aNewerRevisionIsFound() throws IOException {
+  void aNewerRevisionIsFoundUnlessAMemberHasRun() throws IOException {
     Revision next = Revision.of(rehearsal.facts.revision() + 1);
     KeyValue row =
         new KeyValue(Bytes.ofUtf8("new"), next.main(), next.main(), 1, Bytes.ofUtf8("v"), 0);
     assertThat(planted(tx -> keys(tx).put(RevisionKey.put(next).encode(), row.encode())))
         .anyMatch(line -> line.contains("expected none, found '"));
+    assertThat(rehearsal.compareAfterUse("m2")).isInstanceOf(StepResult.Passed.class);
   }
 
   @Test
@@ -148,6 +151,14 @@ class FileComparisonTest extends RehearsedTest {
       }
     }
     assertThat(rehearsal.compareFiles("m1")).isInstanceOf(StepResult.Different.class);
+    assertThat(rehearsal.compareAfterUse("m1")).isInstanceOf(StepResult.Different.class);
+  }
+
+  @Test
+  void aRowThatCannotBeReadIsFoundAlsoAfterTheComparedRevision() throws IOException {
+    Bytes key = RevisionKey.put(Revision.of(rehearsal.facts.revision() + 1)).encode();
+    assertThat(planted(tx -> keys(tx).put(key, Bytes.ofUtf8("no row")))).isNotEmpty();
+    assertThat(rehearsal.compareAfterUse("m2")).isInstanceOf(StepResult.Different.class);
   }
 
   @Test

@@ -73,6 +73,11 @@ final class Rehearsal implements AutoCloseable {
         .result();
   }
 
+  StepResult compareAfterUse(String member) throws IOException {
+    return new FileComparison(disk, source, facts, plan, Progress.NONE)
+        .compareAfterUse(member(member).places().db());
+  }
+
   StepResult compareLog(String member) throws IOException {
     return new LogComparison(disk, plan).compare(member(member));
   }
