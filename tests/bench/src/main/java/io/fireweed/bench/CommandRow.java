@@ -33,11 +33,11 @@ record CommandRow(String name, String before, String ours, String byHand, String
       end() { kill -9 $1; wait $1 2>/dev/null || :; }
       past() { "$ETCDCTL" --endpoints $PAST --command-timeout 1m "$@"; }
       has() { ctl get $1 --keys-only | grep . >/dev/null; }
-      pack() {
-        ctl snapshot save by-hand.db
-        zstd <by-hand.db | age -r $(grep -o 'age1[a-z0-9]*' inputs/encryption) >saved
+      seal() {
+        zstd | age -r $(grep -o 'age1[a-z0-9]*' inputs/encryption) >saved
         stash
       }
+      pack() { ctl snapshot save by-hand.db; seal <by-hand.db; }
       """;
 
   /// Removes what a job has left.
@@ -50,6 +50,10 @@ record CommandRow(String name, String before, String ours, String byHand, String
       rm -rf out by-hand.db saved past.* *.undo answer\
       """;
 
+  /// Writes the configuration of a cluster that has no backups yet.
+  private static final String NEW_CLUSTER =
+      "sed \"s/name: bench/name: new-$RANDOM$RANDOM/\" m1.yaml >new.yaml";
+
   /// Those that read come first, since the others change the cluster or the backups.
   static final List<CommandRow> ALL =
       List.of(
@@ -59,6 +63,10 @@ record CommandRow(String name, String before, String ours, String byHand, String
               "fw ls @latest -n team-7",
               "past get --prefix /registry/ --keys-only | grep /team-7/",
               "team-7"),
+          alone(
+              "export",
+              "fw export @latest --prefix /registry/example.org/widgets/team-7/",
+              "Widget"),
           reading("log", "fw log @latest /bench/quiet", "past get /bench/quiet", "first"),
           reading(
               "diff",
@@ -94,9 +102,16 @@ record CommandRow(String name, String before, String ours, String byHand, String
               "backup", "fw backup; ctl put /bench/new key", "fw backup", "pack", "true"),
           new CommandRow(
               "first-backup",
-              "sed \"s/name: bench/name: new-$RANDOM$RANDOM/\" m1.yaml >new.yaml",
+              NEW_CLUSTER,
               "measured \"$FIREWEED\" backup -c new.yaml",
               "pack",
+              "true"),
+          new CommandRow("save", "", "fw save saved", "ctl snapshot save saved", "test -s saved"),
+          new CommandRow(
+              "import",
+              NEW_CLUSTER,
+              "measured \"$FIREWEED\" import inputs/snapshot.db \"$REPO\" -c new.yaml",
+              "seal <inputs/snapshot.db",
               "true"),
           new CommandRow(
               "put-back",

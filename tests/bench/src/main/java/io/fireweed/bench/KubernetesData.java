@@ -15,6 +15,9 @@ final class KubernetesData implements CommandData {
   private static final int WRITES_AN_INCREMENT = 600;
   private static final int INCREMENTS_A_COMPACTION = 10;
 
+  /// The other values only look like objects, so `export` needs these.
+  private static final int WHOLE_OBJECTS = 200;
+
   private final int percent;
   private final GeneratedHistory history;
   private long revisionAtCompaction;
@@ -36,6 +39,7 @@ final class KubernetesData implements CommandData {
 
   @Override
   public void fill(BusyCluster cluster) throws IOException {
+    cluster.writeInBulk(WHOLE_OBJECTS, CommandData.numbered(MixedData::object));
     cluster.writeInBulk(OBJECTS * percent / FULL_PERCENT, history::nextPut);
   }
 

@@ -80,6 +80,7 @@ final class UndoBench {
           Sample sample =
               besideOtherClient(
                   cluster,
+                  () -> installation.fireweed("verify", "@latest", "-c", configuration),
                   () ->
                       installation.fireweed(
                           "put-back",
@@ -95,19 +96,31 @@ final class UndoBench {
   }
 
   /// Runs a job, and prints how long the puts of another client took before it and beside it.
-  private static Sample besideOtherClient(BusyCluster cluster, Job job) throws IOException {
+  ///
+  /// @param bystander asks nothing of the cluster, and so shows what the shared cores alone cost
+  private static Sample besideOtherClient(BusyCluster cluster, Job bystander, Job job)
+      throws IOException {
     Supplier<PutRequest> puts = numbered(i -> put("/other/" + i % 100, "value"));
     // The first puts wait for the deletion, and for this JVM's compiler.
-    double _ = cluster.write(OTHER_PUTS_PER_SECOND, OTHER_PUTS_PER_SECOND, puts, _ -> {});
-    double calm = cluster.write(5 * OTHER_PUTS_PER_SECOND, OTHER_PUTS_PER_SECOND, puts, _ -> {});
+    double _ = cluster.write(3 * OTHER_PUTS_PER_SECOND, OTHER_PUTS_PER_SECOND, puts, _ -> {});
+    double calm = cluster.write(10 * OTHER_PUTS_PER_SECOND, OTHER_PUTS_PER_SECOND, puts, _ -> {});
+    double shared = beside(cluster, puts, bystander).p99Micros();
+    Beside loaded = beside(cluster, puts, job);
+    System.err.printf(
+        "p99 of another client's puts: %.1f ms alone, %.1f beside verify, %.1f beside put-back%n",
+        calm / 1e3, shared / 1e3, loaded.p99Micros() / 1e3);
+    return loaded.job();
+  }
+
+  private record Beside(Sample job, double p99Micros) {}
+
+  private static Beside beside(BusyCluster cluster, Supplier<PutRequest> puts, Job job)
+      throws IOException {
     FutureTask<Sample> running = new FutureTask<>(job::run);
     Thread.ofPlatform().start(running);
-    BusyCluster.Waits beside =
+    BusyCluster.Waits waits =
         cluster.writeWhile(_ -> !running.isDone(), OTHER_PUTS_PER_SECOND, puts, _ -> {});
-    System.err.printf(
-        "p99 of another client's puts: %.1f ms before, %.1f ms beside it%n",
-        calm / 1e3, beside.p99Micros() / 1e3);
-    return Waiting.on(running);
+    return new Beside(Waiting.on(running), waits.p99Micros());
   }
 
   private Sample serve() throws IOException {
