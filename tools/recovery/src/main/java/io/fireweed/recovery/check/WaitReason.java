@@ -6,13 +6,13 @@ import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Finding;
 import io.fireweed.recovery.probe.HashAgreement;
 import io.fireweed.recovery.probe.HashAgreement.Result.Pending;
+import io.fireweed.restore.plan.Plan;
+import java.util.Optional;
+
 /// Why a command keeps waiting for the members.
 ///
 /// @param certainFlaw finds out whether the cluster is certainly the wrong one, so that waiting
 ///   cannot help. That may cost a download, so only a command that can act on it asks.
-import io.fireweed.restore.plan.Plan;
-import java.util.Optional;
-
 public record WaitReason(Pending pending, Lookup.Reader<Finding> certainFlaw) {
   public static final WaitReason FOR_QUORUM =
       of(Code.NO_QUORUM, Advice.of(HashAgreement.FOR_QUORUM));

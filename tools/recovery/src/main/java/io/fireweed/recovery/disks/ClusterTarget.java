@@ -15,11 +15,11 @@ import io.fireweed.restore.plan.Plan;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
+
 /// A running cluster, with which directories and spools are compared.
 ///
 /// @param serving a member of the cluster
-import java.util.stream.Stream;
-
 record ClusterTarget(CommandContext context, Disks disks, ClientProbe.Responder serving) {
 
   long id() {

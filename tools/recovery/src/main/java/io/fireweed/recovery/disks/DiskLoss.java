@@ -3,7 +3,6 @@ package io.fireweed.recovery.disks;
 import io.fireweed.format.schema.ClusterId;
 
 /// The reason why a target may lack writes of a directory.
-
 sealed interface DiskLoss {
   String OLD_COPIES =
       ", as after --force-new-cluster, or if members have started empty or on old copies";

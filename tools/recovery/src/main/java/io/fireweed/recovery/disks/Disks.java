@@ -16,7 +16,6 @@ import java.util.Optional;
 ///
 /// A command stops members and moves directories, so each call here looks at the disk afresh. Only
 /// the replay of a log is remembered from one look to the next, until that log changes.
-
 public final class Disks {
   private final CommandContext context;
   private final Map<Replay, Optional<Revisions>> replayed = new HashMap<>();

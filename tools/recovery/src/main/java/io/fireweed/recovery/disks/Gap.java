@@ -1,11 +1,11 @@
 package io.fireweed.recovery.disks;
 
 import io.fireweed.archive.object.RestoreRecord;
+import java.util.List;
+
 /// Revisions that a target is known to lack: `after < revision < before`.
 ///
 /// @param reason words that follow "the directory is at revision N, and"
-import java.util.List;
-
 record Gap(long after, long before, String reason) {
 
   static Gap above(long revision, String reason) {

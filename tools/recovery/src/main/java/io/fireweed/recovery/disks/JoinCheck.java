@@ -35,7 +35,6 @@ import java.util.Optional;
 /// | a nearby one from which the cluster descends | the cluster, unless a restore has undone it |
 /// | a nearby one from before an earlier restore | the ends of all backups and plans |
 /// | a nearby one of an unrelated cluster | the backups of its cluster |
-
 public final class JoinCheck {
   private final CommandContext context;
   private final Disks disks;

@@ -22,6 +22,8 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
+
 /// Lists the writes that this machine has or knows of, and that the restore point of a recovery
 /// plan lacks. Each machine examines the backups that it can reach, and these directories on its
 /// own disks:
@@ -39,8 +41,6 @@ import java.util.Optional;
 /// Even with a majority of intact logs, writes count as missing if they are in a directory of
 /// another cluster, in a backup that this machine remembers, or on a disk that is beyond the backup
 /// from which `fireweed restore` made the cluster.
-import java.util.function.Predicate;
-
 public final class MissingWrites {
   private final CommandContext context;
   private final Plan plan;

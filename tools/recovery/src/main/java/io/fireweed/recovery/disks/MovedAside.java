@@ -24,7 +24,6 @@ import java.util.Optional;
 ///
 /// A moved directory is compared until the backups have gone on for a week after its last write. In
 /// a recovery, [NeighbourSearch] also finds older directories of the cluster that is replaced.
-
 public record MovedAside(CommandContext context, Disks disks) {
 
   /// The suffix of the file in the work directory that holds the id of the member which `node join`

@@ -18,7 +18,6 @@ import java.util.Optional;
 /// - a directory of any name in a folder beside or inside the data directory;
 /// - a directory of the same name in a folder beside the parent;
 /// - the directory in which a backup last saw the member, also as the target of a link.
-
 record NeighbourSearch(CommandContext context, Plan plan, OldDirectory old) {
 
   NeighbourSearch(OldDirectory old) {

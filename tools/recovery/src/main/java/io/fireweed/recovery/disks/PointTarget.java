@@ -25,11 +25,11 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
+
 /// The restore point of a recovery plan, with which directories are compared.
 ///
 /// @param isLate whether the point was chosen without this machine's disk report
-import java.util.stream.Stream;
-
 record PointTarget(
     CommandContext context, Plan plan, RecoveryPoint point, String memberName, boolean isLate) {
 

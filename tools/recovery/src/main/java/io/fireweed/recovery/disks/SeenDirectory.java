@@ -26,7 +26,6 @@ import java.util.Optional;
 ///
 /// A look must not be kept while a member is stopped or started, or a directory is moved. Ask
 /// [Disks] for a new one instead.
-
 public final class SeenDirectory {
   private final CommandContext context;
   private final Disks disks;

@@ -3,6 +3,10 @@ package io.fireweed.recovery.disks;
 import io.fireweed.archive.rows.Ancestry;
 import io.fireweed.format.wal.WalMetadata;
 import io.fireweed.restore.plan.Peer;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
 /// Answers whether a directory holds writes that a target lacks. It reads nothing.
 ///
 /// Revisions are compared first. If they show no loss, keys and users are compared, and their
@@ -15,10 +19,6 @@ import io.fireweed.restore.plan.Peer;
 /// | may come from `--force-new-cluster` | yes | yes | yes |
 ///
 /// If a member was down for long, compactions leave nothing to compare, which is normal.
-import java.util.List;
-import java.util.Optional;
-import java.util.Set;
-
 public final class WriteComparison {
   private WriteComparison() {}
 

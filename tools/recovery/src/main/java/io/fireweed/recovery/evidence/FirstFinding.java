@@ -2,10 +2,10 @@ package io.fireweed.recovery.evidence;
 
 import io.fireweed.archive.compare.Lookup;
 import java.io.IOException;
-/// Asks some questions in turn, until one of them finds something. Their order matters: the
-/// operator sees only the first finding, and later questions may cost a download.
 import java.util.Optional;
 
+/// Asks some questions in turn, until one of them finds something. Their order matters: the
+/// operator sees only the first finding, and later questions may cost a download.
 public final class FirstFinding {
   private FirstFinding() {}
 

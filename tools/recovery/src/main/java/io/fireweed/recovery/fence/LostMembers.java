@@ -14,6 +14,17 @@ import io.fireweed.recovery.probe.ClientProbe;
 import io.fireweed.recovery.probe.MemberRound;
 import io.fireweed.recovery.probe.Network;
 import io.fireweed.restore.plan.Address;
+import io.fireweed.restore.plan.Peer;
+import io.fireweed.restore.plan.Plan;
+import io.fireweed.restore.plan.PlanDefinition;
+import io.fireweed.restore.plan.Plans;
+import io.fireweed.restore.plan.Step;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
 /// Makes sure that `--lost` names no member that runs. A plan would not wait for the disk of such a
 /// member, and the guard would keep it from starting again.
 ///
@@ -29,17 +40,6 @@ import io.fireweed.restore.plan.Address;
 ///
 /// @param client empty without a configuration; only the peer ports can answer then
 /// @param ownName the name of the member that is configured on this machine
-import io.fireweed.restore.plan.Peer;
-import io.fireweed.restore.plan.Plan;
-import io.fireweed.restore.plan.PlanDefinition;
-import io.fireweed.restore.plan.Plans;
-import io.fireweed.restore.plan.Step;
-import java.io.IOException;
-import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.stream.Stream;
-
 public record LostMembers(
     Network network,
     Plans plans,

@@ -20,10 +20,6 @@ import io.fireweed.recovery.probe.ClientProbe;
 import io.fireweed.recovery.probe.Network;
 import io.fireweed.recovery.probe.PeerProbe;
 import io.fireweed.recovery.probe.PeerProbe.MemberRevision;
-/// Looks for clusters that run beside a given cluster, outside a recovery plan. `fireweed restore`
-/// writes no plan, so nothing has stopped the old members. [Rivals] judges the members that answer.
-///
-/// @param unchecked gets a warning for each member that runs, but cannot be asked
 import io.fireweed.recovery.probe.SocketNetwork;
 import io.fireweed.recovery.saved.BackupReads;
 import io.fireweed.recovery.saved.FormerAddresses;
@@ -46,6 +42,10 @@ import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
+/// Looks for clusters that run beside a given cluster, outside a recovery plan. `fireweed restore`
+/// writes no plan, so nothing has stopped the old members. [Rivals] judges the members that answer.
+///
+/// @param unchecked gets a warning for each member that runs, but cannot be asked
 public record OtherClusters(
     Network network,
     ClientOptions client,

@@ -19,7 +19,6 @@ import java.util.stream.LongStream;
 /// | has a quorum beside a restored cluster | it has reached the restored revision |
 /// | came before a restored cluster | a member has writes that the restore has missed |
 /// | is in no backup or plan, and has no quorum | a member is further, and has taken a write |
-
 public final class Rivals {
   public static final Advice FOR_THOSE_WRITES =
       Advice.of("for those writes, stop etcd on every machine, then on each: ")

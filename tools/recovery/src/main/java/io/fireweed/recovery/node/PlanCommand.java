@@ -7,11 +7,6 @@ import io.fireweed.archive.catalog.Moment;
 import io.fireweed.client.ClientOptions;
 import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
-/// `fireweed recover`: drafts and writes a plan, or adds decisions to the open plan. The lists of
-/// [PlanningChecks] guard each step.
-///
-/// @param client empty without a configuration
-/// @param ownName the name of the member that is configured on this machine
 import io.fireweed.format.fault.Finding;
 import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.recovery.check.DraftCheck;
@@ -37,6 +32,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
+/// `fireweed recover`: drafts and writes a plan, or adds decisions to the open plan. The lists of
+/// [PlanningChecks] guard each step.
+///
+/// @param client empty without a configuration
+/// @param ownName the name of the member that is configured on this machine
 public record PlanCommand(
     Plans plans,
     Optional<ClientOptions> client,

@@ -11,7 +11,6 @@ import java.util.Optional;
 
 /// Examines the data directory of a stopped member with the [StartingChecks], for `node start` and
 /// for `doctor`.
-
 public record StartPhase(CommandContext context) {
 
   /// Fails if any check cannot read its evidence.

@@ -31,10 +31,10 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
-/// Asks members at their client ports, each on its own thread, so that a member that hangs does not
-/// delay the others. Closing the round ends every call, also one that is still to begin.
 import java.util.stream.Stream;
 
+/// Asks members at their client ports, each on its own thread, so that a member that hangs does not
+/// delay the others. Closing the round ends every call, also one that is still to begin.
 public final class MemberRound implements AutoCloseable {
   /// How long to wait for the other members after the first answer, if the caller will ask again
   /// anyway.

@@ -3,8 +3,6 @@ package io.fireweed.recovery.safety;
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
-/// The checks of `fireweed recover`, in their order. Its draft also goes through the static lists
-/// of [OpeningChecks]. The command may run on any machine, so none of these checks reads a disk.
 import io.fireweed.format.fault.Finding;
 import io.fireweed.recovery.check.CheckRunner;
 import io.fireweed.recovery.check.DraftCheck;
@@ -26,6 +24,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
+/// The checks of `fireweed recover`, in their order. Its draft also goes through the static lists
+/// of [OpeningChecks]. The command may run on any machine, so none of these checks reads a disk.
 public record PlanningChecks(Plans plans, Consumer<Finding> warnings, Instant now) {
   private static final CheckRunner CHECKS = CheckRunner.STRICT;
 

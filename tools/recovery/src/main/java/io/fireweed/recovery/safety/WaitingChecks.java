@@ -27,7 +27,6 @@ import java.util.Optional;
 /// The checks that `fireweed node wait` and `node start` repeat until clients may come in, in their
 /// order. They refuse nothing: the first check that finds a reason to wait ends the round.
 ///
-
 /// @param acrossGaps present only in a wait for all members
 public record WaitingChecks(WaitContext context, Optional<GapComparison> acrossGaps) {
 
