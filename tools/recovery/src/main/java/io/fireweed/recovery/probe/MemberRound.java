@@ -17,6 +17,7 @@ import java.io.InterruptedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -143,8 +144,8 @@ public final class MemberRound implements AutoCloseable {
       throws IOException {
     CompletionService<Optional<T>> ended =
         new ExecutorCompletionService<>(network::runInBackground);
-    List<Future<Optional<T>>> calls =
-        endpoints.stream().map(one -> ended.submit(() -> call.apply(one))).toList();
+    IdentityHashMap<Future<Optional<T>>, Integer> calls = new IdentityHashMap<>();
+    endpoints.forEach(one -> calls.put(ended.submit(() -> call.apply(one)), calls.size()));
     SortedMap<Integer, T> results = new TreeMap<>();
     try {
       for (int left = calls.size(); left > 0; left--) {
@@ -152,7 +153,7 @@ public final class MemberRound implements AutoCloseable {
         if (next == null) {
           break;
         }
-        Waiting.on(next).ifPresent(result -> results.put(calls.indexOf(next), result));
+        Waiting.on(next).ifPresent(result -> results.put(calls.get(next), result));
         hasAnswer |= !results.isEmpty();
       }
     } catch (InterruptedException e) {
