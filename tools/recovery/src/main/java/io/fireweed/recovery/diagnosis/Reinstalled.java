@@ -200,7 +200,7 @@ public record Reinstalled(
         SavedFacts.newestIn(catalog, now),
         census,
         machineId
-            .map(LastSeenMember.all(catalog)::get)
+            .map(id -> LastSeenMember.all(catalog).get(id))
             .map(LastSeenMember::name)
             .or(() -> local.size() == 1 ? Optional.of(local.getFirst()) : namesake),
         !local.isEmpty(),
