@@ -83,7 +83,7 @@ record DiagnosisPrinter(Invocation call, Diagnosis diagnosis) {
     out.println(
         label("outlook")
             + switch (prognosis.outlook()) {
-              case WORKS -> "the steps at the top would work, as far as this machine can check";
+              case WORKS -> "the checks on this machine found no obstacle to the steps at the top";
               case UNPROVEN ->
                   "the checks found no obstacle to the steps at the top, but did not try to restore the backups"
                       + (lacksKit

@@ -51,7 +51,7 @@ record RestoredInit(Invocation call, WriteOut format, String location)
       call.terminal()
           .err()
           .println(
-              "next: if the cluster is lost, run on each of its machines: "
+              "next: if the cluster is lost and its machines have their old addresses, run on each of its machines: "
                   + command("node recover")
                   + "\nnext: otherwise, or if you do not know, ask: "
                   + command("doctor"));

@@ -23,6 +23,7 @@ import io.fireweed.recovery.context.NodeOptions;
 import io.fireweed.recovery.kubeadm.Manifests;
 import io.fireweed.recovery.kubeadm.Readdressing;
 import io.fireweed.recovery.kubeadm.Units;
+import io.fireweed.recovery.probe.Network;
 import io.fireweed.recovery.probe.SocketNetwork;
 import io.fireweed.recovery.settings.NewAddress;
 import io.fireweed.recovery.settings.PortCensus;
@@ -182,13 +183,14 @@ public record NewMachine(
 
   /// {@return the member whose place this machine takes in a running cluster, at its new address}
   private Optional<Peer> findReplaced(Plans plans) throws IOException {
-    PortCensus census = PortCensus.take(catalog, plans, new SocketNetwork());
+    Network network = new SocketNetwork();
+    PortCensus census = PortCensus.take(catalog, plans, network);
     return census
         .findVacancy(PortCensus.hostName())
         .filter(_ -> verb == NodeOptions.Verb.JOIN && census.mayHaveQuorum())
         .flatMap(old ->
             (peerUrls.isEmpty()
-                    ? NewAddress.guess(old).map(NewAddress::peerUrls)
+                    ? NewAddress.guess(old, network).map(NewAddress::peerUrls)
                     : Optional.of(peerUrls))
                 .map(urls -> new Peer(old.name(), 0, urls, List.of())));
   }

@@ -10,7 +10,6 @@ import io.fireweed.format.fault.Finding;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.fault.UnavailableException;
 import io.fireweed.format.schema.EtcdRelease;
-import io.fireweed.format.text.RawWords;
 import io.fireweed.format.text.ShellWord;
 import io.fireweed.host.Reminder;
 import io.fireweed.host.Retry;
@@ -23,7 +22,6 @@ import io.fireweed.recovery.process.EtcdFlags;
 import io.fireweed.recovery.process.EtcdUser;
 import io.fireweed.recovery.process.RunningMember;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -33,15 +31,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /// Stops and starts this machine's member, by the commands of the configuration.
 final class ShellProcess implements MemberProcess {
   private static final Duration STOP_LIMIT = Duration.ofMinutes(2);
-
-  private static final Duration VERSION_LIMIT = Duration.ofSeconds(10);
-  private static final Pattern VERSION = Pattern.compile("etcd Version: (\\d+\\.\\d+)");
 
   /// The member's locks are tested rarely, because a test at the moment when etcd takes them makes
   /// its start fail.
@@ -184,26 +178,9 @@ final class ShellProcess implements MemberProcess {
     return List.copyOf(settings().values());
   }
 
-  /// Only a program that is named `etcd` is run, and only with `--version`.
   @Override
   public Optional<EtcdRelease> findInstalledRelease() throws IOException {
-    List<String> programs =
-        configuredFlags().stream()
-            .flatMap(flags -> flags.words().stream())
-            .filter(word -> word.matches("/.*/etcd") && Files.isRegularFile(RawWords.path(word)))
-            .distinct()
-            .toList();
-    if (programs.size() != 1) {
-      return Optional.empty();
-    }
-    return VERSION
-        .matcher(
-            new SystemQuery(machine.environment(), VERSION_LIMIT)
-                .ask(ShellWord.of(programs.getFirst()), "--version")
-                .text())
-        .results()
-        .findFirst()
-        .flatMap(found -> EtcdRelease.find(found.group(1)));
+    return EtcdProgram.findRelease(configuredFlags(), machine.environment());
   }
 
   @Override

@@ -8,8 +8,8 @@
 /// | [Clients] | [MachineClients] |
 ///
 /// [CommandCheck] examines the configured commands without running them. [UnitSettings] and
-/// [StartedUnit] read how systemd would start etcd, and [HandOver] gives a new member to etcd's
-/// user.
+/// [StartedUnit] read how systemd would start etcd, and [EtcdProgram] which release that is.
+/// [HandOver] gives a new member to etcd's user.
 ///
 /// [UnitFiles] asks through [SystemQuery] which files a unit needs, among them its [UnitScripts].
 /// Only [LastingFiles] are saved.

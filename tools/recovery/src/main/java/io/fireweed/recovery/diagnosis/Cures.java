@@ -2,6 +2,7 @@ package io.fireweed.recovery.diagnosis;
 
 import io.fireweed.archive.pin.Pin;
 import io.fireweed.client.ClientOptions;
+import io.fireweed.client.Endpoint;
 import io.fireweed.client.EtcdctlFlags;
 import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
@@ -9,6 +10,7 @@ import io.fireweed.format.fault.Finding;
 import io.fireweed.format.text.ListText;
 import io.fireweed.format.text.ShellWord;
 import io.fireweed.recovery.machine.Machine;
+import io.fireweed.recovery.probe.ClientProbe;
 import io.fireweed.recovery.settings.NewAddress;
 import io.fireweed.restore.plan.Peer;
 import io.fireweed.settings.Settings;
@@ -133,15 +135,26 @@ final class Cures {
         + "; the cluster has a quorum, and serves";
   }
 
-  /// These steps use etcd's own tools for the unstarted member, because `node start` refuses an
-  /// empty directory and `node join` needs a quorum.
+  /// Without a quorum, the steps use etcd's own tools for the unstarted member, because `node
+  /// start` refuses an empty directory and `node join` needs a quorum.
   private String memberUnstarted() {
     List<String> ids = facts.names(Facts.Voter::isUnstarted);
     List<String> urls =
         Peer.peerUrls(seen.voters().stream().filter(one -> ids.contains(one.name())).toList());
     boolean hasQuorum =
         facts.service() == Facts.Service.SERVES || facts.service() == Facts.Service.NO_SPACE;
-    steps.next("start etcd with --initial-cluster-state existing", urls, Advice.NONE);
+    String byHand = "start etcd with an empty data directory and --initial-cluster-state existing";
+    if (hasQuorum && !machine.isPod()) {
+      for (String url : urls) {
+        steps.next(
+            "stop any etcd that runs, and join",
+            List.of(url),
+            Advice.toRun("fireweed node join --peer-urls " + ShellWord.of(url)));
+      }
+      steps.otherwise("if Fireweed is not installed there, " + byHand, urls, Advice.NONE);
+    } else {
+      steps.next(byHand, urls, Advice.NONE);
+    }
     steps.next("start the member", facts.names(Facts.Voter::mayStart), START);
     if (hasQuorum) {
       for (String id : ids) {
@@ -278,6 +291,18 @@ final class Cures {
       if (isNewMachine) {
         join(steps::otherwise, "if you have recovered like that, join with a new machine", silent);
       }
+    } else if (!machine.isPod()) {
+      cautions.add("this machine does not answer at the address that the cluster has for it");
+      steps.otherwise(
+          "if the machines have new addresses, write a plan with %s in place of MEMBERS"
+              .formatted(withNewUrls(everyVoter())),
+          here,
+          Advice.toRun("fireweed recover REPO --members MEMBERS"));
+      steps.otherwise(
+          "if you have written that plan, recover from the backups and the disks"
+              + together(everyVoter()),
+          everyVoter(),
+          RECOVER);
     }
     return "the cluster has no quorum here: "
         + (facts.any(Facts.Voter::hasLostDisk) ? lostDisks() + ", and " : "")
@@ -288,13 +313,17 @@ final class Cures {
   static void recoverOnNewMachines(Steps.Adder otherwise, List<String> here, List<String> all) {
     otherwise.add(
         "only if all old machines are switched off for good, write a plan with %s in place of MEMBERS"
-            .formatted(all.stream().map(name -> name + "=URL").collect(Collectors.joining(","))),
+            .formatted(withNewUrls(all)),
         here,
         Advice.toRun("fireweed recover REPO --members MEMBERS --lost " + commas(all))
             .and(
                 ". This loses the writes that only the old machines have. If their members still run, you end up with two clusters"));
     otherwise.add(
         "if you have written that plan, recover from the backups" + together(all), all, RECOVER);
+  }
+
+  private static String withNewUrls(List<String> names) {
+    return names.stream().map(name -> name + "=NEW_PEER_URL").collect(Collectors.joining(","));
   }
 
   private String recoveryWaiting(PlanFacts.Open plan) {
@@ -340,7 +369,7 @@ final class Cures {
     }
     return "the recovery "
         + plan.id()
-        + " is under way, and waits for "
+        + " is not finished, and waits for "
         + ListText.of(plan.awaited());
   }
 
@@ -365,14 +394,14 @@ final class Cures {
             Advice.NONE);
       } else {
         steps.otherwise(
-            "if the cluster is to stay smaller, say so",
+            "if the cluster is to stay smaller, stop expecting the others",
             here,
             Advice.toRun("fireweed recover stay-smaller REPO"));
       }
     }
     return seen.missing().map(missing -> missing.size() + ": ").orElse("")
-        + withVerb(facts.leftOut(), " has", " have")
-        + " missed a recovery; the recovered cluster serves";
+        + withVerb(facts.leftOut(), " was", " were")
+        + " left out of a recovery, and must join; the recovered cluster serves";
   }
 
   private String wrongData() {
@@ -415,13 +444,13 @@ final class Cures {
         "if that was a mistake, list the deletions with the commands that undo them",
         here,
         Advice.toRun("fireweed changes --since rev:" + before.revision() + " --deleted"));
-    return "the cluster is healthy, but many keys were deleted from %s on; the state before is pinned as %s"
+    return "the cluster is healthy, but many keys were deleted from %s on; the backup from just before is kept as the pin %s"
         .formatted(before.time().truncatedTo(ChronoUnit.SECONDS), before.name());
   }
 
   private String dbFull() {
     cautions.add(
-        "if the agents defragment, set maintenance: off first. Afterwards, maintenance.compact-after keeps old revisions from filling the db again");
+        "if the agents defragment, first set maintenance: off in the configuration of every machine. Afterwards, maintenance.compact-after keeps old revisions from filling the db again");
     steps.next(
         "with Fireweed's etcdctl, discard etcd's old revisions, defragment and disarm the alarm",
         here,
@@ -480,7 +509,7 @@ final class Cures {
               : "stop the clients or shut them out until the last step has ended");
     }
     if (machine.isPod()) {
-      steps.next("recover once, and the other pods follow", here, command);
+      steps.next("recover in one pod only, and the other pods follow", here, command);
       return;
     }
     steps.next("recover from the backups" + together(voters), voters, command);
@@ -508,10 +537,8 @@ final class Cures {
     }
     join(
         steps::otherwise,
-        (silent.size() == 1
-                ? "if the silent machine is gone for good, switch it off, and join with a new one"
-                : "if the silent machines are gone for good, switch them off, and join with new ones")
-            + " at any address"
+        "if %s gone for good, switch %s off, and once the others serve, join with a new machine at any address"
+                .formatted(withVerb(silent, " is", " are"), silent.size() == 1 ? "it" : "them")
             + together(silent),
         silent);
     if (machine.findKubeadm().isEmpty() && !silent.equals(here)) {
@@ -568,7 +595,7 @@ final class Cures {
         damaged,
         Advice.toRun("fireweed node join --directory ignore")
             .and(
-                ". The cluster loses any write that only the damaged directory has, which is kept under another name"));
+                ". The damaged directory is kept under another name. The cluster loses only writes that no other member has, and a quorum has every acknowledged write"));
   }
 
   private void checkMachines(List<String> silent) {
@@ -613,9 +640,19 @@ final class Cures {
         .collect(Collectors.joining(", and "));
   }
 
+  /// The configuration may name only this machine's member, which is of no use if it is down.
   private String etcdctlFlags() {
     ClientOptions client = machine.cluster().client();
-    return machine.isPod() ? "" : " " + EtcdctlFlags.of(client, client.endpoints());
+    List<String> answering = facts.names(voter -> voter.reach() == Facts.Reach.ANSWERS);
+    List<Endpoint> endpoints =
+        answering.containsAll(here)
+            ? client.endpoints()
+            : ClientProbe.endpoints(
+                    seen.voters().stream()
+                        .filter(voter -> answering.contains(voter.name()))
+                        .flatMap(voter -> voter.clientUrls().stream()))
+                .toList();
+    return machine.isPod() ? "" : " " + EtcdctlFlags.of(client, endpoints);
   }
 
   /// Leaves out members that have never started, because they have no machine on which a command

@@ -69,7 +69,7 @@ record Facts(
     }
 
     boolean isUnstarted() {
-      return disk == DiskState.NEW && !runs();
+      return disk == DiskState.NEW && reach != Reach.ANSWERS;
     }
 
     /// {@return whether the member is stopped, and cannot start from its disk}

@@ -209,7 +209,11 @@ final class Observer {
         .map(address -> ports.getOrDefault(address, Network.Port.SILENT))
         .min(Comparator.naturalOrder())
         .orElse(Network.Port.SILENT)) {
-      case OPEN -> ignoresClients(voter, ports, round) ? Facts.Reach.LISTENS : Facts.Reach.ANSWERS;
+      // An etcd that has founded a cluster of its own may hold the port of a member that was added.
+      case OPEN ->
+          voter.isUnnamed() || ignoresClients(voter, ports, round)
+              ? Facts.Reach.LISTENS
+              : Facts.Reach.ANSWERS;
       case CLOSED -> Facts.Reach.STOPPED;
       case SILENT -> Facts.Reach.SILENT;
     };

@@ -59,6 +59,12 @@ public record Reinstalled(
     List<String> members() {
       return Peer.names(census.members());
     }
+
+    List<String> down() {
+      return members().stream()
+          .filter(name -> !census.names(Network.Port.OPEN).contains(name))
+          .toList();
+    }
   }
 
   /// @param say takes the lines that say what this waits for
@@ -84,8 +90,8 @@ public record Reinstalled(
       case BY_INIT -> {
         if (found.own().isEmpty()) {
           unknown.add(
-              "which member this machine is, because its address does not tell; for NAME, put one of "
-                  + ListText.of(found.members()));
+              "which member this machine replaces, because its address does not tell; for NAME, put one of "
+                  + ListText.of(found.down().isEmpty() ? found.members() : found.down()));
         }
         steps.add(
             step(
@@ -114,18 +120,17 @@ public record Reinstalled(
     }
     return found.hasOldAddress()
         ? "the machine needs its old host name, and an etcd that is stopped and has no data"
-        : "this machine has a new address. Its etcd must be stopped and have no data, and must get that address in its URLs and certificates after the old files are back";
+        : "this machine has a new address. Its etcd must be stopped and have no data. After the first step, put the new address into cluster.endpoints, etcd's four URL settings and its certificates";
   }
 
   private static void addKubeadmSteps(Found found, List<String> unknown, List<CureStep> steps) {
     PortCensus census = found.census();
-    List<String> silent = census.names(Network.Port.SILENT);
     List<String> left = census.votersInReach();
     if (found.own().isEmpty()) {
       steps.add(
           step(
               "take the host name of the machine that is gone, which is one of "
-                  + ListText.of(silent.isEmpty() ? found.members() : silent)
+                  + ListText.of(found.down().isEmpty() ? found.members() : found.down())
                   + ",",
               Advice.toRun("hostnamectl set-hostname NAME")));
     }
@@ -133,7 +138,7 @@ public record Reinstalled(
       steps.add(step("get the files back, and join the cluster", JOIN));
     } else if (found.hasOldAddress()) {
       unknown.add(
-          "whether the other machines have their data, so that starting them would bring the quorum back; ask there first");
+          "whether the other machines have their data, so that starting them would bring the quorum back; first run doctor on them");
       steps.add(
           new CureStep(
               CureStep.Kind.NEXT,

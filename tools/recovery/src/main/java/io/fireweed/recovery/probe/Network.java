@@ -19,6 +19,7 @@ import io.fireweed.host.Progress;
 import io.fireweed.restore.plan.Address;
 import io.fireweed.restore.plan.Peer;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
@@ -111,6 +112,11 @@ public interface Network {
 
   /// {@return whether this machine has that address}
   boolean isLocal(Address address);
+
+  /// {@return the address of this machine from which it would reach another} Nothing is sent.
+  default Optional<InetAddress> findSourceFor(Address other) {
+    return Optional.empty();
+  }
 
   /// {@return whether two host names resolve to the same machine}
   boolean isSameHost(String one, String other);

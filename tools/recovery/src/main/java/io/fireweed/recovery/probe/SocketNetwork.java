@@ -34,10 +34,12 @@ import io.fireweed.host.verify.Examination;
 import io.fireweed.restore.plan.Address;
 import java.io.IOException;
 import java.net.ConnectException;
+import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
 import java.net.Socket;
+import java.net.SocketException;
 import java.net.UnknownHostException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -233,6 +235,16 @@ public final class SocketNetwork implements Network {
       return false;
     } catch (IOException unknown) {
       return false;
+    }
+  }
+
+  @Override
+  public Optional<InetAddress> findSourceFor(Address other) {
+    try (DatagramSocket socket = new DatagramSocket()) {
+      socket.connect(new InetSocketAddress(other.host(), other.port()));
+      return Optional.of(socket.getLocalAddress()).filter(own -> !own.isAnyLocalAddress());
+    } catch (SocketException noRoute) {
+      return Optional.empty();
     }
   }
 

@@ -304,7 +304,7 @@ public final class MemberCheck {
                   + String.join(", ", idle)
                   + ", where this cluster has no member, and which a recovery would wait for",
               Advice.of(
-                      "remove what is no member any more. If it is to come back, run on its machine: ")
+                      "remove what is no member any more, or put in the new address of a member that has moved. If it is to come back, run on its machine: ")
                   .runAnywhere("fireweed node join")));
     }
   }

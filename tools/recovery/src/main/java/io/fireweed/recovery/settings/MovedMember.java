@@ -47,7 +47,7 @@ public record MovedMember(CommandContext context) {
     }
   }
 
-  /// Refuses a plan that has this machine's member at another address than etcd's own flags.
+  /// Refuses a plan that has this machine's member at another address than this new machine.
   void requirePlannedAddress(PlanDefinition definition) throws IOException {
     Optional<Peer> planned = definition.findMember(context.machine().name());
     if (planned.isEmpty()
@@ -56,7 +56,7 @@ public record MovedMember(CommandContext context) {
       return;
     }
     Optional<NewAddress> own = NewAddress.find(context, planned.get());
-    if (own.filter(NewAddress::isCertain).isPresent()) {
+    if (own.isPresent()) {
       throw new Finding(
               Code.WRONG_MACHINE,
               "the recovery has %s at %s, but this machine is at %s"

@@ -10,11 +10,7 @@ import io.fireweed.recovery.process.EtcdFlags;
 import io.fireweed.restore.plan.Address;
 import io.fireweed.restore.plan.Peer;
 import java.io.IOException;
-import java.net.DatagramSocket;
-import java.net.InetSocketAddress;
-import java.net.SocketException;
-import java.net.URI;
-import java.net.URISyntaxException;
+import java.net.Inet6Address;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -66,32 +62,24 @@ public record NewAddress(List<String> peerUrls, boolean isCertain) {
         .filter(own -> !own.peerUrls().equals(known.peerUrls()))
         .map(own -> new NewAddress(own.peerUrls(), true))
         .findFirst()
-        .or(() -> hasOldHost || reaches.isEmpty() ? Optional.empty() : guess(known));
+        .or(() -> hasOldHost || reaches.isEmpty() ? Optional.empty() : guess(known, network));
   }
 
   /// {@return a member's peer URL with the address from which this machine would reach that member}
-  /// Nothing is sent.
-  public static Optional<NewAddress> guess(Peer known) {
-    Optional<Address> old = Address.all(known.peerUrls()).stream().findFirst();
-    if (old.isEmpty()) {
-      return Optional.empty();
-    }
-    try (DatagramSocket socket = new DatagramSocket()) {
-      socket.connect(new InetSocketAddress(old.get().host(), old.get().port()));
-      URI url =
-          new URI(
-              URI.create(known.peerUrls().getFirst()).getScheme(),
-              null,
-              socket.getLocalAddress().getHostAddress(),
-              old.get().port(),
-              null,
-              null,
-              null);
-      return Optional.of(new NewAddress(List.of(url.toString()), false))
-          .filter(_ -> !socket.getLocalAddress().isAnyLocalAddress());
-    } catch (SocketException | URISyntaxException | IllegalArgumentException noRoute) {
-      return Optional.empty();
-    }
+  public static Optional<NewAddress> guess(Peer known, Network network) {
+    String scheme =
+        known.peerUrls().stream().anyMatch(url -> url.startsWith("https:")) ? "https" : "http";
+    return Address.all(known.peerUrls()).stream()
+        .findFirst()
+        .flatMap(old ->
+            network
+                .findSourceFor(old)
+                .map(own ->
+                    own instanceof Inet6Address
+                        ? "[" + own.getHostAddress() + "]"
+                        : own.getHostAddress())
+                .map(host -> scheme + "://" + new Address(host, old.port())))
+        .map(url -> new NewAddress(List.of(url), false));
   }
 
   /// {@return the command that joins a running cluster at this address}

@@ -95,6 +95,14 @@ class CuresTest {
   }
 
   @Test
+  void aMachineThatHasLostItsOwnAddressGetsAPlanWithNewOnes() {
+    assertThat(commands(machine(Optional.empty(), List.of()), Facts.Service.NO_QUORUM, "-s -? -?"))
+        .endsWith(
+            "else [m1] fireweed recover REPO --members MEMBERS",
+            "else [m1, m2, m3] fireweed node recover");
+  }
+
+  @Test
   void membersWhoseDisksMayBeLostTooJoinAtTheSameTime() {
     assertThat(
             commands(machine(Optional.empty(), List.of()), Facts.Service.SERVES, "Xe X? A? A? A?"))

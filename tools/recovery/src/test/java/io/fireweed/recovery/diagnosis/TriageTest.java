@@ -38,6 +38,7 @@ class TriageTest {
     "SERVES, A? A? A? Xn, , MEMBER_UNSTARTED",
     "SERVES, A? A? A? -n, , MEMBER_UNSTARTED",
     "SERVES, A? A? A? An, ,",
+    "SERVES, A? A? Ln, , MEMBER_UNSTARTED",
     "NO_QUORUM, A? Xn, , MEMBER_UNSTARTED",
     "NO_QUORUM, A? A? Xs Xn, , QUORUM_DOWN",
     "NO_QUORUM, A? Xe Xe -n, , QUORUM_LOST",

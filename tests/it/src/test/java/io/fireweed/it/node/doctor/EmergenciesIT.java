@@ -2,7 +2,9 @@ package io.fireweed.it.node.doctor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fireweed.client.Endpoint;
 import io.fireweed.client.EtcdClient;
+import io.fireweed.client.PeerPort;
 import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.PlayedServer;
 import io.fireweed.fixtures.PrintedHint;
@@ -18,6 +20,7 @@ import io.fireweed.it.node.site.Call;
 import io.fireweed.it.node.site.Scenarios;
 import io.fireweed.it.node.site.SilentPorts;
 import io.fireweed.it.node.site.Site;
+import io.fireweed.net.tls.TlsFiles;
 import io.fireweed.restore.repository.KitText;
 import io.fireweed.setup.kit.RecoveryKit;
 import java.io.IOException;
@@ -160,6 +163,32 @@ class EmergenciesIT extends Scenarios {
 
     assertThat(cure.doctor().text()).contains(url).doesNotContain("node start", "node recover");
     etcdctl(cure.lines("else").getFirst()).ends(0);
+    requireHealthy();
+  }
+
+  /// Its etcd either exits on the old directory, or founds a cluster of its own on an empty one.
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aMemberThatWasAddedAgainByHandJoins(boolean isWiped) {
+    beginWithBackupsEverywhere();
+    m1.removeMember(m3.header().getMemberId());
+    m3.kill();
+    Eventually.within(
+        Site.PATIENCE,
+        site::lastWords,
+        () -> {
+          m1.etcdctl("member add m3 --peer-urls " + m3.peerUrl);
+          return m1.ask(EtcdClient::members).size() == 3;
+        });
+    if (isWiped) {
+      m3.wipe();
+      m3.start();
+      PeerPort port = new PeerPort(Endpoint.parse(m3.peerUrl), TlsFiles.system());
+      Eventually.within(Site.PATIENCE, site::lastWords, () -> port.findCluster().isPresent());
+    }
+    Call doctor = ask(m3, "member-unstarted").doctor();
+    m3.kill();
+    m3.follow(doctor, "node join --peer-urls").ends(0);
     requireHealthy();
   }
 
@@ -570,14 +599,12 @@ class EmergenciesIT extends Scenarios {
   void anEtcdThatIsTooOldForItsDataIsNotStarted() {
     site.size = 1;
     m1.kind = Kind.GO_3_7;
-    m1.startWords = " " + Kind.GO_3_6.programs().etcd();
     site.begin();
     m1.kill();
     m1.kind = Kind.GO_3_6;
     Prescription cure = ask(m1, "etcd-too-old");
     cure.doctor().says("its data is of etcd 3.7, and this machine has etcd 3.6");
     m1.kind = Kind.GO_3_7;
-    m1.startWords = "";
     m1.configure();
     cure.follow();
     requireHealthy();
