@@ -114,8 +114,14 @@ final class Cures {
 
   private String memberStopped() {
     List<String> stopped = facts.names(Facts.Voter::mayStart);
-    noteUnexaminedDisks();
+    List<String> unseen = noteUnexaminedDisks();
     steps.next("start the member", stopped, START);
+    if (!machine.isPod()) {
+      steps.otherwise(
+          "if a start is refused because the data is lost, replace the member" + together(unseen),
+          unseen,
+          JOIN);
+    }
     replaceSilentMachines();
     return withVerb(stopped, " is stopped", " are stopped")
         + "; the cluster has a quorum, and serves";

@@ -30,6 +30,7 @@ import io.fireweed.recovery.node.OpenPhase;
 import io.fireweed.recovery.saved.Backups;
 import io.fireweed.restore.plan.PlanDefinition;
 import io.fireweed.restore.plan.Plans;
+import io.fireweed.restore.plan.Step;
 import io.fireweed.restore.plan.Traits;
 import io.fireweed.restore.point.RepositoryRestore;
 import java.io.IOException;
@@ -459,12 +460,21 @@ class OtherWritesIT extends Scenarios {
     site.expectLost("segment");
   }
 
+  /// Records what `fireweed recover` does on a machine from which m2 and m3 are cut off.
+  private void declareOfTheOthers(List<Step> steps) throws IOException {
+    for (Step step : steps) {
+      site.plan().note(step, "m2");
+      site.plan().note(step, "m3");
+    }
+  }
+
   @ParameterizedTest
-  @ValueSource(strings = {"--lost m2,m3 --without m2,m3", "--lost m2,m3"})
-  void aPlanThatLeavesMachinesOutIsNotFollowedAfterTheirReturn(String words) throws IOException {
+  @ValueSource(booleans = {true, false})
+  void aPlanThatLeavesMachinesOutIsNotFollowedAfterTheirReturn(boolean isWithoutThem)
+      throws IOException {
     site.begin();
     openPlan(new Moment.Latest());
-    m1.fireweed("recover " + words).ends(0);
+    declareOfTheOthers(isWithoutThem ? List.of(Step.LOST, Step.WITHOUT) : List.of(Step.LOST));
     m1.kill();
     site.write("newer", List.of(m2, m3));
     site.all().forEach(Box::kill);
@@ -522,7 +532,7 @@ class OtherWritesIT extends Scenarios {
   void aClockThatWasAheadDoesNotMakeSuchAPlanSeemRecent() throws IOException {
     site.begin();
     openPlan(new Moment.Latest(), site.now().plus(Duration.ofMinutes(30)));
-    m1.fireweed("recover --lost m2,m3 --without m2,m3").ends(0);
+    declareOfTheOthers(List.of(Step.LOST, Step.WITHOUT));
     site.backup();
     site.all().forEach(Box::kill);
     site.awaitStaleBackup();
