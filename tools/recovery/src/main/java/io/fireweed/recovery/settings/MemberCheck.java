@@ -168,6 +168,7 @@ public final class MemberCheck {
   }
 
   /// {@return the member of this machine: by its address, else by its directory, else by its name}
+  /// A member that was added and has never started has no name yet.
   private Optional<Peer> findOwn(List<Peer> members, Optional<Peer> held) throws IOException {
     List<Peer> here = members.stream().filter(network::isLocal).toList();
     Optional<Peer> named =
@@ -182,7 +183,9 @@ public final class MemberCheck {
     Optional<Peer> own =
         here.size() == 1
             ? Optional.of(here.getFirst())
-            : held.or(() -> named.filter(one -> runsHere || here.contains(one)));
+            : held.or(() -> named.filter(one -> runsHere || here.contains(one)))
+                .or(() ->
+                    here.stream().filter(one -> named.isEmpty() && one.isUnnamed()).findFirst());
     boolean isUnnamed = own.filter(Peer::isUnnamed).isPresent();
     boolean isLeftOut = own.isEmpty() && leftOut.names().contains(machine.name());
     if (!isUnnamed && !isLeftOut && (own.isEmpty() || !own.equals(named))) {
