@@ -5,6 +5,7 @@ import io.fireweed.format.disk.Disk;
 import io.fireweed.format.disk.DiskFile;
 import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.CorruptException;
+import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.wire.Bytes;
 import java.io.IOException;
 import java.lang.foreign.Arena;
@@ -136,9 +137,13 @@ public final class DbFile implements AutoCloseable {
   }
 
   /// {@return the state of a meta of this file, as far as the file goes; for [Checker] and salvage}
+  ///
+  /// @throws RefusedException if the meta is from an earlier opening and was overwritten since
   public ReadTx readDamaged(Meta meta) {
     if (!validMetas().contains(meta)) {
-      throw new IllegalArgumentException("not a meta of " + path + ": " + meta);
+      throw new RefusedException(
+          path + " changed while it was being read",
+          "stop the program that writes to it, then run this command again");
     }
     Pages pages = new Pages(path, image, meta.pageSize(), meta.hwm().value());
     return new ReadTx(pages, meta, () -> {});

@@ -7,6 +7,7 @@ import io.fireweed.format.checksum.Fnv1a64;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.CorruptException;
+import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.wire.Bytes;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
@@ -80,6 +81,19 @@ class DbFileTest {
     LittleEndian.putU64(bytes, 16 + 56, checksum);
     assertThat(Images.open(image).metaSlots().getFirst())
         .isEqualTo(new MetaSlot.Invalid(new Pgid(0), 24, "page size", 1024, pageSize));
+  }
+
+  @Test
+  void aStateThatWasOverwrittenSinceAnEarlierOpeningIsRefused() {
+    byte[] image = Images.build(BulkOptions.ETCD, Images.smallContent());
+    Meta seen = Images.open(image).current();
+    for (int page = 0; page < 2; page++) {
+      new Meta(4096, seen.root(), 0, Pgid.NOT_STORED, seen.hwm(), new Txid(100 + page))
+          .writePage(MemorySegment.ofArray(image), page * 4096L, new Pgid(page));
+    }
+    assertThatThrownBy(() -> Images.open(image).readAt(seen))
+        .isInstanceOf(RefusedException.class)
+        .hasMessageContaining("changed while it was being read");
   }
 
   @Test
