@@ -132,11 +132,14 @@ final class Reader {
     while (!left.isEmpty()) {
       Prescription.Step step = left.removeFirst();
       site.awaitStaleBackup();
-      for (Box box : machinesOf(step, printed.machine())) {
+      List<Box> machines = machinesOf(step, printed.machine());
+      // A command that has failed alone may succeed when other machines take part.
+      String company = machines.size() > 1 ? ", on " + step.machines() : "";
+      for (Box box : machines) {
         if (step.command().isEmpty()) {
           doByHand(step);
         } else {
-          begun.put(type(step.command(), box, printed.machine()), box);
+          begun.put(type(step.command(), box, printed.machine(), company), box);
         }
       }
       if (isPartOfRecovery(step) && left.stream().anyMatch(Reader::isPartOfRecovery)) {
@@ -220,8 +223,10 @@ final class Reader {
     }
   }
 
-  private Call type(String command, Box box, Box asked) throws IOException {
-    note(box, command.replaceFirst("^fireweed ", "").replaceAll(" (-c|--identity) \\S+", ""));
+  private Call type(String command, Box box, Box asked, String company) throws IOException {
+    note(
+        box,
+        command.replaceFirst("^fireweed ", "").replaceAll(" (-c|--identity) \\S+", "") + company);
     PrintedHint hint = new PrintedHint(command);
     if (!command.startsWith("fireweed ")) {
       return Prescription.etcdctl(site, hint);
