@@ -32,8 +32,8 @@ record BackupComparison(
     };
   }
 
-  /// A contradiction that the other repository explains is classed as disputed. It needs another
-  /// remedy, which the full checks of `doctor` name.
+  /// A contradiction that the other repository or an extract explains is classed as disputed. It
+  /// needs another remedy, which the full checks of `doctor` name.
   private static BackupComparison ofBreak(
       BackupLineage lineage, SavedFacts saved, ClientProbe.Responder serving, Finding finding)
       throws IOException {
@@ -45,6 +45,7 @@ record BackupComparison(
     }
     return finding.code() == Code.CLUSTER_CONTRADICTS_BACKUPS
             && !lineage.isRestoredElsewhere(serving.clusterId())
+            && !lineage.mayBeOfExtract(serving)
             && lineage.byCatalog(serving) instanceof BackupLineage.Result.Breaks
         ? new BackupComparison(
             Facts.Service.CONTRADICTS_BACKUPS, Optional.of(finding), Optional.empty())

@@ -379,12 +379,31 @@ public record BackupLineage(
             .and(BackupHints.ACCEPT));
   }
 
-  private static Result breaks(ClientProbe.Responder serving, long revision, String why) {
+  /// Returns whether a cluster's revision suggests that another tool has restored it from a file of
+  /// `fireweed extract`. Only the cluster's first backup can confirm that.
+  public boolean mayBeOfExtract(ClientProbe.Responder serving) throws IOException {
+    long revision = serving.status().getHeader().getRevision();
+    long saved = lastRevisionOf(catalog, serving.clusterId());
+    return catalog.restores().values().stream()
+        .filter(restore -> restore.isExtract() && saved < restore.startRevision())
+        .filter(extract -> !RestoreGraph.isBumpBetween(extract.startRevision(), revision))
+        .anyMatch(extract -> hasPassedBumpOf(extract, revision));
+  }
+
+  private Result breaks(ClientProbe.Responder serving, long revision, String why)
+      throws IOException {
+    Advice forExtract =
+        mayBeOfExtract(serving)
+            ? Advice.of("if it was restored from a file of fireweed extract, back it up first: ")
+                .run("fireweed backup")
+                .and(". Otherwise, ")
+            : Advice.NONE;
     return new Result.Breaks(
         Code.CLUSTER_CONTRADICTS_BACKUPS,
         "cluster %s at %s, at revision %d, does not continue the backups: %s"
             .formatted(new ClusterId(serving.clusterId()), serving.endpoint(), revision, why),
-        Advice.of(
+        forExtract
+            .and(
                 "to get the cluster of the backups, stop etcd on every machine first, at least on those of "
                     + String.join(", ", Peer.names(serving.voters()))
                     + "; what it has written stays only in its directories. Then on each machine: ")

@@ -20,29 +20,42 @@ import java.util.Optional;
 record ExtractedDirectory(CommandContext context) {
   private static final Disk DISK = new LocalDisk();
 
+  private interface Comparison {
+    boolean of(Catalog catalog, long cluster, ReadTx db) throws IOException;
+  }
+
   /// Links the cluster of such a directory to the backups, which do not know its cluster id yet.
   void claim() throws IOException {
+    if (compare(ExtractClaim::claim)) {
+      context.backups().refresh();
+    }
+  }
+
+  boolean isUnclaimed() throws IOException {
+    return compare(ExtractClaim::isDue);
+  }
+
+  private boolean compare(Comparison comparison) throws IOException {
     Catalog catalog = context.backups().catalog();
     Path db = context.machine().place().db();
     if (catalog.restores().values().stream().noneMatch(RestoreRecord::isExtract)
         || !DISK.exists(db)) {
-      return;
+      return false;
     }
     Optional<Long> cluster = context.directories().findWholeIdentity().map(WalMetadata::clusterId);
     if (cluster.isEmpty() || context.plans().replaced().containsKey(cluster.get())) {
-      return;
+      return false;
     }
     try (DbFile file = DbFile.open(DISK, db);
         ReadTx tx = file.read()) {
-      if (ExtractClaim.claim(catalog, cluster.get(), tx)) {
-        context.backups().refresh();
-      }
+      return comparison.of(catalog, cluster.get(), tx);
     } catch (Fault | IOException failure) {
       context
           .waiter()
           .warnSkipped(
               "the directory was not compared with the recorded extracts: "
                   + FailureText.of(failure));
+      return false;
     }
   }
 }

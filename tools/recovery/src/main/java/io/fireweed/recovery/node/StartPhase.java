@@ -13,9 +13,20 @@ import java.util.Optional;
 /// for `doctor`.
 public record StartPhase(CommandContext context) {
 
-  /// Fails if any check cannot read its evidence.
+  /// Changes nothing, and fails if any check cannot read its evidence.
   public void requireContained() throws IOException {
-    examine(CheckRunner.STRICT);
+    examine(CheckRunner.STRICT, this::needsNoClaim);
+  }
+
+  private boolean needsNoClaim() throws IOException {
+    boolean isUnclaimed = new ExtractedDirectory(context).isUnclaimed();
+    if (isUnclaimed) {
+      context
+          .waiter()
+          .warnSkipped(
+              "the data directory was not compared with the backups, because it was restored from an extract, and its cluster has no backup yet");
+    }
+    return !isUnclaimed;
   }
 
   /// Runs all checks that can read their evidence, and names the others in a warning. A storage or
@@ -23,13 +34,20 @@ public record StartPhase(CommandContext context) {
   void runSkippingUnreadable() throws IOException {
     CheckRunner.Skipping runner = new CheckRunner.Skipping();
     try {
-      runner.run("any problem with the data directory", () -> examine(runner));
+      runner.run("any problem with the data directory", () -> examine(runner, () -> claim(runner)));
     } finally {
       runner.report(context.waiter()::warnSkipped);
     }
   }
 
-  private void examine(CheckRunner runner) throws IOException {
+  private boolean claim(CheckRunner runner) throws IOException {
+    runner.run("a restored export", new ExtractedDirectory(context)::claim);
+    return true;
+  }
+
+  /// @param isComparable whether the backups know the directory's cluster, if it is from an extract
+  private void examine(CheckRunner runner, CheckRunner.Question<Boolean> isComparable)
+      throws IOException {
     Optional<WalMetadata> own = context.directories().findWholeIdentity();
     if (own.isEmpty() || context.directories().isInUse()) {
       return;
@@ -38,8 +56,9 @@ public record StartPhase(CommandContext context) {
     StoppedMember member = StoppedMember.of(context, own.get().clusterId());
     if (context.options().clusterChoice() == NodeOptions.ClusterChoice.OF_THE_BACKUPS) {
       checks.ifTheMemberIsStopped(runner);
-      runner.run("a restored export", new ExtractedDirectory(context)::claim);
-      checks.afterClaimingAnExtract(runner, member);
+      if (isComparable.answer()) {
+        checks.afterClaimingAnExtract(runner, member);
+      }
     }
     checks.askTheMembers(runner, member);
   }

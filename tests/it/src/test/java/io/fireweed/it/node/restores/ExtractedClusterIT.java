@@ -7,6 +7,7 @@ import io.fireweed.backup.job.BackupHints;
 import io.fireweed.fixtures.Slow;
 import io.fireweed.format.fault.Code;
 import io.fireweed.it.node.site.Box;
+import io.fireweed.it.node.site.Call;
 import io.fireweed.it.node.site.SuccessorScenarios;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -56,6 +57,32 @@ class ExtractedClusterIT extends SuccessorScenarios {
 
     m1.node("wait --all").ends(0);
     requireQuiet();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {FIRST_TOKEN, "new"})
+  void doctorAdvisesTheFirstBackup(String token) {
+    site.size = 1;
+    site.begin();
+    restoreByEtcd(extract("@latest", "s.db"), token, site.all());
+
+    Call doctor = m1.fireweed("doctor").ends(3, "from a file of fireweed extract");
+
+    assertThat(doctor.text()).doesNotContain("wrong-data");
+    m1.follow(doctor, "backup").ends(0);
+    m1.fireweed("doctor").ends(0);
+  }
+
+  @Test
+  void doctorClaimsNoExtract() throws IOException {
+    site.begin();
+    m3.kill();
+    m1.header();
+    restoreDirectoriesByEtcd(extract("@latest", "s.db"), "rehearsal", List.of(m3));
+
+    m3.fireweed("doctor").says("verdict  ");
+
+    assertThat(site.catalog().restores().values()).allMatch(RestoreRecord::isExtract);
   }
 
   @Test

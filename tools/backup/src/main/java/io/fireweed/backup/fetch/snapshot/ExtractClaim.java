@@ -35,6 +35,27 @@ public final class ExtractClaim {
   /// If a db was restored from an extracted snapshot whose record has no cluster id yet, stores the
   /// record with the given id. Returns whether it did.
   public static boolean claim(Catalog catalog, long clusterId, ReadTx db) throws IOException {
+    Optional<Map.Entry<ObjectName, RestoreRecord>> extract = findUnclaimed(catalog, clusterId, db);
+    if (extract.isEmpty()) {
+      return false;
+    }
+    ObjectName name = extract.get().getKey();
+    Label claimed = claimedBy(extract.get().getValue(), clusterId, db).label(name.serial());
+    for (Folder folder : catalog.folders()) {
+      if (folder.objects().containsKey(name)) {
+        ObjectName _ = catalog.repository().put(folder.path(), claimed);
+      }
+    }
+    return true;
+  }
+
+  /// {@return whether [#claim] would store a record}
+  public static boolean isDue(Catalog catalog, long clusterId, ReadTx db) throws IOException {
+    return findUnclaimed(catalog, clusterId, db).isPresent();
+  }
+
+  private static Optional<Map.Entry<ObjectName, RestoreRecord>> findUnclaimed(
+      Catalog catalog, long clusterId, ReadTx db) throws IOException {
     List<Map.Entry<ObjectName, RestoreRecord>> all =
         List.copyOf(catalog.restores().reversed().entrySet());
     List<Map.Entry<ObjectName, RestoreRecord>> fitting =
@@ -44,19 +65,9 @@ public final class ExtractClaim {
       fitting =
           all.stream().filter(one -> hasFurtherBump(one.getValue(), keys, db)).limit(1).toList();
     }
-    if (fitting.isEmpty()
-        || !fitting.getFirst().getValue().isExtract()
-        || fitting.stream().anyMatch(one -> one.getValue().clusterId() == clusterId)) {
-      return false;
-    }
-    ObjectName name = fitting.getFirst().getKey();
-    Label claimed = claimedBy(fitting.getFirst().getValue(), clusterId, db).label(name.serial());
-    for (Folder folder : catalog.folders()) {
-      if (folder.objects().containsKey(name)) {
-        ObjectName _ = catalog.repository().put(folder.path(), claimed);
-      }
-    }
-    return true;
+    return fitting.stream().anyMatch(one -> one.getValue().clusterId() == clusterId)
+        ? Optional.empty()
+        : fitting.stream().findFirst().filter(one -> one.getValue().isExtract());
   }
 
   /// {@return the record of an extracted snapshot, completed with the cluster id and revision bump
