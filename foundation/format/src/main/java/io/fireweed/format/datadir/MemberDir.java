@@ -156,6 +156,11 @@ public record MemberDir(Path dataDir, Path walDir, Path memberDir) {
     }
   }
 
+  /// {@return whether the data directory is gone, while the log survives on another disk}
+  public boolean hasOnlyItsLog(Disk disk) throws IOException {
+    return disk.kind(dataDir) == FileKind.ABSENT && disk.kind(walDir) == FileKind.DIRECTORY;
+  }
+
   /// {@return the members whose data directories stand in this one, which is none itself}
   public List<MemberDir> below(Disk disk) throws IOException {
     List<MemberDir> found = new ArrayList<>();

@@ -289,13 +289,7 @@ public final class DiskDirectories implements Directories {
 
   @Override
   public Optional<MemberDir> findRemains() throws IOException {
-    if (!hasRemains(place)) {
-      return Optional.empty();
-    }
-    // The data directory may be gone while the log survives on another disk.
-    createOwned(place.dataDir());
-    createOwned(place.memberDir());
-    return Optional.of(place);
+    return hasRemains(place) ? Optional.of(place) : Optional.empty();
   }
 
   @Override

@@ -37,6 +37,17 @@ class KeptDirectoryTest {
     assertThat(Files.readAttributes(kept.getLast(), ACCESS)).isEqualTo(log);
   }
 
+  @Test
+  void lookingAtALogWhoseDataDirectoryIsGoneCreatesNothing() throws IOException {
+    MemberDir place = MemberDir.of(root.resolve("data"), root.resolve("log"));
+    fill(place);
+    new LocalDisk().deleteTree(place.dataDir());
+
+    assertThat(new DiskDirectories(new LocalDisk(), place).findRemains()).contains(place);
+
+    assertThat(place.dataDir()).doesNotExist();
+  }
+
   private static void fill(MemberDir place) throws IOException {
     Files.createDirectories(place.snapDir());
     Files.createDirectories(place.walDir());

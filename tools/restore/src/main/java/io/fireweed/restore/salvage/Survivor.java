@@ -47,7 +47,9 @@ public record Survivor(
   /// @throws io.fireweed.format.fault.NotFoundException if it is not a data directory
   /// @throws io.fireweed.format.fault.RefusedException if a member runs on it
   public static Survivor look(Disk disk, int number, MemberDir place) throws IOException {
-    place.requireMember(disk);
+    if (!place.hasOnlyItsLog(disk)) {
+      place.requireMember(disk);
+    }
     requireReadable(disk, place);
     place.requireFree(disk);
     List<DbEvidence> dbs = new ArrayList<>(List.of(DbTriage.look(disk, place.db())));
