@@ -118,8 +118,13 @@ public record LocalDbOperations(
   }
 
   /// Returns the etcd release for which the new member is built: the configured release, or else
-  /// the release that the backups recorded.
-  private EtcdRelease release(BuiltPoint point) {
+  /// the release that the backups recorded. If etcd was taken back by one release since, that is
+  /// chosen. Both releases start on its data, so no harm is done if the wrong program was asked.
+  private EtcdRelease release(BuiltPoint point) throws IOException {
+    Optional<EtcdRelease> configured = context.machine().member().release();
+    if (configured.isPresent()) {
+      return configured.get();
+    }
     ClusterMetadata around = point.metadata();
     String seen =
         around.members().stream()
@@ -127,12 +132,12 @@ public record LocalDbOperations(
             .findFirst()
             .map(row -> around.versions().get(row.id().value()))
             .orElse(point.version());
+    EtcdRelease saved = EtcdRelease.find(seen).orElse(EtcdRelease.V3_7);
     return context
-        .machine()
-        .member()
-        .release()
-        .or(() -> EtcdRelease.find(seen))
-        .orElse(EtcdRelease.V3_7);
+        .process()
+        .findInstalledRelease()
+        .filter(installed -> installed.minor() == saved.minor() - 1)
+        .orElse(saved);
   }
 
   @Override

@@ -19,6 +19,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// The member starts, however its machine is set up.
 public class SettingsIT extends Scenarios {
@@ -164,6 +166,23 @@ public class SettingsIT extends Scenarios {
       box.memberSettings = box == m1 ? ", release: 3.5" : ", release: 3.4";
     }
     assertThat(site.recover()).contains("for etcd 3.4").doesNotContain("for etcd 3.5");
+    site.requireRecovered();
+  }
+
+  @ParameterizedTest
+  @Slow
+  @CsvSource({"3.7, 3.6", "3.6, 3.5", "3.5, 3.4"})
+  void theRowsFitAnEtcdThatWasTakenBackByOneRelease(String saved, String installed)
+      throws IOException {
+    site.size = 1;
+    m1.kind = Kind.valueOf("GO_" + saved.replace('.', '_'));
+    site.begin();
+    site.write("newer");
+    m1.kill();
+    site.awaitStaleBackup();
+    m1.kind = Kind.valueOf("GO_" + installed.replace('.', '_'));
+
+    m1.node("recover").ends(0, "for etcd " + installed);
     site.requireRecovered();
   }
 
