@@ -31,9 +31,11 @@ record MemberDoctor(Invocation call, Settings settings, WriteOut format) {
     Optional<Diagnosis> diagnosis;
     try (OpenRepository access = RepositoryFlags.open(call)) {
       diagnosis = NextSteps.diagnose(call, settings, machine, access);
-      if (format == WriteOut.TABLE) {
-        diagnosis.ifPresent(found -> DiagnosisPrinter.of(call, found).print(call.terminal().out()));
-      }
+      // JSON is complete only after the checks, which take long if members hang.
+      PrintStream early = format == WriteOut.TABLE ? call.terminal().out() : call.terminal().err();
+      diagnosis
+          .filter(found -> format == WriteOut.TABLE || !found.situation().isNote())
+          .ifPresent(found -> DiagnosisPrinter.of(call, found).print(early));
       try (Reminder _ =
           Reminder.ofLongWork(call.terminal().err()::println, "for the checks of a recovery")) {
         items.addAll(ReadinessVerb.examine(call, settings, machine, access, history));

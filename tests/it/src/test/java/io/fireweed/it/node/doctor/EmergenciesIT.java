@@ -564,6 +564,17 @@ class EmergenciesIT extends Scenarios {
   }
 
   @Test
+  void withJsonTheDiagnosisDoesNotWaitForTheChecksEither() {
+    beginWithBackupsEverywhere();
+    List.of(m2, m3).forEach(box -> box.signal("STOP"));
+    Call doctor = m1.fireweed("doctor -w json").says("no-leader");
+    assertThat(doctor.text()).doesNotContain("\"verdict\"");
+    List.of(m2, m3).forEach(box -> box.signal("CONT"));
+    doctor.says("\"situation\":\"no-leader\"");
+    requireHealthy();
+  }
+
+  @Test
   void membersThatAreOnlySlowGetNoDiagnosis() {
     beginWithBackupsEverywhere();
     site.all().forEach(box -> box.signal("STOP"));
