@@ -98,13 +98,24 @@ public final class Configuration {
     Path file = call.pathFlag(FLAG);
     if (Files.notExists(file)) {
       throw new NotFoundException(
-          file + ": the configuration file does not exist", "name another with -c FILE");
+          file + ": the configuration file does not exist",
+          needsKitHint(call)
+              ? Advice.of(
+                      "name another with -c FILE. On a reinstalled machine, begin with the recovery kit: ")
+                  .run("fireweed doctor --identity KIT")
+              : Advice.of("name another with -c FILE"));
     }
     try {
       return reading.of(file, call.terminal().environment());
     } catch (RefusedException e) {
       throw usage(e);
     }
+  }
+
+  private static boolean needsKitHint(Invocation call) {
+    String verb = call.path().get(1).name();
+    return verb.equals("node")
+        || (verb.equals("doctor") && !call.isGiven(RepositoryFlags.IDENTITY));
   }
 
   public static boolean isFilledIn(Invocation call) throws IOException {

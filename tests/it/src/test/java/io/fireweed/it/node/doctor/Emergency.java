@@ -1,9 +1,14 @@
 package io.fireweed.it.node.doctor;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.fireweed.client.EtcdClient;
 import io.fireweed.fixtures.Eventually;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.wire.Bytes;
+import io.fireweed.host.Room;
+import io.fireweed.it.backup.RunningAgent;
+import io.fireweed.it.cluster.Kind;
 import io.fireweed.it.node.site.Box;
 import io.fireweed.it.node.site.SilentPorts;
 import io.fireweed.it.node.site.Site;
@@ -27,6 +32,9 @@ import java.util.stream.Stream;
 /// A backed-up cluster, and what has happened to it. This is the truth that a [Reader] knows of the
 /// machines, by which it decides the conditions of printed steps.
 final class Emergency implements AutoCloseable {
+  /// The prefix of the keys that are deleted by mistake.
+  static final String SHOP = "/shop/";
+
   final Site site;
   final Random random;
 
@@ -44,6 +52,9 @@ final class Emergency implements AutoCloseable {
   private final boolean learnsMembers;
   private final List<SilentPorts> silenced = new ArrayList<>();
 
+  /// The machines in a random order. An accident of one machine happens to the first.
+  private final List<Box> all;
+
   /// What can happen, with the smallest cluster that it can happen to.
   enum Accident {
     MEMBERS_STOPPED(3),
@@ -60,6 +71,10 @@ final class Emergency implements AutoCloseable {
     RECOVERY_MISSED(3),
     STARTED_EMPTY(1),
     DB_FULL(1),
+    DISK_FULL(1),
+    ETCD_TOO_OLD(1),
+    KEYS_DELETED(1),
+    REINSTALLED(1),
     WRONG_PASSWORD(1);
 
     private final int smallest;
@@ -85,6 +100,9 @@ final class Emergency implements AutoCloseable {
       site.add("m" + number);
     }
     site.all().forEach(box -> machines.put(box.name, box));
+    this.all = new ArrayList<>(site.all());
+    Collections.shuffle(all, random);
+    prepareFor(accident);
     site.etcdFlags = "--bcrypt-cost 4 --quota-backend-bytes=" + (4 << 20);
     site.clusterSettings = learnsMembers ? ", learn-members: on" : "";
     machines.values().forEach(this::listMachines);
@@ -92,6 +110,17 @@ final class Emergency implements AutoCloseable {
     site.settings = RecoveryKit.keysIn(List.of(KitText.read(kit))).yaml();
     site.begin();
     site.all().forEach(site::backup);
+  }
+
+  private void prepareFor(Accident accident) throws IOException {
+    Box first = all.getFirst();
+    switch (accident) {
+      case DISK_FULL -> first.mount(first.data.getParent(), 512L << 20);
+      case ETCD_TOO_OLD -> all.forEach(box -> box.kind = Kind.GO_3_7);
+      case KEYS_DELETED -> first.settings = "pins: {deletes: 20}";
+      case REINSTALLED -> first.settings = "files: [fireweed.yaml]";
+      default -> {}
+    }
   }
 
   /// Writes the present machines into the configuration of one of them.
@@ -104,22 +133,21 @@ final class Emergency implements AutoCloseable {
   }
 
   void happen(Accident accident) throws IOException {
-    List<Box> all = new ArrayList<>(site.all());
-    Collections.shuffle(all, random);
     List<Box> few = all.subList(0, 1 + random.nextInt(Math.max(1, site.size / 2)));
     List<Box> most = all.subList(0, majority() + random.nextInt(site.size - majority() + 1));
+    Box first = all.getFirst();
     Box last = all.getLast();
     site.write("newer");
     switch (accident) {
       case MEMBERS_STOPPED -> site.kill(few);
       case QUORUM_STOPPED -> site.kill(most);
-      case MEMBER_HANGS -> all.getFirst().signal("STOP");
+      case MEMBER_HANGS -> first.signal("STOP");
       case MEMBER_UNSTARTED -> addMemberByMistake(last);
       case DISKS_LOST -> loseDisks(few);
       case DISK_DAMAGED -> {
-        all.getFirst().kill();
-        Files.writeString(all.getFirst().db(), "x".repeat(1 << 15));
-        withoutData.add(all.getFirst().name);
+        first.kill();
+        Files.writeString(first.db(), "x".repeat(1 << 15));
+        withoutData.add(first.name);
       }
       case QUORUM_LOST -> loseDisks(most);
       case MACHINES_GONE -> loseMachines(few);
@@ -137,6 +165,18 @@ final class Emergency implements AutoCloseable {
         all.forEach(Box::header);
       }
       case DB_FULL -> fillDb(last);
+      case DISK_FULL -> fillDisk(first);
+      case ETCD_TOO_OLD -> {
+        first.kill();
+        first.kind = Kind.GO_3_6;
+      }
+      case KEYS_DELETED -> deleteManyKeys(first);
+      case REINSTALLED -> {
+        loseDisks(List.of(first));
+        Files.delete(first.configure());
+        new LocalDisk().deleteTree(first.home.resolve("work"));
+        first.hasConfiguration = false;
+      }
       case WRONG_PASSWORD -> {
         last.addUser("root");
         last.etcdctl("user grant-role root root").requireSuccess();
@@ -225,6 +265,64 @@ final class Emergency implements AutoCloseable {
         });
     box.delete("filler");
     site.all().forEach(Box::header);
+  }
+
+  /// etcd starts on a full disk as long as its next WAL file is there already.
+  private void fillDisk(Box box) throws IOException {
+    box.kill();
+    Site.run("find", box.walDir(), "-name", "*.tmp", "-delete");
+    Site.run("fallocate", "-l", Room.freeBytes(box.data) - (1 << 20), filler(box));
+  }
+
+  private static Path filler(Box box) {
+    return box.data.resolveSibling("filler");
+  }
+
+  private void deleteManyKeys(Box box) throws IOException {
+    for (int i = 0; i < 30; i++) {
+      box.put(SHOP + i);
+      site.acknowledged.put(SHOP + i, "v");
+    }
+    try (RunningAgent agent = box.agent()) {
+      agent.awaitWatching(box.header().getRevision());
+      box.etcdctl("del --prefix " + SHOP).requireSuccess();
+      agent.await(coverage -> coverage.pinCount() > 0);
+    }
+    site.all().forEach(site::backup);
+  }
+
+  /// {@return whether the application lacks the keys that were deleted by mistake}
+  boolean lacksKeys() {
+    return !all.getFirst().keys().containsKey(SHOP + 0);
+  }
+
+  /// Does what a step without a command says.
+  void mend(Box box, String action) throws IOException {
+    if (action.startsWith("correct the password")) {
+      site.clusterSettings = site.clusterSettings.replace(Site.PASSWORD, "x");
+    } else if (action.startsWith("free some space")) {
+      Files.delete(filler(box));
+    } else if (action.equals("install etcd 3.7 again")) {
+      box.kind = Kind.GO_3_7;
+    } else {
+      assertThat(action).as("a step without a command").startsWith("check the power");
+    }
+  }
+
+  /// {@return what runs, which disks have data, the plans, and what was mended by hand}
+  String state() throws IOException {
+    return machines.values().stream()
+            .map(box ->
+                List.of(
+                    box.findPid(),
+                    box.kind,
+                    Files.exists(box.walDir()),
+                    Files.exists(filler(box)),
+                    box.hasConfiguration))
+            .toList()
+        + " "
+        + site.plans().all().stream().map(plan -> plan.state(site.now())).toList()
+        + site.clusterSettings;
   }
 
   @Override

@@ -9,6 +9,7 @@ import io.fireweed.it.node.site.Call;
 import io.fireweed.it.node.site.Site;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -26,6 +27,8 @@ import java.util.stream.Stream;
 final class Reader {
   private static final int MOST_COMMANDS = 6;
   private static final Pattern LOST = Pattern.compile("--lost (m[m\\d,]+)");
+  private static final Pattern OTHER_COMMAND =
+      Pattern.compile("fireweed (doctor .*--identity KIT|put-back .*" + Emergency.SHOP + ").*");
 
   private final Emergency emergency;
   private final Site site;
@@ -76,6 +79,7 @@ final class Reader {
           .as(this::toString)
           .containsOnlyOnce("problem  ")
           .doesNotContain("\nok  ");
+      assertThat(steps).as("a step that applies\n%s", this).isPresent();
       note(box, "doctor");
     }
     return steps;
@@ -112,8 +116,19 @@ final class Reader {
         .as("members that are advised to be declared lost\n%s", this)
         .noneMatch(
             name -> running.containsKey(name) && running.get(name).equals(stillRunning.get(name)));
-    return Optional.of(new Printed(box, Prescription.stepsIn(call.text())))
-        .filter(printed -> !printed.steps().isEmpty());
+    List<Prescription.Step> steps = Prescription.stepsIn(call.text());
+    return Optional.of(new Printed(box, steps.isEmpty() ? otherCommands(call) : steps))
+        .filter(printed -> printed.steps().stream().anyMatch(this::applies));
+  }
+
+  /// {@return the first command that is advised to a blank machine, or that undoes a deletion}
+  private static List<Prescription.Step> otherCommands(Call call) {
+    return OTHER_COMMAND
+        .matcher(call.text())
+        .results()
+        .limit(1)
+        .map(found -> new Prescription.Step("next", "run", "this machine", found.group()))
+        .toList();
   }
 
   private Map<String, Long> running() {
@@ -137,7 +152,7 @@ final class Reader {
       String company = machines.size() > 1 ? ", on " + step.machines() : "";
       for (Box box : machines) {
         if (step.command().isEmpty()) {
-          doByHand(step);
+          emergency.mend(box, step.action());
         } else {
           begun.put(type(step.command(), box, printed.machine(), company), box);
         }
@@ -158,11 +173,20 @@ final class Reader {
           calls.stream().filter(Call::hasEnded).map(call -> read(begun.get(call), call)).toList();
       calls.forEach(Call::abandon);
       begun.clear();
-      if (isForFailedStarts(step) || (hasFailed && !isDoomed)) {
+      emergency.machines.values().forEach(Reader::noteRestoredConfiguration);
+      if (isForFailedStarts(step) || (hasFailed && !isDoomed) || onlyAdvises(step)) {
         return results.size() == 1 ? results.getFirst() : Optional.empty();
       }
     }
     return Optional.empty();
+  }
+
+  private static void noteRestoredConfiguration(Box box) {
+    box.hasConfiguration |= Files.exists(Path.of(Prescription.configurationOf(box)));
+  }
+
+  private static boolean onlyAdvises(Prescription.Step step) {
+    return step.command().matches("fireweed (doctor|changes) .*");
   }
 
   private static boolean isPartOfRecovery(Prescription.Step step) {
@@ -180,6 +204,9 @@ final class Reader {
 
   private boolean applies(Prescription.Step step) {
     String action = step.action();
+    if (action.startsWith("if that was a mistake")) {
+      return emergency.lacksKeys();
+    }
     if (step.label().equals("next")) {
       return !action.startsWith("when every machine is back") || emergency.gone.isEmpty();
     }
@@ -215,19 +242,13 @@ final class Reader {
         .toList();
   }
 
-  private void doByHand(Prescription.Step step) {
-    if (step.action().startsWith("correct the password")) {
-      site.clusterSettings = site.clusterSettings.replace(Site.PASSWORD, "x");
-    } else {
-      assertThat(step.action()).as("a step without a command").startsWith("check the power");
-    }
-  }
-
   private Call type(String command, Box box, Box asked, String company) throws IOException {
     note(
         box,
         command.replaceFirst("^fireweed ", "").replaceAll(" (-c|--identity) \\S+", "") + company);
-    PrintedHint hint = new PrintedHint(command);
+    // The default is the current folder, which is the checkout.
+    String undoFile = command.contains(" put-back ") ? " --undo-file " + box.home + "/undo" : "";
+    PrintedHint hint = new PrintedHint(command + undoFile);
     if (!command.startsWith("fireweed ")) {
       return Prescription.etcdctl(site, hint);
     }
@@ -236,7 +257,9 @@ final class Reader {
         hint,
         Map.of(
             Prescription.configurationOf(asked),
-            box.configure().toString(),
+            box.configure().resolveSibling("fireweed.yaml").toString(),
+            "NAME",
+            box.name,
             "KIT",
             emergency.kit.toString(),
             "MEMBERS",
@@ -251,19 +274,9 @@ final class Reader {
     assertThat(counts.merge(box, 1, Integer::sum))
         .as("commands on %s\n%s", box.name, this)
         .isLessThanOrEqualTo(MOST_COMMANDS);
-    assertThat(tried.add(box.name + " " + command + " " + state()))
+    assertThat(tried.add(box.name + " " + command + " " + emergency.state()))
         .as("%s runs %s for the first time in this state\n%s", box.name, command, this)
         .isTrue();
-  }
-
-  /// {@return what runs, which disks have data, the plans, and what was corrected by hand}
-  private String state() throws IOException {
-    return emergency.machines.values().stream()
-            .map(box -> box.findPid() + " " + Files.exists(box.walDir()))
-            .toList()
-        + " "
-        + site.plans().all().stream().map(plan -> plan.state(site.now())).toList()
-        + site.clusterSettings;
   }
 
   @Override

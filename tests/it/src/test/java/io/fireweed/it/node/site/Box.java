@@ -94,6 +94,9 @@ public final class Box {
 
   public Optional<String> otherRepository = Optional.empty();
 
+  /// False after a reinstallation. The test then keeps its own settings under another name.
+  public boolean hasConfiguration = true;
+
   private final Site site;
   private final Optional<Host> host;
   private final List<LoopDisk> disks = new ArrayList<>();
@@ -180,7 +183,7 @@ public final class Box {
         """
             .formatted(home));
     return file(
-        "fireweed.yaml",
+        hasConfiguration ? "fireweed.yaml" : "lost.yaml",
         """
         %s
         machine-id: %s
@@ -342,7 +345,7 @@ public final class Box {
     return List.of(
         (words.startsWith("salvage") || words.contains(" -c ")
                 ? words
-                : words + " -c " + configure())
+                : words + " -c " + configure().resolveSibling("fireweed.yaml"))
             .split(" "));
   }
 
