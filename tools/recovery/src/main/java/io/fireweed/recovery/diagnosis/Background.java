@@ -184,7 +184,7 @@ record Background(
                     .map(Peer::name)
                     .findFirst())
             .toList();
-    return listed.isEmpty() || machine.isPod()
+    return listed.isEmpty()
         ? Optional.empty()
         : MissingMembers.find(machine, Peer.names(expected(serving)), serving.voters(), idle);
   }

@@ -6,6 +6,7 @@ import io.fireweed.cli.command.CommandLine;
 import io.fireweed.cli.command.Dialect;
 import io.fireweed.cli.command.Terminal;
 import io.fireweed.cli.fireweed.Fireweed;
+import io.fireweed.fixtures.EarlierRelease;
 import io.fireweed.fixtures.FreePorts;
 import io.fireweed.fixtures.JavaTraces;
 import io.fireweed.fixtures.LoggedProcess;
@@ -19,6 +20,7 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -27,7 +29,7 @@ import java.util.stream.Stream;
 
 /// One pod: the real script with etcd as processes, and `fireweed node run` on a thread.
 final class LoopbackPod {
-  private static final String SCRIPT = Checkout.root().resolve("packaging/pod/run-etcd").toString();
+  private static final String SCRIPT = "packaging/pod/run-etcd";
 
   final String name;
   final String clientUrl = "http://127.0.0.1:" + FreePorts.one();
@@ -39,6 +41,7 @@ final class LoopbackPod {
   private final ByteArrayOutputStream log = new ByteArrayOutputStream();
   private Optional<LoggedProcess> script = Optional.empty();
   private Optional<Thread> fireweed = Optional.empty();
+  private Optional<LoggedProcess> earlierFireweed = Optional.empty();
 
   LoopbackPod(LoopbackRelease release, int ordinal) {
     this.release = release;
@@ -49,10 +52,34 @@ final class LoopbackPod {
 
   void start() {
     startScript();
-    if (fireweed.isEmpty()) {
+    if (fireweed.isPresent() || earlierFireweed.isPresent()) {
+      return;
+    }
+    earlierFireweed = release.image.map(this::startFireweedOf);
+    if (earlierFireweed.isEmpty()) {
       fireweed =
           Optional.of(Thread.ofPlatform().daemon().start(() -> call(List.of("node", "run"), log)));
     }
+  }
+
+  private LoggedProcess startFireweedOf(EarlierRelease earlier) {
+    Map<String, String> variables = new HashMap<>(environment());
+    variables.putAll(EarlierRelease.AS_BUILT);
+    return LoggedProcess.start(
+        List.of(
+            earlier.launcher().toString(), "node", "run", "-c", release.configuration.toString()),
+        release.folder.resolve(name + "-earlier.log"),
+        release.folder,
+        variables);
+  }
+
+  private String scriptFile() {
+    return release
+        .image
+        .map(EarlierRelease::sources)
+        .orElse(Checkout.root())
+        .resolve(SCRIPT)
+        .toString();
   }
 
   void startScript() {
@@ -64,7 +91,7 @@ final class LoopbackPod {
                           Stream.of(
                               "busybox",
                               "sh",
-                              SCRIPT,
+                              scriptFile(),
                               "run",
                               release.etcd.etcd().toString(),
                               "--name=" + name,
@@ -88,13 +115,16 @@ final class LoopbackPod {
   void terminate() {
     script.ifPresent(LoggedProcess::terminate);
     fireweed.ifPresent(Thread::interrupt);
+    earlierFireweed.ifPresent(LoggedProcess::terminate);
   }
 
   void awaitEnd() {
     script.ifPresent(LoggedProcess::stop);
     fireweed.ifPresent(Waiting::wasInterruptedUntilEndOf);
+    earlierFireweed.ifPresent(LoggedProcess::stop);
     script = Optional.empty();
     fireweed = Optional.empty();
+    earlierFireweed = Optional.empty();
   }
 
   void deleteVolume() throws IOException {
@@ -107,7 +137,7 @@ final class LoopbackPod {
 
   boolean isReady() {
     return ProgramRun.of(
-                List.of("busybox", "sh", SCRIPT, "ready", clientUrl + "/readyz"),
+                List.of("busybox", "sh", scriptFile(), "ready", clientUrl + "/readyz"),
                 scriptEnvironment(),
                 LoopbackRelease.PATIENCE)
             .exitCode()
@@ -159,20 +189,24 @@ final class LoopbackPod {
             }
           }
         };
-    Map<String, String> environment =
-        Map.of(
-            "POD_NAME",
-            name,
-            "POD_NAMESPACE",
-            "shop",
-            "TMPDIR",
-            release.folder.toString(),
-            "FIREWEED_IDENTITY",
-            release.identity.toString());
     return new CommandLine(
-            Fireweed.program(), Dialect.FIREWEED, new Terminal(stream, stream, false, environment))
+            Fireweed.program(),
+            Dialect.FIREWEED,
+            new Terminal(stream, stream, false, environment()))
         .run(
             Stream.concat(words.stream(), Stream.of("-c", release.configuration.toString()))
                 .toArray(String[]::new));
+  }
+
+  private Map<String, String> environment() {
+    return Map.of(
+        "POD_NAME",
+        name,
+        "POD_NAMESPACE",
+        "shop",
+        "TMPDIR",
+        release.folder.toString(),
+        "FIREWEED_IDENTITY",
+        release.identity.toString());
   }
 }

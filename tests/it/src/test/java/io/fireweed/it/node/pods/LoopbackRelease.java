@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.client.ClientOptions;
 import io.fireweed.client.UserLogin;
+import io.fireweed.fixtures.EarlierRelease;
 import io.fireweed.fixtures.EtcdPrograms;
 import io.fireweed.fixtures.JavaTraces;
 import io.fireweed.format.disk.LocalDisk;
@@ -14,6 +15,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
 /// The pods of one release, with their common configuration.
@@ -30,6 +32,9 @@ final class LoopbackRelease implements AutoCloseable {
 
   /// The part of the configuration that the next [#scale] writes about the repository.
   String repositorySettings;
+
+  /// The release whose script and `fireweed` a pod gets at its next start, if not this one's.
+  Optional<EarlierRelease> image = Optional.empty();
 
   private final List<LoopbackPod> all = new ArrayList<>();
   private int replicas;

@@ -11,6 +11,7 @@ import io.fireweed.client.ClientOptions;
 import io.fireweed.client.EtcdClient;
 import io.fireweed.client.RangeQuery;
 import io.fireweed.fixtures.ClusterPlan;
+import io.fireweed.fixtures.EarlierRelease;
 import io.fireweed.fixtures.EtcdCluster;
 import io.fireweed.fixtures.EtcdPrograms;
 import io.fireweed.fixtures.FreePorts;
@@ -37,6 +38,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.FutureTask;
 import java.util.stream.Collectors;
@@ -165,6 +167,47 @@ class PodsIT {
     release.awaitNoAlarm();
   }
 
+  /// The pods are replaced in the order of a StatefulSet's update.
+  @Test
+  void podsOfTheLastReleaseAreUpgradedWithoutAGapInTheBackups() throws Exception {
+    EarlierRelease last = EarlierRelease.assume(EarlierRelease.LAST);
+    new LocalDisk().deleteTree(repository);
+    Files.delete(kit);
+    ProgramRun.of(
+            Stream.of(last.launcher(), "init", repository, "--encrypt", "--output", kit)
+                .map(Object::toString)
+                .toList(),
+            EarlierRelease.AS_BUILT,
+            LoopbackRelease.PATIENCE)
+        .requireSuccess();
+    release = newRelease("earlier");
+    release.image = Optional.of(last);
+    release.scale(3);
+    long before = writeAndAwaitBackup("before");
+
+    release.image = Optional.empty();
+    for (LoopbackPod pod : release.pods().reversed()) {
+      release.stop(List.of(pod));
+      pod.start();
+      long _ = writeAndAwaitBackup("upgraded-" + pod.name);
+    }
+    release.awaitNoAlarm();
+
+    Files.copy(kit, release.identity);
+    release.loseVolumes(release.pods());
+    recoverAsPrinted(release.pod(0), "--lost etcd-0,etcd-1,etcd-2");
+    verify("recovered");
+    release.pod(0).exec("get @rev:" + before + " before").requireSuccess();
+  }
+
+  /// {@return the revision of the write}
+  private long writeAndAwaitBackup(String key) throws InterruptedException {
+    long revision = verify(key);
+    String lookUp = "get @rev:%d %s --identity %s".formatted(revision, key, kit);
+    release.await("a backup of " + key, () -> release.pod(0).exec(lookUp).exitCode() == 0);
+    return revision;
+  }
+
   @Test
   void aLostVolumeDoesNotCarryOutAPlanThatWasGivenUp() throws Exception {
     install(3);
@@ -253,6 +296,10 @@ class PodsIT {
         .pod(0)
         .exec("node recover --timeout 4m --lost etcd-1 --lost etcd-2 --without etcd-2")
         .requireSuccess();
+    release.await(
+        "a diagnosis that counts the members",
+        () ->
+            release.pod(0).exec("doctor").out().contains("missed: the cluster has 2 of 3 members"));
     release.pod(2).start();
     verify("the old volume is back");
     Files.delete(Path.of(release.pod(2).awaitAlarm(Code.WRITES_MISSING, "left out").getFirst()));

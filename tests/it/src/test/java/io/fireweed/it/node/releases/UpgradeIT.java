@@ -224,8 +224,9 @@ class UpgradeIT extends Scenarios {
   }
 
   private static Map<String, String> environment(Box box) {
-    return Map.of(
-        "FIREWEED_BUILD", "off", "FIREWEED_ARCHIVE", "off", "STATE_DIRECTORY", stateDirectory(box));
+    Map<String, String> variables = new HashMap<>(EarlierRelease.AS_BUILT);
+    variables.put("STATE_DIRECTORY", stateDirectory(box));
+    return variables;
   }
 
   private static String stateDirectory(Box box) {
