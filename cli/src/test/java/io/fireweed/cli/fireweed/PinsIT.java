@@ -102,7 +102,8 @@ class PinsIT extends TickScene {
     repo.cluster = "gone";
     String history = repo.save(etcd, "a");
     assertThat(repo.run("points", "", "--max-age=10m").requireExit(3).err())
-        .doesNotContain("on purpose");
+        .contains("stop monitoring it")
+        .doesNotContain("expire");
     repo.cluster = "prod";
     repo.now = Instant.now().minusSeconds(30);
     repo.save(etcd, "a");

@@ -90,7 +90,8 @@ record DiagnosisPrinter(Invocation call, Diagnosis diagnosis) {
                           ? "; to try that first, add --identity with the recovery kit"
                           : "");
               case BLOCKED ->
-                  "the steps at the top may fail or be refused, because of " + obstacles;
+                  "the steps at the top may fail or be refused, because these checks have failed: "
+                      + obstacles;
             });
     out.println(
         label("verdict")

@@ -41,17 +41,20 @@ public final class BackupHints {
                     cluster.voters().stream().map(AnsweringMember::endpoint).toList()));
   }
 
-  /// {@return a hint for each cluster whose backups are behind, unless those of all clusters are}
-  /// Without a configuration, nothing tells whether such a cluster still exists.
+  /// {@return hints for the clusters whose backups are behind} Without a configuration, nothing
+  /// tells whether such a cluster still exists. If all are behind, an outage is likely, so no hint
+  /// leads to a deletion.
   public static List<Advice> ifRemoved(Catalog all, List<String> behind) {
-    return behind.size() == all.clusters().size()
-        ? List.of()
+    return !behind.isEmpty() && behind.size() == all.clusters().size()
+        ? List.of(
+            Advice.of(
+                "if no cluster uses this repository any more, stop monitoring it; its backups stay restorable"))
         : behind.stream().map(name -> ifRemoved(all.ofCluster(Optional.of(name)))).toList();
   }
 
   private static Advice ifRemoved(Catalog catalog) {
     return Advice.of(
-            "if %s was removed on purpose, name each other cluster with --cluster, or delete its backups; this shows what would go: "
+            "if %s was removed on purpose, run this command once for each other cluster, with --cluster NAME. Or delete its backups; this shows what would go: "
                 .formatted(Bytes.ofUtf8(catalog.clusters().getFirst())))
         .run(
             "fireweed expire REPO"

@@ -67,12 +67,12 @@ public record CloneBackups(CommandContext context) {
     if (there.get().lastRevision() > here.get().lastRevision()) {
       throw new Finding(
               Code.BACKUPS_MAY_BE_OF_CLONE,
-              "the newest backups do not come from the members that %s lists; those after revision %d are from %s, by the machine %s: that is a clone, or the cluster has moved there"
+              "the newest backups do not come from the members that %s lists; those after revision %d are from %s, by %s: that is a clone, or the cluster has moved there"
                   .formatted(
                       context.machine().place().dataDir(),
                       here.get().lastRevision(),
                       String.join(", ", there.get().head().orElseThrow().listedAddresses()),
-                      there.get().machine()),
+                      there.get().told()),
               "if it has moved, run the command again with --directory ignore, which loses what only this directory has. If it is a clone, stop it, cancel any open plan, move the folder %s out of the repository, and run the command again"
                   .formatted(ShellWord.of(there.get().cluster() + "/" + there.get().machine())))
           .refusal();

@@ -384,7 +384,7 @@ final class Cures {
         .filter(missing -> missing.names().size() > missing.lackingCount())
         .ifPresent(missing ->
             cautions.add(
-                "members with other names have joined, so take only %d of %s"
+                "members with other names have joined, so only %d of %s must still join"
                     .formatted(missing.lackingCount(), ListText.of(missing.names()))));
     join(
         steps::next,
@@ -413,7 +413,7 @@ final class Cures {
   private String wrongData() {
     unknown.add("whether somebody has emptied or restored the cluster on purpose");
     cautions.add(
-        "a recovery leaves out what clients have written to this cluster; that stays in the old data directories");
+        "a recovery leaves out what clients have written to this cluster; those writes stay in the old data directories");
     steps.next("unless that was intended, stop the member", everyVoter(), STOP);
     Advice recovery =
         seen.earlierHistory()
@@ -439,7 +439,7 @@ final class Cures {
   /// cluster may well have survived on the other members.
   private void returnToMajority(List<String> absent) {
     unknown.add(
-        "whether %s, which this cluster does not list, still have the real one"
+        "whether %s, which this cluster does not list, still run the real cluster"
             .formatted(ListText.of(absent)));
     steps.next("unless they run, start the members" + together(absent), absent, START);
     steps.next("when those serve, replace the member", everyVoter(), JOIN);

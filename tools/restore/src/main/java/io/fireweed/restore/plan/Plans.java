@@ -419,7 +419,8 @@ public final class Plans {
       throw new CorruptException(
           Code.BACKUP_DAMAGED,
           FailureText.of(damaged),
-          "move the files of that plan out of " + FOLDER + ", and make a new plan");
+          "put that file back from a copy of the repository. Without a copy, first make sure that no member from before that plan can start, because the plan keeps them down. Then keep the plan's files outside "
+              + FOLDER);
     }
   }
 

@@ -141,12 +141,7 @@ public record OpenRepository(
     return all.requireAny();
   }
 
-  /// {@return what it holds of the cluster that is meant, or of its only one}
-  public Catalog catalogOfOne() throws IOException {
-    return oneOf(catalog());
-  }
-
-  /// {@return the same by [Catalog#readRecent]}
+  /// {@return the recent backups of the cluster that is meant, or of its only one}
   public Catalog recentCatalogOfOne() throws IOException {
     return oneOf(recentCatalog());
   }
