@@ -289,7 +289,13 @@ public final class DiskDirectories implements Directories {
 
   @Override
   public Optional<MemberDir> findRemains() throws IOException {
-    return hasRemains(place) ? Optional.of(place) : Optional.empty();
+    if (!hasRemains(place)) {
+      return Optional.empty();
+    }
+    // The log may be on another disk, while that of the data directory is not mounted.
+    LinkTargets.requireLinked(place.dataDir());
+    LinkTargets.requireLinked(place.memberDir());
+    return Optional.of(place);
   }
 
   @Override

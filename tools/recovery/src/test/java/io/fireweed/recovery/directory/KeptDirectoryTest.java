@@ -1,6 +1,7 @@
 package io.fireweed.recovery.directory;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.fireweed.format.datadir.MemberDir;
@@ -46,6 +47,10 @@ class KeptDirectoryTest {
     assertThat(new DiskDirectories(new LocalDisk(), place).findRemains()).contains(place);
 
     assertThat(place.dataDir()).doesNotExist();
+
+    Files.createSymbolicLink(place.dataDir(), root.resolve("unmounted"));
+    assertThatThrownBy(new DiskDirectories(new LocalDisk(), place)::findRemains)
+        .hasMessageContaining("is a link to");
   }
 
   private static void fill(MemberDir place) throws IOException {
