@@ -163,11 +163,13 @@ uncommitted_code() {
   } 2>/dev/null
 }
 
-# The classes of the parts "data" and "copy" run side by side, whichever name has selected them.
+# The tests of these parts mostly wait, so they run side by side, whichever name has selected them.
+waiting_parts='data copy node-pods emergencies'
+
 run_part() {
   share_build
   wait $archiver || :
-  { classes_of data && classes_of copy; } >.fireweed/data-classes
+  for waiting in $waiting_parts; do classes_of "$waiting"; done >.fireweed/data-classes
   scenarios=$(classes_of "$part" | grep -x -F -f .fireweed/data-classes || :)
   others=$(classes_of "$part" | grep -v -x -F -f .fireweed/data-classes | paste -s -d , -)
   [ -z "$scenarios" ] || run_side_by_side "$@"

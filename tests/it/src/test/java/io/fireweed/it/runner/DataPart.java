@@ -8,7 +8,7 @@ import java.util.stream.Stream;
 import org.junit.platform.engine.discovery.DiscoverySelectors;
 import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
 
-/// Runs classes of the slow part `data`, and leaves a report of each.
+/// Runs classes of the slow parts that mostly wait, such as `data`, and leaves a report of each.
 final class DataPart {
   /// With more, the processors are so busy that a healthy member looks dead.
   private static final int JOBS_PER_PROCESSOR = 4;

@@ -65,13 +65,14 @@ final class LoopbackRelease implements AutoCloseable {
         """
         cluster: {name: prod, endpoints: %s, user: root, password: %s}
         member: {name: '${POD_NAME}', data-dir: '${POD_NAME}/data', pods: %s}
-        backup: {same-disk: accept, work-dir: '${POD_NAME}/fireweed', every: 10s}
+        backup: {work-dir: '${POD_NAME}/fireweed', every: 10s%s}
         drill: {every: off}
         """
             .formatted(
                 pods().stream().map(pod -> "'" + pod.clientUrl + "'").toList(),
                 ROOT.password(),
-                pods().stream().map(pod -> "'" + pod.name + "=" + pod.peerUrl + "'").toList());
+                pods().stream().map(pod -> "'" + pod.name + "=" + pod.peerUrl + "'").toList(),
+                count == 1 ? ", same-disk: accept" : "");
     new LocalDisk()
         .replace(
             Files.writeString(folder.resolve("next.yaml"), text + repositorySettings),
