@@ -1,5 +1,6 @@
 package io.fireweed.cli.fireweed.flags;
 
+import io.fireweed.cli.command.Command;
 import io.fireweed.cli.command.CommandFailure;
 import io.fireweed.cli.command.ExitCode;
 import io.fireweed.cli.command.Flag;
@@ -15,6 +16,7 @@ import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
@@ -113,9 +115,9 @@ public final class Configuration {
   }
 
   private static boolean needsKitHint(Invocation call) {
-    String verb = call.path().get(1).name();
-    return verb.equals("node")
-        || (verb.equals("doctor") && !call.isGiven(RepositoryFlags.IDENTITY));
+    List<String> verbs = call.path().stream().map(Command::name).toList();
+    return verbs.contains("node")
+        || (verbs.contains("doctor") && !call.isGiven(RepositoryFlags.IDENTITY));
   }
 
   public static boolean isFilledIn(Invocation call) throws IOException {
