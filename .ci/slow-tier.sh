@@ -164,7 +164,7 @@ uncommitted_code() {
 }
 
 # The tests of these parts mostly wait, so they run side by side, whichever name has selected them.
-waiting_parts='data copy node-pods emergencies'
+waiting_parts='data copy node-pods emergencies ordinary'
 
 run_part() {
   share_build
