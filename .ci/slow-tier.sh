@@ -164,7 +164,7 @@ uncommitted_code() {
 }
 
 # The tests of these parts mostly wait, so they run side by side, whichever name has selected them.
-waiting_parts='data copy node-pods emergencies ordinary'
+waiting_parts='data copy node-pods emergencies'
 
 run_part() {
   share_build
