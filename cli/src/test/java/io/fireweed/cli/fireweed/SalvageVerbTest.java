@@ -49,6 +49,19 @@ class SalvageVerbTest {
   }
 
   @Test
+  void aMistypedDirectoryIsRefusedAlthoughItsLogIsThere() throws IOException {
+    Path log = Fixtures.copyTree("v34-single", scratch.resolve("single")).resolve("member/wal");
+    Path typo = scratch.resolve("signle");
+    Object[] salvage = {"salvage", typo, "--wal-dir", log, "-o", output()};
+
+    assertThat(FireweedRun.of(salvage).requireExit(5).err())
+        .contains(typo + " does not exist", "give an empty directory");
+
+    Files.createDirectory(typo);
+    FireweedRun.of(salvage).requireExit(0);
+  }
+
+  @Test
   void aProvenResultIsBumpedToo() {
     Path member = Fixtures.copyTree("v34-single", scratch.resolve("single"));
     assertThat(FireweedRun.of("salvage", member, "-o", output()).requireExit(0).lines().getLast())

@@ -108,9 +108,13 @@ public final class SalvageVerb implements Action {
     Optional<Path> from =
         call.isGiven("from") ? Optional.of(call.pathFlag("from")) : Optional.empty();
     SalvagePrinter printer = new SalvagePrinter(call.terminal().out(), format);
+    List<MemberDir> places = places(call, call.arguments().size());
+    for (MemberDir place : places) {
+      requireDataDirectory(place);
+    }
     Inquest inquest;
     try (ProgressLine progress = new ProgressLine(call.terminal(), System::nanoTime)) {
-      inquest = salvage(call, progress).inquest(places(call, call.arguments().size()), from);
+      inquest = salvage(call, progress).inquest(places, from);
     }
     SalvagePlan plan = decide(call, inquest, tail);
     if (DryRunFlag.isOn(call)) {
@@ -125,6 +129,15 @@ public final class SalvageVerb implements Action {
     }
     printer.print(inquest, report, RestoreCommand.after(disk, report));
     return report.isProven() ? ExitCode.DONE : ExitCode.DAMAGED;
+  }
+
+  /// A log can be salvaged without its data directory, so a mistyped name would leave the db out.
+  private void requireDataDirectory(MemberDir place) throws IOException {
+    if (place.hasOnlyItsLog(disk)) {
+      throw new NotFoundException(
+          "the data directory " + place.dataDir() + " does not exist",
+          "check its name. If only the log has survived, give an empty directory in its place");
+    }
   }
 
   public static void requireNew(Disk disk, Path output) throws IOException {
