@@ -53,7 +53,8 @@ class SplitIT {
       ProgramRun points = old.read("points", "", "--max-age", "1h");
       assertThat(points.exitCode()).isEqualTo(3);
       assertThat(points.err())
-          .contains("disagree about", "the members (", "the leader (", "the revision (");
+          .contains("disagree about", "the members (", "the leader (", "the revision (")
+          .containsPattern("the leader \\(m\\d=\\w+ and m\\d=\\w+\\)");
       assertThat(old.read("ls", "@latest").exitCode()).isIn(3, 4);
       Path flag = folder.resolve("repo").resolve(old.current().path() + Catalog.SPLIT);
       assertThat(flag).isEmptyFile();

@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -33,7 +34,21 @@ public final class MemberComparison {
   private final AnsweringMember own;
   private final Set<Endpoint> denying = new HashSet<>();
 
-  private record View(long revision, long leader, long term, Set<Long> members) {}
+  private record View(long revision, long leader, long term, Map<Long, String> names) {
+    Set<Long> members() {
+      return names.keySet();
+    }
+
+    /// The id is shown too, because the members of two clusters often have the same names.
+    String title(long member) {
+      String name = names.getOrDefault(member, "");
+      return (name.isEmpty() ? "" : name + "=") + new MemberId(member);
+    }
+
+    List<String> titles() {
+      return members().stream().map(this::title).sorted().toList();
+    }
+  }
 
   public sealed interface Result {}
 
@@ -104,8 +119,7 @@ public final class MemberComparison {
               status.getLeader(),
               status.getRaftTerm(),
               LiveCluster.listedBy(member).stream()
-                  .map(Member::getID)
-                  .collect(Collectors.toSet())));
+                  .collect(Collectors.toMap(Member::getID, Member::getName, (first, _) -> first))));
     } catch (RefusedException denied) {
       denying.add(member.endpoint());
       return Optional.empty();
@@ -117,8 +131,7 @@ public final class MemberComparison {
   private static List<String> differences(View before, View theirs, View after) {
     List<String> differences = new ArrayList<>();
     if (before.members().equals(after.members()) && !theirs.members().equals(after.members())) {
-      differences.add(
-          "the members (" + ids(after.members()) + " and " + ids(theirs.members()) + ")");
+      differences.add("the members (" + after.titles() + " and " + theirs.titles() + ")");
     }
     if (before.leader() == after.leader()
         && before.term() == after.term()
@@ -127,18 +140,14 @@ public final class MemberComparison {
         && theirs.leader() != after.leader()) {
       differences.add(
           "the leader ("
-              + new MemberId(after.leader())
+              + after.title(after.leader())
               + " and "
-              + new MemberId(theirs.leader())
+              + theirs.title(theirs.leader())
               + ")");
     }
     if (theirs.revision() < before.revision() || theirs.revision() > after.revision()) {
       differences.add("the revision (" + after.revision() + " and " + theirs.revision() + ")");
     }
     return differences;
-  }
-
-  private static List<String> ids(Set<Long> members) {
-    return members.stream().map(id -> new MemberId(id).toString()).sorted().toList();
   }
 }
