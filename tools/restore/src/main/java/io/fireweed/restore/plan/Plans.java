@@ -419,7 +419,7 @@ public final class Plans {
       throw new CorruptException(
           Code.BACKUP_DAMAGED,
           FailureText.of(damaged),
-          "put that file back from a copy of the repository. Without a copy, first make sure that no member from before that plan can start, because the plan keeps them down. Then keep the plan's files outside "
+          "put that file back from a copy of the repository. If there is no copy, disable etcd on every machine that still has a data directory from before that recovery, because only the plan keeps such a member down. Then move the plan's files out of "
               + FOLDER);
     }
   }

@@ -55,7 +55,7 @@ class SeveralPlansTest {
     }
   }
 
-  private static Plan open(Plans plans) throws IOException {
+  static Plan open(Plans plans) throws IOException {
     List<Peer> members = List.of(new Peer("m1", 1, List.of("http://m1:2380"), List.of()));
     return plans.open(
         new PlanDefinition(
