@@ -277,7 +277,8 @@ public record BackupLineage(
     }
     Optional<Plan> abandoned = Optional.ofNullable(Plans.abandoned(plans).get(serving.clusterId()));
     if (abandoned.isPresent() && history.isEmpty()) {
-      return breaks(serving, revision.get(), "it was given up with plan " + abandoned.get().id());
+      String why = "it was given up with plan " + abandoned.get().id();
+      return breaks(serving, revision.get(), why, Advice.NONE);
     }
     try {
       return compare(serving, revision.get());
@@ -304,7 +305,7 @@ public record BackupLineage(
             () -> outside().findLack(serving, revision, generations),
             end::findForcedAndCompacted);
     if (objection.isPresent()) {
-      return breaks(serving, revision, objection.get());
+      return breaks(serving, revision, objection.get(), adviceForExtract(serving));
     }
     return new Result.Continues(
         FirstFinding.among(
@@ -390,19 +391,21 @@ public record BackupLineage(
         .anyMatch(extract -> hasPassedBumpOf(extract, revision));
   }
 
-  private Result breaks(ClientProbe.Responder serving, long revision, String why)
-      throws IOException {
-    Advice forExtract =
-        mayBeOfExtract(serving)
-            ? Advice.of("if it was restored from a file of fireweed extract, back it up first: ")
-                .run("fireweed backup")
-                .and(". Otherwise, ")
-            : Advice.NONE;
+  private Advice adviceForExtract(ClientProbe.Responder serving) throws IOException {
+    return mayBeOfExtract(serving)
+        ? Advice.of("if it was restored from a file of fireweed extract, back it up first: ")
+            .run("fireweed backup")
+            .and(". Otherwise, ")
+        : Advice.NONE;
+  }
+
+  private static Result breaks(
+      ClientProbe.Responder serving, long revision, String why, Advice first) {
     return new Result.Breaks(
         Code.CLUSTER_CONTRADICTS_BACKUPS,
         "cluster %s at %s, at revision %d, does not continue the backups: %s"
             .formatted(new ClusterId(serving.clusterId()), serving.endpoint(), revision, why),
-        forExtract
+        first
             .and(
                 "to get the cluster of the backups, stop etcd on every machine first, at least on those of "
                     + String.join(", ", Peer.names(serving.voters()))
