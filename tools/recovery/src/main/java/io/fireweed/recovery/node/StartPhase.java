@@ -12,21 +12,15 @@ import java.util.Optional;
 /// Examines the data directory of a stopped member with the [StartingChecks], for `node start` and
 /// for `doctor`.
 public record StartPhase(CommandContext context) {
+  /// What to do with a directory from an extract, whose cluster the backups do not know yet.
+  private enum OnExtract {
+    CLAIM,
+    SKIP_COMPARISON
+  }
 
   /// Changes nothing, and fails if any check cannot read its evidence.
   public void requireContained() throws IOException {
-    examine(CheckRunner.STRICT, this::needsNoClaim);
-  }
-
-  private boolean needsNoClaim() throws IOException {
-    boolean isUnclaimed = new ExtractedDirectory(context).isUnclaimed();
-    if (isUnclaimed) {
-      context
-          .waiter()
-          .warnSkipped(
-              "the data directory was not compared with the backups, because it was restored from an extract, and its cluster has no backup yet");
-    }
-    return !isUnclaimed;
+    examine(CheckRunner.STRICT, OnExtract.SKIP_COMPARISON);
   }
 
   /// Runs all checks that can read their evidence, and names the others in a warning. A storage or
@@ -34,20 +28,13 @@ public record StartPhase(CommandContext context) {
   void runSkippingUnreadable() throws IOException {
     CheckRunner.Skipping runner = new CheckRunner.Skipping();
     try {
-      runner.run("any problem with the data directory", () -> examine(runner, () -> claim(runner)));
+      runner.run("any problem with the data directory", () -> examine(runner, OnExtract.CLAIM));
     } finally {
       runner.report(context.waiter()::warnSkipped);
     }
   }
 
-  private boolean claim(CheckRunner runner) throws IOException {
-    runner.run("a restored export", new ExtractedDirectory(context)::claim);
-    return true;
-  }
-
-  /// @param isComparable whether the backups know the directory's cluster, if it is from an extract
-  private void examine(CheckRunner runner, CheckRunner.Question<Boolean> isComparable)
-      throws IOException {
+  private void examine(CheckRunner runner, OnExtract onExtract) throws IOException {
     Optional<WalMetadata> own = context.directories().findWholeIdentity();
     if (own.isEmpty() || context.directories().isInUse()) {
       return;
@@ -56,7 +43,16 @@ public record StartPhase(CommandContext context) {
     StoppedMember member = StoppedMember.of(context, own.get().clusterId());
     if (context.options().clusterChoice() == NodeOptions.ClusterChoice.OF_THE_BACKUPS) {
       checks.ifTheMemberIsStopped(runner);
-      if (isComparable.answer()) {
+      ExtractedDirectory extracted = new ExtractedDirectory(context);
+      if (onExtract == OnExtract.CLAIM) {
+        runner.run("a restored export", extracted::claim);
+        checks.afterClaimingAnExtract(runner, member);
+      } else if (extracted.isUnclaimed()) {
+        context
+            .waiter()
+            .warnSkipped(
+                "the data directory was not compared with the backups, because it was restored from an extract, and its cluster has no backup yet");
+      } else {
         checks.afterClaimingAnExtract(runner, member);
       }
     }
