@@ -2,9 +2,13 @@ package io.fireweed.it.helm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fireweed.fixtures.ProgramRun;
 import io.fireweed.it.Page;
 import io.fireweed.it.machines.SystemdMachine;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -42,6 +46,54 @@ final class ClusterSteps {
     assertThat(namespace.refusal(UPGRADE + " --set tls.secret=")).contains("members' addresses");
     namespace.run("echo 'etcd: {flags: {quota-backend-bytes: \"3000000000\"}}' >>cluster.yaml");
     roll();
+  }
+
+  /// Installs with the program, the chart and the image of an earlier release, and upgrades to
+  /// those of the checkout while a client writes.
+  void upgradeFrom(Path packages) {
+    String image = deliver(packages);
+    namespace.prepare("/mnt/last-release/bin/fireweed init --encrypt");
+    namespace.run("rm fireweed-*.tgz; ln -s /mnt/last-release/fireweed-*.tgz .");
+    namespace.follow("Run a cluster");
+    String version = "kubectl exec etcd-0 -- fireweed version";
+    assertThat(namespace.run(version)).contains(image.substring(image.indexOf(':') + 1));
+    writes.start("etcd");
+    RecordedWrites.Write before = writes.awaitStored("etcd-0");
+
+    namespace.run("rm fireweed-*.tgz; ln -s /mnt/fireweed-*.tgz .");
+    roll();
+
+    assertThat(namespace.run(version)).isEqualTo(namespace.run("fireweed version"));
+    List.of("etcd-0", "etcd-1", "etcd-2").forEach(writes::awaitStored);
+    assertThat(namespace.run("kubectl exec etcd-0 -- fireweed points"))
+        .contains("etcd-0", "etcd-1", "etcd-2")
+        .doesNotContainPattern("(?m)^(hole|history|conflict|alarm) ");
+    namespace.unlocked(() ->
+        namespace.run(
+            "kubectl exec etcd-0 -- fireweed get @rev:%d %s"
+                .formatted(before.revision(), before.key())));
+    writes.stop();
+    namespace.run("helm uninstall etcd --wait; ctr -n k8s.io images rm " + image);
+  }
+
+  /// Unpacks the program on the node, and imports the image. {@return the name of the image}
+  private String deliver(Path packages) {
+    String copy = "mkdir -p \"$1\"; cp \"$0\"/fireweed-*.tgz \"$0\"/fireweed-*.tar* \"$1\"";
+    Path shared = namespace.node().room().shared().resolve("last-release");
+    ProgramRun.of(
+            List.of("sh", "-ec", copy, packages.toString(), shared.toString()),
+            Map.of(),
+            Duration.ofMinutes(5))
+        .requireSuccess();
+    return namespace
+        .node()
+        .run(
+            """
+            cd /mnt/last-release
+            tar -xf fireweed-*.tar.gz --strip-components 1
+            ctr -n k8s.io images import fireweed-*.oci.tar >/dev/null
+            ctr -n k8s.io images ls -q | grep -x 'localhost/fireweed:[0-9.]*' | sort -V | head -1
+            """);
   }
 
   /// The later steps recover with the new kit alone. The annotation hastens the kubelet.

@@ -21,6 +21,8 @@ record Namespace(SystemdMachine node, String name) {
           "docs/helm/recover.md",
           "docs/helm/move-in.md");
 
+  private static final String INIT = "fireweed init";
+
   /// All nodes share a few cores, and five members share three nodes.
   private static final String CROWDED =
       """
@@ -34,6 +36,11 @@ record Namespace(SystemdMachine node, String name) {
 
   /// Makes the namespace, the repository and the files of values.
   void prepare() {
+    prepare(INIT);
+  }
+
+  /// @param init the command that stands in for the guide's `fireweed init`
+  void prepare(String init) {
     Path shared = node.room().shared();
     ProgramRun.of(
             List.of("bash", shared + "/helm/make-credentials", shared + "/" + name),
@@ -43,7 +50,7 @@ record Namespace(SystemdMachine node, String name) {
     run("cp ~/.kube/config kubeconfig; kubectl config set-context --current --namespace " + name);
     run("ln -s /mnt/fireweed-*.tgz .");
     create();
-    follow("Prepare the repository");
+    run(commands("Prepare the repository", "").replace(INIT, init));
     write(
         "values.yaml",
         listing("image:")

@@ -1,8 +1,10 @@
 package io.fireweed.it.helm;
 
+import io.fireweed.fixtures.EarlierRelease;
 import io.fireweed.fixtures.Slow;
 import io.fireweed.it.machines.SystemdMachine;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -28,5 +30,15 @@ class UpkeepIT extends ChartStory {
     steps.put("changeAuthority", upkeep::changeAuthority);
     steps.put("changeUser", upkeep::changeUser);
     steps.put("recoverAsNewUser", upkeep::recoverAsNewUser);
+    steps.put("upgradeLastRelease", () -> upgradeLastRelease(node));
+  }
+
+  private static void upgradeLastRelease(SystemdMachine node) {
+    try {
+      new ClusterSteps(new Namespace(node, "earlier"))
+          .upgradeFrom(EarlierRelease.assumePackages(EarlierRelease.LAST));
+    } catch (IOException failure) {
+      throw new UncheckedIOException(failure);
+    }
   }
 }

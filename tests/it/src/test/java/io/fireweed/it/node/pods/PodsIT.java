@@ -192,6 +192,9 @@ class PodsIT {
       long _ = writeAndAwaitBackup("upgraded-" + pod.name);
     }
     release.awaitNoAlarm();
+    assertThat(release.pod(0).exec("points").requireSuccess().out())
+        .contains("etcd-0", "etcd-1", "etcd-2")
+        .doesNotContainPattern("(?m)^(hole|history|conflict) ");
 
     Files.copy(kit, release.identity);
     release.loseVolumes(release.pods());
