@@ -267,7 +267,7 @@ final class Emergency implements AutoCloseable {
     site.all().forEach(Box::header);
   }
 
-  /// etcd starts on a full disk as long as its next WAL file is there already.
+  /// The preallocated WAL file is deleted first, because etcd could start in its space.
   private void fillDisk(Box box) throws IOException {
     box.kill();
     Site.run("find", box.walDir(), "-name", "*.tmp", "-delete");
