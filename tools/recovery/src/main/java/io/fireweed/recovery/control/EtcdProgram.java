@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /// Finds the release of the etcd program that a start would run.
@@ -25,17 +26,16 @@ final class EtcdProgram {
   private static final Pattern ON_THE_PATH =
       Pattern.compile("(?m)^[ \\t]*(?:(?:exec|nohup|setsid) +)*etcd\\s");
 
+  private static final Pattern SHELL = Pattern.compile("(.*/)?(ba|da)?sh");
+
   private EtcdProgram() {}
 
-  /// {@return the release, if the start commands and the scripts that they name have exactly one
-  /// program that is called `etcd`} That program is run with `--version`.
+  /// {@return the release, if `member.start`, its units and the scripts that they run have exactly
+  /// one program that is called `etcd`} That program is run with `--version`.
   static Optional<EtcdRelease> findRelease(
-      List<EtcdFlags> commands, Map<String, String> environment) throws IOException {
+      String start, List<EtcdFlags> commands, Map<String, String> environment) throws IOException {
     List<String> programs =
-        commands.stream()
-            .flatMap(command -> command.words().stream())
-            .filter(word -> word.startsWith("/") && Files.isRegularFile(RawWords.path(word)))
-            .flatMap(file -> file.endsWith("/etcd") ? Stream.of(file) : programsIn(file))
+        Stream.concat(onThePath(start), commands.stream().flatMap(EtcdProgram::programsOf))
             .distinct()
             .toList();
     if (programs.size() != 1) {
@@ -51,17 +51,38 @@ final class EtcdProgram {
         .flatMap(found -> EtcdRelease.find(found.group(1)));
   }
 
+  /// Files that are not run are not read, because a log may quote etcd's usage.
+  private static Stream<String> programsOf(EtcdFlags command) {
+    List<String> words = command.words();
+    return IntStream.range(0, words.size())
+        .filter(i -> isProgram(words.get(i)) || (i > 0 && isScript(words.get(i - 1), words.get(i))))
+        .mapToObj(words::get)
+        .flatMap(file -> file.endsWith("/etcd") ? Stream.of(file) : programsIn(file));
+  }
+
+  private static boolean isProgram(String word) {
+    return isFile(word) && Files.isExecutable(RawWords.path(word));
+  }
+
+  private static boolean isScript(String before, String word) {
+    return isFile(word) && (SHELL.matcher(before).matches() || word.endsWith(".sh"));
+  }
+
+  private static boolean isFile(String word) {
+    return word.startsWith("/") && Files.isRegularFile(RawWords.path(word));
+  }
+
+  private static Stream<String> onThePath(String script) {
+    return Stream.of("etcd").filter(_ -> ON_THE_PATH.matcher(script).find());
+  }
+
   private static Stream<String> programsIn(String file) {
     String script = EtcdFlags.text(RawWords.path(file)).replaceAll("(?m)^\\s*#.*", "");
     if (script.indexOf(0) >= 0) {
       return Stream.empty();
     }
     return Stream.concat(
-        PATH.matcher(script)
-            .results()
-            .map(MatchResult::group)
-            .filter(path -> Files.isRegularFile(RawWords.path(path)))
-            .filter(path -> Files.isExecutable(RawWords.path(path))),
-        Stream.of("etcd").filter(_ -> ON_THE_PATH.matcher(script).find()));
+        PATH.matcher(script).results().map(MatchResult::group).filter(EtcdProgram::isProgram),
+        onThePath(script));
   }
 }

@@ -180,7 +180,8 @@ final class ShellProcess implements MemberProcess {
 
   @Override
   public Optional<EtcdRelease> findInstalledRelease() throws IOException {
-    return EtcdProgram.findRelease(configuredFlags(), machine.environment());
+    return EtcdProgram.findRelease(
+        machine.member().start().orElse(""), configuredFlags(), machine.environment());
   }
 
   @Override
