@@ -20,6 +20,7 @@ import io.fireweed.format.text.ListText;
 import io.fireweed.recovery.diagnosis.CureStep;
 import io.fireweed.recovery.diagnosis.Diagnosis;
 import io.fireweed.recovery.diagnosis.Reinstalled;
+import io.fireweed.recovery.diagnosis.Situation;
 import io.fireweed.recovery.diagnosis.Survey;
 import io.fireweed.recovery.machine.Machine;
 import io.fireweed.restore.repository.OpenRepository;
@@ -132,12 +133,20 @@ public final class NextSteps {
 
   private static boolean mayBeWrongCommand(Fault failure, Invocation call) {
     return failure
-        .code()
-        .filter(code ->
-            WRONG_COMMAND.containsKey(code)
-                || code == Code.WRONG_MACHINE
-                || (code == Code.COMMAND_FAILED && verbOf(call).equals("start")))
-        .isPresent();
+            .code()
+            .filter(code ->
+                WRONG_COMMAND.containsKey(code)
+                    || code == Code.WRONG_MACHINE
+                    || (code == Code.COMMAND_FAILED && verbOf(call).equals("start")))
+            .isPresent()
+        || isOfNewMember(failure, call);
+  }
+
+  /// {@return whether etcd has not survived its start on a directory that this call has made}
+  private static boolean isOfNewMember(Fault failure, Invocation call) {
+    return failure instanceof UnavailableException
+        && failure.code().equals(Optional.of(Code.COMMAND_FAILED))
+        && verbOf(call).equals("recover");
   }
 
   /// A refusal keeps its own hint if the diagnosis would only lead back to the refused command. It
@@ -154,6 +163,7 @@ public final class NextSteps {
         && !diagnosis.situation().isNote()
         && callFor(diagnosis, call).equals(call)
         && !repeatsCall
+        && (diagnosis.situation() == Situation.ETCD_TOO_OLD || !isOfNewMember(failure, call))
         && (diagnosis.isOnNewMachine() || !failure.code().equals(Optional.of(Code.WRONG_MACHINE)));
   }
 

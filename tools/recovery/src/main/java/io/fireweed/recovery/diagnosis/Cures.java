@@ -18,6 +18,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -205,13 +206,31 @@ final class Cures {
     String needed = releases.needed().label();
     String installed = releases.installed().label();
     steps.next("install etcd " + needed + " again", here, Advice.NONE);
-    steps.next(
-        "then start the " + (facts.any(Facts.Voter::mayStart) ? "members" + TOGETHER : "member"),
-        facts.names(voter -> voter.needsNewerEtcd() || voter.mayStart()),
-        START);
-    cautions.add(
-        "to go back to etcd %s with all data instead, follow docs/restore/upgrade-etcd.md"
-            .formatted(installed));
+    Optional<PlanFacts.Open> plan = seen.plan();
+    if (plan.isPresent()) {
+      List<String> unfinished = plan.get().unfinished();
+      steps.next("then go on with the recovery" + together(unfinished), unfinished, RECOVER);
+    } else {
+      steps.next(
+          "then start the " + (facts.any(Facts.Voter::mayStart) ? "members" + TOGETHER : "member"),
+          facts.names(voter -> voter.needsNewerEtcd() || voter.mayStart()),
+          START);
+    }
+    if (plan.isPresent() && plan.get().rewind().isEmpty() && !facts.any(Facts.Voter::runs)) {
+      steps.otherwise(
+          "to stay with etcd %s, set member.release to that on every machine, and end this plan"
+              .formatted(installed),
+          here,
+          Advice.toRun("fireweed recover cancel REPO"));
+      steps.otherwise(
+          "if you have ended the plan, recover with all data" + together(everyVoter()),
+          everyVoter(),
+          RECOVER);
+    } else {
+      cautions.add(
+          "to go back to etcd %s with all data instead, follow docs/restore/upgrade-etcd.md"
+              .formatted(installed));
+    }
     return "%s cannot start, because its data is of etcd %s, and this machine has etcd %s"
         .formatted(machine.name(), needed, installed);
   }
@@ -492,15 +511,19 @@ final class Cures {
       cautions.add("besides the right password, Fireweed's user needs etcd's role root");
     }
     steps.next(
-        isLogin
-            ? "correct the password in the file that cluster.password-file names (a relative path begins at the configuration's folder), or cluster.user"
-            : "correct the files that cluster.tls names in the configuration",
+        isLogin ? loginAction() : "correct the files that cluster.tls names in the configuration",
         here,
         Advice.NONE);
     steps.next("then back up", here, Advice.toRun("fireweed backup"));
     return "etcd runs, but Fireweed's "
         + (isLogin ? "login is refused: " : "certificates do not fit: ")
         + refusal.message();
+  }
+
+  private String loginAction() {
+    return machine.cluster().client().login().isPresent()
+        ? "correct the password in the file that cluster.password-file names (a relative path begins at the configuration's folder), or cluster.user"
+        : "add cluster.user and cluster.password-file to the configuration";
   }
 
   /// With kubeadm or `clients:`, a recovery stops and starts the clients itself. Otherwise the

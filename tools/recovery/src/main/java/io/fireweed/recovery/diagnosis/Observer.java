@@ -71,13 +71,13 @@ final class Observer {
     Errand<Optional<BackupComparison>> comparing =
         new Errand<>("survey-compare", patience.forWork(), () -> known.compare(serving, history));
     List<Peer> unheard = KnownVoters.unheard(voters, known.current(round));
-    OwnMember own = examineOwnMember(voters, unheard, serving);
+    Optional<PlanFacts.Open> plan = known.findPlanUnderWay(round);
+    OwnMember own = during(plan, examineOwnMember(voters, unheard, serving));
     Optional<BackupComparison> comparison;
     try (Reminder _ = patience.waiting("for the comparison of the cluster with its backups")) {
       comparison = Survey.findResult(comparing).flatMap(found -> found);
     }
     lacksComparison = serving.isPresent() && known.stored().isPresent() && comparison.isEmpty();
-    Optional<PlanFacts.Open> plan = known.findPlanUnderWay(round);
     Optional<Pin> massDeletion = known.stored().flatMap(SavedFacts::massDeletion);
     Optional<ClusterGeneration> earlier = comparison.flatMap(BackupComparison::earlier);
     Optional<MissingMembers> missing =
@@ -113,6 +113,16 @@ final class Observer {
         own,
         missing,
         plan.isEmpty() && known.plans().open().isPresent());
+  }
+
+  /// etcd need not start on a directory that a recovery is about to replace, so that directory may
+  /// be of any release.
+  private OwnMember during(Optional<PlanFacts.Open> plan, OwnMember own) {
+    boolean awaitsReplacement =
+        plan.filter(open -> !open.newCluster().equals(known.disk().cluster())).isPresent();
+    return awaitsReplacement && own.downgrade().isPresent()
+        ? OwnMember.with(Facts.DiskState.SOUND)
+        : own;
   }
 
   private List<Peer> voters(MemberRound round) {

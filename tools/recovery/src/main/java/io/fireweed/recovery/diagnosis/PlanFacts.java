@@ -44,6 +44,7 @@ record PlanFacts(
   record Open(
       String id,
       List<Long> oldClusters,
+      Optional<Long> newCluster,
       List<String> awaited,
       List<String> unfinished,
       List<String> gone,
@@ -91,6 +92,7 @@ record PlanFacts(
     return new Open(
         plan.id(),
         List.copyOf(plan.definition().oldClusters()),
+        plan.findClusterId(),
         awaited.isEmpty() ? unfinished : awaited,
         unfinished,
         plan.definition().moved().stream().filter(plan::isLost).toList(),

@@ -15,7 +15,10 @@ final class Triage {
   /// what is wrong}
   static Optional<Situation> decide(Facts facts) {
     if (!facts.awaited().isEmpty()) {
-      return Optional.of(Situation.RECOVERY_WAITING);
+      return Optional.of(
+          facts.any(Facts.Voter::needsNewerEtcd)
+              ? Situation.ETCD_TOO_OLD
+              : Situation.RECOVERY_WAITING);
     }
     return switch (facts.service()) {
       case DISPUTED -> Optional.empty();

@@ -83,7 +83,8 @@ public record Prognosis(Diagnosis diagnosis, List<Readiness.Item> checks) {
     return switch (diagnosis.situation()) {
       case KEYS_DELETED, REINSTALLED -> false;
       case DB_FULL -> code == Code.NOSPACE_ALARM || code == Code.DB_FILLING_UP;
-      case MEMBER_STOPPED, MEMBER_SILENT, MEMBER_UNSTARTED, NO_LEADER, ETCD_TOO_OLD -> isOfOutage;
+      case MEMBER_STOPPED, MEMBER_SILENT, MEMBER_UNSTARTED, NO_LEADER -> isOfOutage;
+      case ETCD_TOO_OLD -> isOfOutage || code == Code.RECOVERY_IN_PROGRESS;
       case DISK_FULL -> isOfOutage || code == Code.NOT_ENOUGH_SPACE;
       case QUORUM_DOWN, QUORUM_LOST, MACHINE_SILENT -> isOfOutage || isOfDisk;
       case DISK_LOST -> isOfOutage || isOfDisk || code == Code.RECOVERY_IN_PROGRESS;

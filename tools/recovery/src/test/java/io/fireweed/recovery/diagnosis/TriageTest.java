@@ -57,6 +57,7 @@ class TriageTest {
     "NO_QUORUM, A? -? -?, , MACHINE_SILENT",
     "NO_QUORUM, , ,",
     "NO_QUORUM, Xs Xe Xe, awaited, RECOVERY_WAITING",
+    "NO_QUORUM, Xt X? X?, awaited, ETCD_TOO_OLD",
     "SERVES, A? A? X?, awaited, RECOVERY_WAITING",
     "SERVES, A? A?, left-out, RECOVERY_MISSED",
     "SERVES, A? A? Xo, left-out, RECOVERY_MISSED",

@@ -621,6 +621,34 @@ class EmergenciesIT extends Scenarios {
     requireHealthy();
   }
 
+  /// A second program in `member.start` hides at first which etcd would start.
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aRecoveryThatHasBuiltForANewerEtcdHasBothWaysOut(boolean staysWithTheOlder) {
+    site.size = 1;
+    m1.kind = Kind.GO_3_7;
+    site.begin();
+    site.write("only on the disk");
+    m1.kill();
+    m1.kind = Kind.GO_3_6;
+    m1.startWords = " " + Kind.GO_3_7.programs().etcd();
+    m1.node("recover").ends(6, Code.COMMAND_FAILED, "for etcd 3.7");
+
+    m1.startWords = "";
+    m1.node("recover").ends(6, Code.COMMAND_FAILED, "this machine has etcd 3.6");
+    Prescription cure = ask(m1, "etcd-too-old");
+    if (staysWithTheOlder) {
+      assertThat(cure.lines("else"))
+          .hasSize(2)
+          .allSatisfy(line -> site.finish(cure.begin(line), 0));
+    } else {
+      m1.kind = Kind.GO_3_7;
+      m1.configure();
+      cure.follow();
+    }
+    requireHealthy();
+  }
+
   @Test
   void aShareThatIsNotMountedGetsNoFirstBackup() throws IOException {
     beginWithBackupsEverywhere();
