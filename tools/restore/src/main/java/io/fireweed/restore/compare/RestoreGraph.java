@@ -125,7 +125,7 @@ public final class RestoreGraph {
   public List<RestoreRecord> afterLastWrite() {
     Instant saved = lastBackup();
     // A backup's clock may be ahead, so only a later revision shows that it came afterwards.
-    return where(one -> one.time().isAfter(saved) || isAtEndOfSource(one));
+    return where(one -> one.time().isAfter(saved) || (isAtEndOfSource(one) && !isOutlived(one)));
   }
 
   /// {@return the other manual restores from the last day of backups, the newest first}
@@ -153,6 +153,27 @@ public final class RestoreGraph {
     List<Folder> source = catalog.origins(restore);
     return source.stream().allMatch(folder -> folder.knownRevision() <= restore.reached())
         && source.stream().anyMatch(folder -> folder.lastRevision() >= restore.reached());
+  }
+
+  /// A source that another restore has replaced never grows again. So a restore without backups
+  /// counts as a rehearsal once the cluster of that other restore has gone on writing.
+  private boolean isOutlived(RestoreRecord restore) {
+    return !catalog.hasBackupsOf(restore.clusterId())
+        && restores.stream().anyMatch(other -> hasWrittenSince(other, restore));
+  }
+
+  private boolean hasWrittenSince(RestoreRecord other, RestoreRecord restore) {
+    List<Folder> folders =
+        catalog.folders().stream()
+            .filter(folder -> folder.findClusterId().equals(Optional.of(other.clusterId())))
+            .toList();
+    long seen =
+        folders.stream()
+            .mapToLong(folder -> restore.ends().getOrDefault(folder.id(), 0L))
+            .reduce(other.startRevision(), Math::max);
+    return folders.stream()
+        .anyMatch(
+            folder -> folder.knownRevision() > seen && folder.reached().isAfter(restore.time()));
   }
 
   private List<RestoreRecord> where(Predicate<RestoreRecord> wanted) {

@@ -24,6 +24,16 @@ class RestoreGraphTest {
 
   private static RestoreRecord restore(
       long cluster, long revision, long reached, long bump, long minutesAfterEnd) {
+    return restore(cluster, revision, reached, bump, minutesAfterEnd, Map.of());
+  }
+
+  private static RestoreRecord restore(
+      long cluster,
+      long revision,
+      long reached,
+      long bump,
+      long minutesAfterEnd,
+      Map<String, Long> ends) {
     return new RestoreRecord(
         ModelRepository.idOf("source"),
         revision,
@@ -31,7 +41,7 @@ class RestoreGraphTest {
         cluster,
         END.time().plus(Duration.ofMinutes(minutesAfterEnd)),
         List.of(ModelRepository.idOf("source")),
-        Map.of(),
+        ends,
         reached,
         1,
         List.of(),
@@ -101,6 +111,32 @@ class RestoreGraphTest {
     assertThat(graph.afterLastWrite().contains(restore)).isEqualTo(isAfter);
     assertThat(graph.shortlyBeforeLastWrite(List.of()).contains(restore))
         .isEqualTo(isShortlyBefore);
+  }
+
+  /// The successor starts at revision 1020, and is last backed up an hour after the source.
+  @ParameterizedTest
+  @CsvSource({
+    "30, 1025, 1026, false",
+    "30, 1025, 1025, true",
+    "1, 0, 1021, false",
+    "1, 0, 1020, true",
+    "90, 0, 1026, true"
+  })
+  void aTrialOfAReplacedClusterCountsUntilTheSuccessorWrites(
+      long minutes, long seen, long saved, boolean counts) throws IOException {
+    RestoreRecord recovery = restore(2, 20, 20, 1000, 2);
+    RestoreRecord trial =
+        restore(3, 10, 20, 2000, minutes, Map.of(ModelRepository.idOf("successor"), seen));
+    ModelRepository repository = new ModelRepository(scratch);
+    Folder source = repository.save("source", List.of(END));
+    source = repository.record(repository.record(source, recovery), trial);
+    ModelState later = new ModelState(2, saved, 0, 1, END.second() + 3600);
+    Folder successor = repository.save("successor", List.of(later), "source");
+
+    RestoreGraph graph = RestoreGraph.of(repository.catalogOf(List.of(source, successor)));
+
+    assertThat(graph.afterLastWrite().contains(trial)).isEqualTo(counts);
+    assertThat(graph.afterLastWrite()).contains(recovery);
   }
 
   @ParameterizedTest

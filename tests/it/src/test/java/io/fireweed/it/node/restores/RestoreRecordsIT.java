@@ -295,6 +295,27 @@ class RestoreRecordsIT extends Scenarios {
   }
 
   @Test
+  void aTrialOfAnEarlierClusterDoesNotStopTheNextRecovery() {
+    begin();
+    long old = site.write("old");
+    site.backup();
+    m1.kill();
+    site.recover();
+    site.backup();
+    m1.fireweed(
+            "restore @rev:%d --format 3.4 --members t=%s --output-dir %s"
+                .formatted(old, m2.peerUrl, m1.home.resolve("trial")))
+        .ends(0);
+    site.write("since the trial");
+    site.backup();
+    m1.kill();
+
+    site.recover();
+
+    site.requireOneCluster(List.of(m1));
+  }
+
+  @Test
   void aTrialDoesNotExplainAnotherBumpUnderItsToken() {
     begin();
     Path old = site.folder.resolve("copy");
