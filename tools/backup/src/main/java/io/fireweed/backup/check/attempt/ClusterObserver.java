@@ -101,7 +101,10 @@ public final class ClusterObserver {
             : Optional.of("it was this machine's first backup");
     if (cluster.wasBeyond(now.revision())) {
       run.distrust(cluster, member, member + " lacks revisions that the others have");
-    } else if (newHistoryCause.isPresent() && head.isPresent()) {
+    } else if (newHistoryCause.isPresent()
+        && head.filter(last -> last.clusterId() == member.clusterId()).isPresent()) {
+      // Another cluster id needs no second opinion, because a quorum with that id has served the
+      // read.
       run.distrust(cluster, member, newHistoryCause.get() + " at " + member);
     }
     return new ObservedCluster.FirstRead(
