@@ -52,7 +52,7 @@ public final class RemarkPrinter implements PointListener {
   public void hear(PointRemark remark) {
     terminal.err().println(words(remark));
     if (remark instanceof PointRemark.Built built) {
-      terminal.err().println(age(built.point()));
+      terminal.err().println(age(built.point(), built.isReplaced()));
     } else if (remark instanceof PointRemark.Taken(TakenFile file)) {
       terminal
           .err()
@@ -85,7 +85,7 @@ public final class RemarkPrinter implements PointListener {
       case PointRemark.OfStandby(String text) -> Advice.of("note: " + text);
       case PointRemark.DbReceived(String text) -> Advice.of("note: " + text);
       case PointRemark.LogNotShown(Advice text) -> Advice.of("note: ").and(text);
-      case PointRemark.Built(Moment asked, BuiltPoint point) -> Advice.of(point(asked, point));
+      case PointRemark.Built(Moment asked, BuiltPoint point, _) -> Advice.of(point(asked, point));
       case PointRemark.Taken(TakenFile file) ->
           Advice.of("point: " + StoredText.shown(file.where()) + ", " + file.reason());
       case PointRemark.OfFolder(String text) -> Advice.of("note: " + text);
@@ -180,13 +180,17 @@ public final class RemarkPrinter implements PointListener {
         + PointQuality.words(point);
   }
 
-  private String age(BuiltPoint point) {
+  private String age(BuiltPoint point, boolean isReplaced) {
     Instant newest =
         Stream.concat(
                 Stream.of(point.generation().reached()),
                 point.generation().ticks().map(ObjectName::timeOrEpoch))
             .max(Comparator.naturalOrder())
             .orElseThrow();
+    if (isReplaced) {
+      return "age: this point is from before a restore; the replaced cluster was last backed up at "
+          + newest.truncatedTo(ChronoUnit.SECONDS);
+    }
     return "age: the newest backup is "
         + Ages.old(newest, terminal.clock().instant())
         + " ("

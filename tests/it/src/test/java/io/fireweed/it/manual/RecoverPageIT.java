@@ -168,7 +168,8 @@ class RecoverPageIT {
     }
     assertThat(etcdctl(3, "get saved")).contains("yes");
     operator.type("fireweed backup -c fireweed.yaml");
-    assertThat(operator.type("fireweed get $REPO@pin:before-upgrade greeting")).contains("later");
+    assertThat(operator.type("fireweed get $REPO@pin:before-upgrade greeting 2>&1"))
+        .contains("later", "age: this point is from before a restore");
   }
 
   @Test

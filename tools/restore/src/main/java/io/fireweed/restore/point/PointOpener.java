@@ -365,7 +365,12 @@ public record PointOpener(
             "this is the folder of one machine or history; other machines may have saved more");
       }
     }
-    listener.hear(new PointRemark.Built(moment, built));
+    boolean isReplaced =
+        !built.hasHead()
+            && new ClusterGenerations(point.catalog())
+                .findSuccessor(built.generation())
+                .isPresent();
+    listener.hear(new PointRemark.Built(moment, built, isReplaced));
     Keys keys = point.repository().repository().keys();
     if (keys.hasIdentity() && !keys.hasLinkKey()) {
       listener.hear(new PointRemark.NoLinkKey());

@@ -30,7 +30,9 @@ public sealed interface PointRemark {
   record LogNotShown(Advice text) implements PointRemark {}
 
   /// A moment of a repository has become a db.
-  record Built(Moment asked, BuiltPoint point) implements PointRemark {}
+  ///
+  /// @param isReplaced whether all machines have moved on to a cluster that was restored later
+  record Built(Moment asked, BuiltPoint point, boolean isReplaced) implements PointRemark {}
 
   /// A file of a folder of snapshots stands for the point.
   record Taken(TakenFile file) implements PointRemark {}

@@ -319,7 +319,7 @@ class ExcerptPropertyTest {
   }
 
   private static String told(PointRemark remark) {
-    if (remark instanceof PointRemark.Built(Moment asked, BuiltPoint point)) {
+    if (remark instanceof PointRemark.Built(Moment asked, BuiltPoint point, _)) {
       return List.of(
               asked,
               point.revision(),
