@@ -70,7 +70,7 @@ final class ClusterSteps {
         .doesNotContainPattern("(?m)^(hole|history|conflict|alarm) ");
     namespace.unlocked(() ->
         namespace.run(
-            "kubectl exec etcd-0 -- fireweed get @rev:%d %s"
+            "kubectl exec etcd-0 -- fireweed get @rev:%d %s -c /etc/fireweed/fireweed.yaml"
                 .formatted(before.revision(), before.key())));
     writes.stop();
     namespace.run("helm uninstall etcd --wait; ctr -n k8s.io images rm " + image);
