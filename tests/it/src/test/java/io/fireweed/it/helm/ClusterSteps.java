@@ -182,7 +182,8 @@ final class ClusterSteps {
   }
 
   void restartWithoutBucket() {
-    namespace.run("systemctl stop minio; kubectl delete pods -l " + PODS);
+    namespace.run("systemctl stop minio");
+    namespace.deletePods("-l " + PODS);
     requireWhole();
     namespace.run("systemctl start minio");
     writes.awaitStored("etcd-0");
@@ -310,8 +311,8 @@ final class ClusterSteps {
         kubectl exec ours-0 -- fireweed init
         kubectl rollout status statefulset/ours
         kubectl exec ours-0 -- etcdctl put a kept
-        kubectl delete pod ours-0
         """);
+    namespace.deletePods("ours-0");
     namespace.await("kubectl wait --for condition=Ready pod/ours-0");
     assertThat(namespace.await("kubectl exec ours-0 -- etcdctl get a")).endsWith("kept");
     namespace.run(
@@ -362,7 +363,7 @@ final class ClusterSteps {
                     .map(namespace::containers)
                     .collect(Collectors.joining(" "))
                     .replace(' ', '|')));
-    namespace.run("kubectl delete pods --grace-period 1 " + names);
+    namespace.deletePods(names, "--grace-period=1");
   }
 
   private void recoverAsTheLogSays() {

@@ -30,7 +30,7 @@ final class ExistingEtcdSteps {
   void backUp() {
     assertThat(namespace.follow("Back up an existing etcd")).contains("covered");
     namespace.run("kubectl get podmonitor/backup prometheusrule/backup");
-    namespace.run("kubectl delete pod old-etcd-1");
+    namespace.deletePods("old-etcd-1");
     writes.awaitStored("backup-0");
   }
 

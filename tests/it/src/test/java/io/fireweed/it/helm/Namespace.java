@@ -125,6 +125,19 @@ record Namespace(SystemdMachine node, String name) {
     }
   }
 
+  /// Deletes pods of a StatefulSet, and waits until they are gone. `kubectl delete` can mistake a
+  /// new pod of the same name for the old one, and then waits for ever.
+  ///
+  /// @param pods their names, or a selector
+  void deletePods(String pods, String... flags) {
+    String uids = " -o jsonpath={..metadata.uid}";
+    String old = run("kubectl get pods " + pods + uids);
+    run("kubectl delete pods --wait=false " + pods + " " + String.join(" ", flags));
+    await(
+        "left=$(kubectl get pods%s); for uid in %s; do [[ $left != *$uid* ]]; done"
+            .formatted(uids, old));
+  }
+
   /// Waits until the first `count` pods of the release `etcd` are ready.
   void awaitReady(int count) {
     await(

@@ -46,7 +46,7 @@ record UpkeepSteps(Namespace namespace) {
     namespace.await(
         "kubectl get statefulset typo -o jsonpath={.status.observedGeneration} | grep -x 2");
 
-    namespace.run("kubectl delete pod typo-0");
+    namespace.deletePods("typo-0");
 
     assertThat(namespace.await(selectorOf + "typo-0")).isEqualTo("corrected");
     namespace.run(
