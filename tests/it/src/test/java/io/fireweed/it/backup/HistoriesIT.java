@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.fireweed.backup.job.BackupReport;
+import io.fireweed.client.ClientOptions;
 import io.fireweed.fixtures.GateCases;
 import io.fireweed.fixtures.ProgramRun;
 import io.fireweed.fixtures.SeededRandom;
@@ -45,6 +46,29 @@ class HistoriesIT {
       second.id = "two";
 
       assertThat(second.command().requireSuccess().err()).doesNotContain(Code.CHECK_SKIPPED.tag());
+    }
+  }
+
+  /// Just after a recovery, a member may tell its status before it serves reads.
+  @Test
+  @Slow
+  void newClusterIdIsAcceptedFromTheOnlyMemberThatServesReads() throws IOException {
+    try (Site site = new Site(folder, Kind.GO_3_4, 3)) {
+      Saver saver = new Saver(folder, site.urls());
+      write(site, "a");
+      String before = saver.backup().history();
+      site.restore(saver, "@latest", List.of());
+      site.lead(0);
+      site.member(2).kill();
+      try (Relay unready = new Relay(site.member(1))) {
+        unready.broken.add("Range");
+        saver.client = ClientOptions.of(site.urls().getFirst(), unready.urls().getFirst());
+
+        BackupReport report = saver.backup();
+
+        assertThat(report.history()).isNotEqualTo(before);
+        assertThat(report.problems()).noneMatch(found -> found.code() == Code.MEMBERS_DIFFER);
+      }
     }
   }
 

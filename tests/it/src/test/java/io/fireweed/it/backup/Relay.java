@@ -9,6 +9,7 @@ import io.fireweed.api.rpc.StatusResponse;
 import io.fireweed.api.rpc.WatchGrpc;
 import io.fireweed.api.rpc.WatchResponse;
 import io.fireweed.fixtures.FreePorts;
+import io.fireweed.it.cluster.Member;
 import io.fireweed.it.served.Client;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
@@ -48,7 +49,11 @@ final class Relay implements AutoCloseable {
   volatile UnaryOperator<StatusResponse> status = UnaryOperator.identity();
 
   Relay(Site site) throws IOException {
-    member = site.member(0).connect();
+    this(site.member(0));
+  }
+
+  Relay(Member target) throws IOException {
+    member = target.connect();
     NettyServerBuilder builder =
         NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", FreePorts.one()));
     for (ServiceDescriptor service :
