@@ -20,9 +20,9 @@ step('the reach goes on through the recovery, and names its outage', async () =>
 });
 
 step('a stopped agent is named, and a running one is not', async () => {
-  await page.getByText('The agent on box2 has stopped').waitFor();
+  await page.getByText('The agent on m2 (box2) has stopped').waitFor();
   const machines = visitor.card('Machines that back up');
-  assert.match(await machines.getByRole('row', { name: /^box2/ }).innerText(), /stopped/);
+  assert.match(await machines.getByRole('row', { name: /^m2 \(box2\)/ }).innerText(), /stopped/);
   assert.equal(await page.getByText(/^The agent on /).count(), 1);
   assert.equal(await machines.getByText('stopped').count(), 1);
 });
