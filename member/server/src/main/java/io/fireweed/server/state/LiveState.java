@@ -427,7 +427,7 @@ public final class LiveState implements StateMachine, Upkeep, History, AutoClose
         HashKv hash = HashKv.compute(rows.committed(), Math.max(revision, 0));
         MetaRows meta = MetaRows.of(rows.committed());
         if (meta.scheduledCompact().equals(meta.finishedCompact())
-            || isAnyAlive(hash.hashRevision())) {
+            || isAnyKnownAlive(hash.hashRevision())) {
           return hash;
         }
         target = hash.compactRevision();
@@ -438,7 +438,9 @@ public final class LiveState implements StateMachine, Upkeep, History, AutoClose
     }
   }
 
-  private boolean isAnyAlive(long revision) {
+  /// If a compaction has passed the revision meanwhile, nothing is known. The hash is then computed
+  /// again, because a call for the newest revision must not be refused.
+  private boolean isAnyKnownAlive(long revision) {
     RangeQuery count =
         new RangeQuery(
             KeyRange.all(),
@@ -450,6 +452,11 @@ public final class LiveState implements StateMachine, Upkeep, History, AutoClose
             RangeQuery.Bounds.NONE);
     try (AnswerRoom.Share share = answerRoom.share()) {
       return ranges.range(count, Permit.GIVEN, share).count() > 0;
+    } catch (RefusedCall refused) {
+      if (refused.error() != EtcdError.COMPACTED) {
+        throw refused;
+      }
+      return false;
     }
   }
 

@@ -2,6 +2,10 @@ package io.fireweed.server.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fireweed.api.rpc.CompactionRequest;
+import io.fireweed.api.rpc.InternalRaftRequest;
+import io.fireweed.api.rpc.PutRequest;
+import io.fireweed.fixtures.Slow;
 import io.fireweed.format.bbolt.DbFile;
 import io.fireweed.format.bbolt.DbOptions.Durability;
 import io.fireweed.format.bbolt.ReadTx;
@@ -69,6 +73,37 @@ class LiveStateConcurrencyTest {
       assertThat(state.openReadCount()).as("readers that were forgotten").isEqualTo(1);
     }
     assertThat(DbContent.of(path)).isEqualTo(DbContent.replayed(work.resolve("replayed"), entries));
+  }
+
+  @Test
+  @Slow
+  void hashOfTheNewestRevisionIsNotRefusedWhenACompactionOvertakesIt() throws Exception {
+    StateOptions options =
+        new StateOptions(Duration.ofMillis(3), 200, 1, Duration.ofMillis(1), Durability.AT_CLOSE);
+    Path path = work.resolve("db");
+    try (LiveState state =
+            LiveState.open(
+                new LocalDisk(), path, DbContent.RULES, _ -> Bytes.ofUtf8("hash"), options);
+        ExecutorService thread = Executors.newSingleThreadExecutor()) {
+      Future<Integer> hashes =
+          thread.submit(() ->
+              repeat(new Random(1), _ -> assertThat(state.hashKv(0).hashRevision()).isPositive()));
+      for (long index = 1; index < ENTRIES && !hashes.isDone(); index += 2) {
+        state.apply(putAndCompaction(index, state.revision() + 1));
+      }
+      done.set(true);
+
+      assertThat(hashes.get()).isPositive();
+    }
+  }
+
+  private static List<Entry> putAndCompaction(long index, long revision) {
+    PutRequest.Builder put = PutRequest.newBuilder().setKey(RandomRequests.key(1));
+    CompactionRequest.Builder compaction = CompactionRequest.newBuilder().setRevision(revision);
+    return List.of(
+        RandomRequests.entry(index, InternalRaftRequest.newBuilder().setPut(put).build()),
+        RandomRequests.entry(
+            index + 1, InternalRaftRequest.newBuilder().setCompaction(compaction).build()));
   }
 
   private interface Look {
