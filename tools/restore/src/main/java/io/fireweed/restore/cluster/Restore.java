@@ -172,6 +172,8 @@ public final class Restore {
     try (Publication publication = Publication.begin(disk, places)) {
       List<Path> dbs = publication.builds().stream().map(MemberDir::db).toList();
       long size = image.db().image().byteSize();
+      Judged judged;
+      DbEdit.Edited edit;
       try (ImageCopies copies = ImageCopies.create(disk, dbs, size, progress)) {
         Future<Bytes> digest = other.submit(() -> copies.fill(disk, plan.source()));
         Examination content;
@@ -185,26 +187,25 @@ public final class Restore {
             && image.judge(computed) instanceof SnapshotImage.Digest.Invalid invalid) {
           return mismatch(invalid, image);
         }
-        Judged judged = judge(plan, image, content);
-        RestoreReport report = finish(judged, image, publication, copies);
-        publication.publish();
-        return new RestoreOutcome.Restored(report);
+        judged = judge(plan, image, content);
+        edit = judged.draft(image, DbOptions.existing());
+        writeLogs(judged.plan(), publication);
+        copies.finish(edit);
       }
+      // The copies are closed first, because a replaced file keeps its space while it is open.
+      defragment(dbs, size);
+      RestoreReport report = report(judged, edit, publication);
+      publication.publish();
+      return new RestoreOutcome.Restored(report);
     }
   }
 
-  private RestoreReport finish(
-      Judged judged, SnapshotImage image, Publication publication, ImageCopies copies)
-      throws IOException {
-    DbEdit.Edited edit = judged.draft(image, DbOptions.existing());
-    writeLogs(judged.plan(), publication);
-    copies.finish(edit);
-    for (MemberDir build : publication.builds()) {
-      if (Defragmentation.applyTo(disk, build.db(), image.db().image().byteSize())) {
-        Path _ = MemberDbs.sync(disk, build.db());
+  private void defragment(List<Path> dbs, long leastBytes) throws IOException {
+    for (Path db : dbs) {
+      if (Defragmentation.applyTo(disk, db, leastBytes)) {
+        Path _ = MemberDbs.sync(disk, db);
       }
     }
-    return report(judged, edit, publication);
   }
 
   private void writeLogs(RestorePlan plan, Publication publication) throws IOException {
