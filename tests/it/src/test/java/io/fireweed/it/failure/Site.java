@@ -40,9 +40,14 @@ final class Site implements AutoCloseable {
     }
     // Pre-vote is the default of all but 3.4.
     List<String> flags =
-        row.needs().contains(Row.Need.SHORT_LOGS)
-            ? List.of("--snapshot-count=30", "--experimental-snapshot-catchup-entries=10")
-            : List.of("--snapshot-count=500", "--pre-vote");
+        new ArrayList<>(
+            row.needs().contains(Row.Need.SHORT_LOGS)
+                ? List.of("--snapshot-count=30", "--experimental-snapshot-catchup-entries=10")
+                : List.of("--snapshot-count=500", "--pre-vote"));
+    if (row.isControl()) {
+      // Otherwise a member with a planted fault ends before the checkers can find that fault.
+      flags.add("--feature-gates=InitialCorruptCheck=false");
+    }
     cluster = Cluster.planned(new ClusterPlan("faults", places), folder, flags);
     for (int i = 0; i < row.size(); i++) {
       Member member = cluster.place(mix.kind(i));
