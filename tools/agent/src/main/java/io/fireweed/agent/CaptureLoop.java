@@ -193,7 +193,7 @@ final class CaptureLoop {
       Label answer = Answers.of(report, context.clusterSetup().cluster().client());
       asked.forEach(letter -> letter.answer().accept(answer));
     } catch (IOException | RuntimeException failure) {
-      stepping.failed(failure);
+      noteFailure(failure);
       asked.forEach(letter -> letter.answer().accept(Answers.of(failure)));
       // After a recovery, the first member contradicts the backups until the others answer too.
       mayBeTemporary =
@@ -391,6 +391,17 @@ final class CaptureLoop {
         storeOrSpool(open.get());
       }
     } catch (IOException | RuntimeException failure) {
+      noteFailure(failure);
+    }
+    if (Thread.currentThread().isInterrupted()) {
+      context.log().accept("the backup that was under way has been cancelled");
+    }
+  }
+
+  /// After [#giveUp], the failure only names the wait that was interrupted. That would be a false
+  /// warning about the storage or the cluster.
+  private void noteFailure(Exception failure) {
+    if (!Thread.currentThread().isInterrupted()) {
       stepping.failed(failure);
     }
   }

@@ -216,7 +216,8 @@ class FleetIT {
       Eventually.within(FleetMachine.PATIENCE, agent::log, () -> passedBytes.get() > 400_000);
       assertThat(health("?cluster=slow")).isEqualTo(503);
       Files.delete(file);
-      agent.awaitLog("interrupted while a snapshot came");
+      agent.awaitLog("the backup that was under way has been cancelled");
+      assertThat(agent.log()).doesNotContain("the backup failed");
     }
   }
 
