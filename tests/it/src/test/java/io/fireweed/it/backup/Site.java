@@ -62,8 +62,10 @@ final class Site implements AutoCloseable {
     }
   }
 
+  /// Brings back exactly the keys of a point, also those that a restore takes for stale locks.
   void restore(Saver saver, String moment, String bump) throws IOException {
-    restore(saver, moment, List.of("--bump", bump, "--token", cluster.present().token()));
+    String token = cluster.present().token();
+    restore(saver, moment, List.of("--bump", bump, "--token", token, "--drop-stale-locks=false"));
   }
 
   void restore(Saver saver, String moment, List<String> flags) throws IOException {
