@@ -12,6 +12,8 @@ import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardWatchEventKinds;
+import java.nio.file.WatchService;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -204,6 +206,24 @@ class DrillCommandIT {
     assertThat(names(work)).isEmpty();
     if (process.exitValue() != 0) {
       assertThat(Files.readString(output)).doesNotContain("Error");
+    }
+  }
+
+  @Test
+  void aDrillThatIsInterruptedWhileItMakesItsDirectoryRemovesIt() throws Exception {
+    try (WatchService watcher = work.getFileSystem().newWatchService()) {
+      work.register(watcher, StandardWatchEventKinds.ENTRY_CREATE);
+      Process process =
+          new ProcessBuilder(command("--etcd=none"))
+              .redirectErrorStream(true)
+              .redirectOutput(temporary.resolve("output").toFile())
+              .start();
+      boolean hasBegun = watcher.poll(RUN_LIMIT.toSeconds(), TimeUnit.SECONDS) != null;
+      process.destroy();
+
+      assertThat(process.waitFor(RUN_LIMIT)).isTrue();
+      assertThat(hasBegun).isTrue();
+      assertThat(names(work)).isEmpty();
     }
   }
 

@@ -44,11 +44,21 @@ final class WorkArea implements AutoCloseable {
   private boolean closed;
 
   private WorkArea(Path parent, DrillPlan.Remains remains) throws IOException {
-    this.directory =
-        switch (remains) {
-          case REMOVED -> newFolder(parent);
-          case KEPT -> Files.createTempDirectory(parent, KEPT_PREFIX);
-        };
+    this.directory = begin(parent, remains);
+  }
+
+  /// The hook is added first, and waits for this lock, so that no signal leaves the new directory.
+  private synchronized Path begin(Path parent, DrillPlan.Remains remains) throws IOException {
+    Runtime.getRuntime().addShutdownHook(hook);
+    try {
+      return switch (remains) {
+        case REMOVED -> newFolder(parent);
+        case KEPT -> Files.createTempDirectory(parent, KEPT_PREFIX);
+      };
+    } catch (IOException | RuntimeException failure) {
+      close();
+      throw failure;
+    }
   }
 
   /// Creates a directory of its own, for this user only, inside `parent`.
@@ -60,9 +70,7 @@ final class WorkArea implements AutoCloseable {
           "open " + parent + ": no such directory",
           "--work-dir names an existing directory; a new one is made inside it");
     }
-    WorkArea area = new WorkArea(parent.toAbsolutePath(), remains);
-    Runtime.getRuntime().addShutdownHook(area.hook);
-    return area;
+    return new WorkArea(parent.toAbsolutePath(), remains);
   }
 
   Path directory() {
@@ -132,7 +140,9 @@ final class WorkArea implements AutoCloseable {
   }
 
   private void endAtExit() {
-    interrupted = true;
+    synchronized (this) {
+      interrupted = true;
+    }
     worker.interrupt();
     try {
       boolean done = workerDone.await(WORKER_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
