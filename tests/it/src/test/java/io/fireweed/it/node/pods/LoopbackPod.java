@@ -31,6 +31,9 @@ import java.util.stream.Stream;
 final class LoopbackPod {
   private static final String SCRIPT = "packaging/pod/run-etcd";
 
+  /// The names of the agent's threads that write backups.
+  private static final List<String> WRITERS = List.of("steps", "ticks", "copies");
+
   final String name;
   final String clientUrl = "http://127.0.0.1:" + FreePorts.one();
   final String peerUrl = "http://127.0.0.1:" + FreePorts.one();
@@ -39,6 +42,7 @@ final class LoopbackPod {
   private final LoopbackRelease release;
   private final Path volume;
   private final ByteArrayOutputStream log = new ByteArrayOutputStream();
+  private final ThreadGroup threads = new ThreadGroup("pod");
   private Optional<LoggedProcess> script = Optional.empty();
   private Optional<Thread> fireweed = Optional.empty();
   private Optional<LoggedProcess> earlierFireweed = Optional.empty();
@@ -57,8 +61,8 @@ final class LoopbackPod {
     }
     earlierFireweed = release.image.map(this::startFireweedOf);
     if (earlierFireweed.isEmpty()) {
-      fireweed =
-          Optional.of(Thread.ofPlatform().daemon().start(() -> call(List.of("node", "run"), log)));
+      Thread.Builder inPod = Thread.ofPlatform().group(threads).daemon();
+      fireweed = Optional.of(inPod.start(() -> call(List.of("node", "run"), log)));
     }
   }
 
@@ -121,10 +125,23 @@ final class LoopbackPod {
   void awaitEnd() {
     script.ifPresent(LoggedProcess::stop);
     fireweed.ifPresent(Waiting::wasInterruptedUntilEndOf);
+    endWriters();
     earlierFireweed.ifPresent(LoggedProcess::stop);
     script = Optional.empty();
     fireweed = Optional.empty();
     earlierFireweed = Optional.empty();
+  }
+
+  /// In a real pod they end with the process. Here they would go on, and could back up whichever
+  /// cluster runs next at the same addresses.
+  private void endWriters() {
+    List<Thread> writers =
+        Thread.getAllStackTraces().keySet().stream()
+            .filter(thread -> threads.equals(thread.getThreadGroup()))
+            .filter(thread -> WRITERS.contains(thread.getName()))
+            .toList();
+    writers.forEach(Thread::interrupt);
+    writers.forEach(Waiting::wasInterruptedUntilEndOf);
   }
 
   void deleteVolume() throws IOException {
