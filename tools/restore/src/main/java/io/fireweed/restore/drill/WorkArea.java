@@ -47,7 +47,8 @@ final class WorkArea implements AutoCloseable {
     this.directory = begin(parent, remains);
   }
 
-  /// The hook is added first, and waits for this lock, so that no signal leaves the new directory.
+  /// Adds the shutdown hook before it makes the directory. The hook waits for this lock, so a
+  /// signal in between cannot leave the directory behind.
   private synchronized Path begin(Path parent, DrillPlan.Remains remains) throws IOException {
     Runtime.getRuntime().addShutdownHook(hook);
     try {
