@@ -9,4 +9,4 @@ images:
   # Name your copy of the image here, unless each node has imported it.
   - name: fireweed
     newName: localhost/fireweed
-    newTag: 0.6.0
+    newTag: 0.7.0-SNAPSHOT

@@ -14,7 +14,7 @@ public final class FireweedRelease {
   /// `./dev version` rewrites this text. It does not come from a jar's manifest, because classes in
   /// a folder have none, and would count as another release than their own jar.
   public static String name() {
-    return "0.6.0";
+    return "0.7.0-SNAPSHOT";
   }
 
   /// {@return a sentence that names both releases, unless the other is this one}

@@ -135,13 +135,13 @@ class ChartTemplatesIT {
   }
 
   /// `helm upgrade --reuse-values` gives the new templates the old defaults. A release may then
-  /// change only in its version, and in what lets pods without keys go on backing up.
+  /// change only in its version.
   @ParameterizedTest
   @ValueSource(
       strings = {
-        "replicas=3",
+        UNENCRYPTED + "=true," + ANONYMOUS + "=true",
         "KEYS,tls.secret=a,auth.secret=b,settings.keep.within=7d",
-        "externalEndpoints={https://a:2379},tls.secret=a"
+        UNENCRYPTED + "=true,externalEndpoints={https://a:2379},tls.secret=a"
       })
   void aReleaseOfTheLastChartKeepsItsObjects(String given, @TempDir Path old) throws IOException {
     Path chart = EarlierRelease.assumeSources(EarlierRelease.LAST).resolve("packaging/helm");
@@ -158,25 +158,12 @@ class ChartTemplatesIT {
             .out();
 
     String after =
-        helmWithOnly(
-                "template",
-                given.contains("KEYS")
-                    ? values
-                    : "%s=true,%s=true,%s".formatted(UNENCRYPTED, ANONYMOUS, values),
-                "--values=" + chart.resolve("fireweed/values.yaml"))
+        helmWithOnly("template", values, "--values=" + chart.resolve("fireweed/values.yaml"))
             .requireSuccess()
             .out();
 
     assertThat(before).contains("kind: StatefulSet", "fireweed.yaml: |");
-    assertThat(withoutPlainBackups(after)).isEqualTo(withoutPlainBackups(before));
-    assertThat(after.contains("FIREWEED_ENCRYPT")).isNotEqualTo(given.contains("KEYS"));
-  }
-
-  private static List<String> withoutPlainBackups(String manifests) {
-    return manifests
-        .lines()
-        .filter(line -> !line.matches(".*(FIREWEED_ENCRYPT|pod-checksum).*"))
-        .toList();
+    assertThat(after).isEqualTo(before);
   }
 
   @Test

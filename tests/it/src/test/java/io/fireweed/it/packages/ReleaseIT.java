@@ -25,6 +25,7 @@ class ReleaseIT {
   private static final String START_BACKUPS =
       """
       sed -i -E 's/^#(repository|cluster|  name|  endpoints)/\\1/' /etc/fireweed/fireweed.yaml
+      echo 'backup: {same-disk: accept}' >>/etc/fireweed/fireweed.yaml
       fireweed init --encrypt=false --output /srv/recovery-kit.txt
       etcdctl --command-timeout 2m put greeting hello
       fireweed backup
@@ -116,7 +117,6 @@ class ReleaseIT {
       assertThat(machine.run("systemctl is-enabled fireweed-{guard,agent,backup.timer}").lines())
           .containsExactly("enabled", "disabled", "disabled");
       assertThat(machine.run("stat -c %a /etc/fireweed/fireweed.yaml")).isEqualTo("600");
-      machine.run("echo 'backup: {same-disk: accept}' >>/etc/fireweed/fireweed.yaml");
       machine.run(START_BACKUPS);
 
       machine.run("systemctl disable fireweed-guard");

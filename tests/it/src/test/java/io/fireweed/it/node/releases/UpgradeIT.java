@@ -78,7 +78,6 @@ class UpgradeIT extends Scenarios {
     site.requireRecovered();
   }
 
-  /// The last release made such a repository unasked, and this release makes none.
   @Test
   void aRepositoryWithoutEncryptionGoesOn() throws IOException {
     site.all().forEach(Box::start);
@@ -93,8 +92,9 @@ class UpgradeIT extends Scenarios {
           member: {name: %s, data-dir: '%s', start: 'sh %s/start', stop: 'sh %<s/stop'}
           """
               .formatted(site.store(), box.id, site.endpoints(box), box.name, box.data, box.home));
-      runLast(box, "backup").ends(0);
     }
+    runLast(m1, "init --encrypt=false").ends(0);
+    site.all().forEach(box -> runLast(box, "backup").ends(0));
     List<Path> histories = histories();
 
     for (Box box : site.all()) {
