@@ -6,7 +6,7 @@
 /// of each, enough to compute HashKV and to know which rows live. On the way, [ExcerptRows] marks
 /// the rows of an [Excerpt], which a [KeyFilter] selects. [LastWrites] shows the last of them in a
 /// head. [Ancestry] tells whether one db has gone on from another, by its rows, its [KeyLives] and
-/// its [Users].
+/// its [Users]. [LockNames] knows the keys of etcd's own locks.
 @NullMarked
 package io.fireweed.archive.rows;
 

@@ -1,5 +1,6 @@
 package io.fireweed.restore.locks;
 
+import io.fireweed.archive.rows.LockNames;
 import io.fireweed.format.schema.KeyValueView;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.restore.later.LaterRows;
@@ -48,7 +49,7 @@ final class JointDeletions implements LaterRows.Reader {
     for (LeasedKey one : gone) {
       candidates.put(one.key(), one);
       followed.add(one.lease());
-      LeasedKey.findQueue(one.key(), one.lease())
+      LockNames.findQueue(one.key(), one.lease())
           .ifPresent(name -> queues.computeIfAbsent(name, _ -> new ArrayList<>()).add(one.key()));
     }
     all.stream()
@@ -78,7 +79,7 @@ final class JointDeletions implements LaterRows.Reader {
     if (own != null && own.isTakenBy(row.lease(), row.value())) {
       candidates.remove(key);
     } else if (own == null && !queues.isEmpty()) {
-      LeasedKey.findQueue(key, row.lease())
+      LockNames.findQueue(key, row.lease())
           .map(queues::remove)
           .ifPresent(rivals -> rivals.forEach(candidates::remove));
     }

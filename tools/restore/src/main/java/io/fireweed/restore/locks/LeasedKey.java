@@ -4,7 +4,6 @@ import io.fireweed.format.checksum.Crc32c;
 import io.fireweed.format.schema.Revision;
 import io.fireweed.format.wire.Bytes;
 import java.lang.foreign.MemorySegment;
-import java.util.Optional;
 
 /// A key of a point that has a lease.
 ///
@@ -18,16 +17,6 @@ record LeasedKey(
   /// has none: that is how `put-back` brings data back.
   boolean isTakenBy(long otherLease, MemorySegment value) {
     return otherLease != lease && (otherLease != 0 || Crc32c.of(value) != valueChecksum);
-  }
-
-  /// {@return the name of the lock or election that a key is queued for, if it is such a key}
-  /// etcd's clients give each contender the key `NAME/LEASE`, with the lease in hexadecimal.
-  static Optional<Bytes> findQueue(Bytes key, long lease) {
-    Bytes end = Bytes.ofUtf8("/" + Long.toHexString(lease));
-    int length = key.length() - end.length();
-    return length >= 0 && key.slice(length, key.length()).equals(end)
-        ? Optional.of(key.slice(0, length))
-        : Optional.empty();
   }
 
   StaleLocks.Lock stale(StaleLocks.Fate fate) {

@@ -2,9 +2,9 @@ package io.fireweed.undo.changes;
 
 import io.fireweed.archive.object.EndedLeases;
 import io.fireweed.archive.point.replay.Scratch;
+import io.fireweed.archive.rows.LockNames;
 import io.fireweed.archive.timeline.LaterLeases;
 import io.fireweed.archive.timeline.WriteTime;
-import io.fireweed.format.wire.Bytes;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
@@ -82,14 +82,8 @@ final class LeaseEnds implements AutoCloseable {
     leases.put(lease, known);
   }
 
-  /// {@return whether etcd's own locks and elections would give a key this name} They use the large
-  /// ids that etcd chooses, which end no other name by chance.
   static boolean isLock(Step step) {
-    Bytes key = step.key();
-    Bytes end = Bytes.ofUtf8("/" + Long.toHexString(step.state().lease()));
-    return step.state().lease() > Integer.MAX_VALUE
-        && key.length() >= end.length()
-        && key.slice(key.length() - end.length(), key.length()).equals(end);
+    return LockNames.isLock(step.key(), step.state().lease());
   }
 
   /// Takes the end of a lease. {@return the lease, if it is to be shown as revoked}
