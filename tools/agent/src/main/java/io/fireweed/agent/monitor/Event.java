@@ -9,7 +9,6 @@ import java.time.temporal.ChronoUnit;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /// Something that the agent reports to the operator, in the log and through the webhook.
@@ -25,17 +24,6 @@ public record Event(
     String text,
     Advice hint,
     Instant time) {
-  private static final int DISCORD_MAX_LENGTH = 2000;
-  private static final String FENCE = "```";
-  private static final String ZERO_WIDTH_SPACE = "\u200b";
-
-  /// Matches the first character of a mention in a chat: `<!here>` and `<@U1>` in Slack, `@all` in
-  /// Mattermost. It does not match the names of points such as `@latest`, because people copy those
-  /// into commands.
-  private static final Pattern MENTION =
-      Pattern.compile(
-          "<(?=[!@#])|(?<![\\p{L}\\p{N}])@(?=\\p{L})(?!(?:latest|proven)\\b|rev:|pin:)");
-
   public enum Change {
     ALARM,
     WARNING,
@@ -58,15 +46,15 @@ public record Event(
   }
 
   /// {@return the body of a webhook call} Slack and Mattermost show the field `text`, and Discord
-  /// shows `content`. An event may quote a key that looks like a mention, so those fields are
-  /// escaped. The field `message` has the text unchanged.
+  /// shows `content`. An event may quote a key that looks like markup, so both are [ChatText]. The
+  /// field `message` has the text unchanged.
   ///
   /// @param copy the state of the protected copy, if this machine maintains one
   String json(String machine, Optional<Coverage> copy) {
     String shown = "Fireweed on " + machine + ": " + cluster + ": " + printed().text();
     Stream<Map.Entry<String, String>> fields =
         Stream.of(
-            Map.entry("text", MENTION.matcher(shown).replaceAll("$0" + ZERO_WIDTH_SPACE)),
+            Map.entry("text", ChatText.forSlackAndMattermost(shown)),
             Map.entry("event", change.word()),
             Map.entry("kind", kind),
             Map.entry("cluster", cluster),
@@ -75,11 +63,12 @@ public record Event(
             Map.entry("message", text),
             Map.entry("time", format(time)),
             Map.entry("code", code.map(Code::word).orElse("")),
-            Map.entry("content", forDiscord(shown)));
+            Map.entry("content", ChatText.forDiscord(shown)));
     Json json = new Json().beginObject();
     Stream.concat(fields, copy.stream().flatMap(Event::fieldsOfCopy))
         .forEachOrdered(field -> json.name(field.getKey()).value(field.getValue()));
     json.name("allowed_mentions").beginObject().name("parse").beginArray().end().end();
+    json.name("unfurl_links").value(false).name("unfurl_media").value(false);
     return json.end().toString();
   }
 
@@ -94,17 +83,5 @@ public record Event(
 
   private static String format(Instant moment) {
     return moment.truncatedTo(ChronoUnit.MILLIS).toString();
-  }
-
-  /// A code block keeps keys and commands from being read as Markdown.
-  private static String forDiscord(String shown) {
-    String block = FENCE + "\n" + shown.replaceAll("`(?=`)", "`" + ZERO_WIDTH_SPACE);
-    String end = "\n" + FENCE;
-    if (block.length() + end.length() <= DISCORD_MAX_LENGTH) {
-      return block + end;
-    }
-    String cutEnd = "..." + end;
-    int cut = DISCORD_MAX_LENGTH - cutEnd.length();
-    return block.substring(0, Character.isLowSurrogate(block.charAt(cut)) ? cut - 1 : cut) + cutEnd;
   }
 }

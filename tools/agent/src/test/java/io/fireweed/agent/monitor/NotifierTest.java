@@ -111,6 +111,59 @@ class NotifierTest {
     assertThat((String) body.get("message")).hasSize(length);
   }
 
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "<https://example.org|runbook>",
+        "[runbook](https://example.org) ![](https://example.org/a.png)",
+        "<!channel> <!subteam^S1> <#C1> <!date^1^{date}|x> &lt;!here&gt; &amp;",
+        "*a* _b_ ~c~ ||d|| :smile: #tag ~town-square $x$\n# e\n> f",
+        "```\n[runbook](https://example.org)\n````\n~~~`",
+        "s3://bucket/prod?region=a&lock=b"
+      })
+  void aKeyStaysTextInEveryChat(String key) {
+    Map<?, ?> body = body(key);
+    String shown = "Fireweed on m1: prod: alarm hole: [backup-gap] " + key;
+    String slack = inOneCodeBlock(body.get("text"));
+    // Slack and Mattermost read angle brackets even in a code block.
+    assertThat(slack).doesNotContain("<", ">");
+    assertThat(slack.replace("&lt;", "<").replace("&gt;", ">").replace("&amp;", "&"))
+        .isEqualTo(shown);
+    assertThat(inOneCodeBlock(body.get("content"))).isEqualTo(shown);
+    assertThat(body.get("message")).isEqualTo(key);
+    assertThat(List.of(body.get("unfurl_links"), body.get("unfurl_media")))
+        .isEqualTo(List.of(false, false));
+  }
+
+  /// Mattermost shows `&amp;` in a code block as it is.
+  @Test
+  void aLocationInACommandStaysAsItIs() {
+    assertThat((String) body("s3://b/p?region=a&lock=b").get("text")).contains("=a&lock=b");
+  }
+
+  /// A chat splits a long message, and would read the second part as markup.
+  @ParameterizedTest
+  @ValueSource(strings = {"<", "`", "\ud83d\udd25", "x\ud83d\udd25"})
+  void aLongTextKeepsItsCodeBlockAndItsEnd(String piece) {
+    Map<?, ?> body = body(piece.repeat(5000) + " the next command");
+    Map.of("text", 4000, "content", 2000)
+        .forEach((field, limit) -> {
+          String text = (String) body.get(field);
+          assertThat(text).hasSizeBetween(limit - 3, limit);
+          assertThat(StandardCharsets.UTF_8.newEncoder().canEncode(text)).isTrue();
+          assertThat(inOneCodeBlock(text)).startsWith("Fireweed on").endsWith("the next command");
+        });
+  }
+
+  /// {@return what a reader sees}
+  private static String inOneCodeBlock(Object field) {
+    String text = (String) field;
+    assertThat(text).startsWith("```\n").endsWith("\n```");
+    String inner = text.substring(4, text.length() - 4);
+    assertThat(inner).doesNotContain("``");
+    return inner.replace("\u200b", "");
+  }
+
   @Test
   void keysMentionNobodyAndCommandsStayAsTheyAre() {
     String text = "/@all <!channel> <@U1> @bob ``` file:/r@pin:a --at @latest";
@@ -119,7 +172,7 @@ class NotifierTest {
     assertThat((String) body.get("content")).doesNotContain(" ``` ");
     assertThat((String) body.get("text"))
         .doesNotContain("@all", "<!", "<@", "@bob")
-        .endsWith("file:/r@pin:a --at @latest");
+        .endsWith("file:/r@pin:a --at @latest\n```");
     assertThat(body.get("message")).isEqualTo(text);
     assertThat(body.get("code")).isEqualTo("backup-gap");
   }
