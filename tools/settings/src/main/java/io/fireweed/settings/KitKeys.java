@@ -1,8 +1,8 @@
 package io.fireweed.settings;
 
+import io.fireweed.archive.object.KeyMentions;
 import io.fireweed.format.text.PastedText;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
@@ -10,14 +10,12 @@ import java.util.regex.Pattern;
 /// The keys that stand anywhere in the text of a recovery kit, or of a part of one.
 ///
 /// @param identities the secret keys
-/// @param retired a [#mention] of each public key of the kits that this one replaces
+/// @param retired one of the [KeyMentions] for each public key of the kits that this one replaces
 public record KitKeys(
     Optional<WritingKeys> writing, List<String> identities, List<String> retired) {
   private static final Pattern RECIPIENT = Pattern.compile("(?i)\\bage1[a-z0-9]+");
   private static final Pattern LINK_KEY = Pattern.compile("(?i)FIREWEED-LINK-KEY-\\w+");
   private static final Pattern IDENTITY = Pattern.compile("(?i)AGE-SECRET-KEY-1\\w+");
-  private static final Pattern MENTION = Pattern.compile("(?i)\\bretired-[a-z0-9]{16}\\b");
-  private static final int MENTIONED_LENGTH = 16;
 
   /// `age-keygen` writes this comment, so it comes along with a key that is appended to a kit.
   private static final Pattern KEYGEN_COMMENT = Pattern.compile("(?i)public key: *age1\\w+");
@@ -29,12 +27,13 @@ public record KitKeys(
 
   public static KitKeys in(String kit) {
     String text = PastedText.plain(kit);
-    List<String> retired =
-        all(MENTION, text).stream().map(word -> word.toLowerCase(Locale.ROOT)).toList();
+    List<String> retired = KeyMentions.retiredIn(text);
     String own = text.contains("recipients:") ? KEYGEN_COMMENT.matcher(text).replaceAll("") : text;
     // The kit that this one replaces may have been appended to it.
     List<String> recipients =
-        all(RECIPIENT, own).stream().filter(key -> !retired.contains(mention(key))).toList();
+        all(RECIPIENT, own).stream()
+            .filter(key -> !retired.contains(KeyMentions.retired(key)))
+            .toList();
     return new KitKeys(
         all(LINK_KEY, text).stream()
             .filter(_ -> !recipients.isEmpty())
@@ -57,17 +56,8 @@ public record KitKeys(
         .findFirst();
   }
 
-  /// {@return how a kit names a retired public key} It has only the key's end, so that no reader of
-  /// the kit takes it for a recipient.
-  public static String mention(String publicKey) {
-    return "retired-"
-        + publicKey
-            .substring(Math.max(0, publicKey.length() - MENTIONED_LENGTH))
-            .toLowerCase(Locale.ROOT);
-  }
-
   public boolean retiresAny(List<String> publicKeys) {
-    return publicKeys.stream().map(KitKeys::mention).anyMatch(retired::contains);
+    return publicKeys.stream().map(KeyMentions::retired).anyMatch(retired::contains);
   }
 
   @Override

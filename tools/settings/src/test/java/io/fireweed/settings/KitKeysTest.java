@@ -2,6 +2,7 @@ package io.fireweed.settings;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fireweed.archive.object.KeyMentions;
 import io.fireweed.archive.object.Keys;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -25,7 +26,8 @@ class KitKeysTest {
   void aKitThatAnotherReplacesGivesNoKeysInEitherOrder() {
     List<KitKeys> kits =
         List.of(
-            KitKeys.in(kitFor(old)), KitKeys.in(kitFor(next) + KitKeys.mention(old.recipient())));
+            KitKeys.in(kitFor(old)),
+            KitKeys.in(kitFor(next) + KeyMentions.retired(old.recipient())));
 
     for (List<KitKeys> order : List.of(kits, kits.reversed())) {
       assertThat(KitKeys.findNewest(order).orElseThrow().recipients())
@@ -35,7 +37,8 @@ class KitKeysTest {
 
   @Test
   void norDoesItIfBothAreInOneFile() {
-    KitKeys both = KitKeys.in(kitFor(next) + KitKeys.mention(old.recipient()) + "\n" + kitFor(old));
+    KitKeys both =
+        KitKeys.in(kitFor(next) + KeyMentions.retired(old.recipient()) + "\n" + kitFor(old));
 
     assertThat(KitKeys.findNewest(List.of(both)).orElseThrow().recipients())
         .containsExactly(next.recipient());

@@ -63,7 +63,7 @@ public final class Kits {
     }
   }
 
-  private static KitText readOne(Terminal terminal, String name) throws IOException {
+  public static KitText readOne(Terminal terminal, String name) throws IOException {
     if (name.toUpperCase(Locale.ROOT).contains("AGE-SECRET-KEY-1")) {
       throw new CommandFailure(
           ExitCode.USAGE, "--identity takes the name of a file, not the key itself");

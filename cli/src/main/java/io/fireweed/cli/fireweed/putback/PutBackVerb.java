@@ -70,7 +70,8 @@ public final class PutBackVerb implements Action {
       that has changed since the preview is never overwritten. Keys whose lease has ended are left
       out unless --without-lease names that lease. A key that another living lease holds needs --force.
       The whole is not atomic; if it is interrupted, call it again. Before its first write it saves
-      a plan that takes its work back, and prints the command for that.
+      a plan that takes its work back, and prints the command for that. Saved plans are encrypted to
+      the keys of --identity, or to encryption.identity-file; without a key they are in the clear.
 
       Objects of Kubernetes keep their UIDs. They bring their dependants, and their missing owners
       and CRD. Events, PersistentVolumes, VolumeAttachments and what the API server allocates are left
@@ -149,16 +150,18 @@ public final class PutBackVerb implements Action {
       }
     }
     TargetCluster cluster = TargetCluster.of(call, location(call));
+    PlanKeys planKeys = PlanKeys.of(call, cluster, location(call));
     try (EtcdClient client = EtcdClient.open(cluster.options());
         KeySources keys = KeySources.ofPoint(call, cluster.options(), cluster.settings());
         Scratch scratch = PointFlags.folders(call).newScratch();
         PutBackPrinter printer = new PutBackPrinter(call)) {
       PutBack putBack = new PutBack(client, keys.evidence(), scratch, printer, call.now());
       if (selection.isEmpty()) {
-        PutBack.Preview planned = putBack.preview(call.pathFlag(PLAN), liberties(call));
+        PutBack.Preview planned =
+            putBack.preview(planKeys.at(call.pathFlag(PLAN)), liberties(call));
         cluster.requireNotReplaced(planned, Optional.empty(), Optional.empty());
         printer.preview(planned);
-        return finish(call, putBack, planned, printer);
+        return finish(call, putBack, planned, planKeys, printer);
       }
       // A cluster that does not answer is told before the point is downloaded.
       long _ = putBack.revision();
@@ -180,12 +183,16 @@ public final class PutBackVerb implements Action {
         }
         printer.pointToUndo(point);
       }
-      return finish(call, putBack, preview, printer);
+      return finish(call, putBack, preview, planKeys, printer);
     }
   }
 
   private static ExitCode finish(
-      Invocation call, PutBack putBack, PutBack.Preview preview, PutBackPrinter printer)
+      Invocation call,
+      PutBack putBack,
+      PutBack.Preview preview,
+      PlanKeys keys,
+      PutBackPrinter printer)
       throws IOException {
     Refusals refusals = new Refusals(preview);
     Refusals.requireNoObstacle(preview.hazards());
@@ -193,7 +200,7 @@ public final class PutBackVerb implements Action {
       Refusals.requireNoHarm(preview.hazards());
     }
     if (call.isGiven(OUTPUT)) {
-      putBack.savePlan(preview, call.pathFlag(OUTPUT));
+      putBack.savePlan(preview, keys.at(call.pathFlag(OUTPUT)));
     }
     if (preview.tally().misses() > 0) {
       printer.advise(
@@ -208,14 +215,15 @@ public final class PutBackVerb implements Action {
     if (!call.isOn(CONFIRM)) {
       printer.advise(
           call.isGiven(OUTPUT)
-              ? "nothing was changed; to run this plan: " + planCommand(call, call.pathFlag(OUTPUT))
+              ? "nothing was changed; to run this plan: "
+                  + planCommand(call, call.pathFlag(OUTPUT), keys)
               : "nothing was changed; to write, add --confirm");
       return ExitCode.DONE;
     }
     long revision = putBack.revision();
     Path undo = call.isGiven(UNDO_FILE) ? call.pathFlag(UNDO_FILE) : usualUndoFile(revision);
-    putBack.saveUndo(preview, undo);
-    printer.beginning(revision, undo, planCommand(call, undo));
+    putBack.saveUndo(preview, keys.at(undo));
+    printer.beginning(revision, undo, planCommand(call, undo, keys));
     Tally result = putBack.run(preview, new Pace(call.number("rate"), call.duration("settle")));
     printer.result(result);
     if (result.misses() == 0) {
@@ -239,10 +247,11 @@ public final class PutBackVerb implements Action {
         .orElseThrow();
   }
 
-  private static String planCommand(Invocation call, Path file) throws IOException {
+  private static String planCommand(Invocation call, Path file, PlanKeys keys) throws IOException {
     StringBuilder command =
         new StringBuilder("fireweed put-back --plan " + ShellWord.of(file.toAbsolutePath()));
-    if (ClusterFlags.BESIDE_KEYS.isConfigured(call, location(call))) {
+    if (call.isGiven(Configuration.FLAG)
+        || ClusterFlags.BESIDE_KEYS.isConfigured(call, location(call))) {
       command.append(" -c ").append(ShellWord.of(call.text(Configuration.FLAG)));
     }
     Stream.concat(
@@ -252,6 +261,7 @@ public final class PutBackVerb implements Action {
         .forEach(flag ->
             command.append(" --").append(flag).append(' ').append(ShellWord.of(call.text(flag))));
     return command
+        + keys.flags()
         + (liberties(call).contains(Liberty.OTHER_CLUSTER) ? " --other-cluster" : "")
         + " --confirm";
   }

@@ -14,13 +14,14 @@ import java.io.ByteArrayOutputStream;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.channels.ReadableByteChannel;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 
-/// A file that another program has encrypted with age, in its binary or its armored form.
+/// A file outside the repository that is encrypted with age, in its binary or its armored form.
 public final class AgeFile {
   private static final String BINARY = "age-encryption.org/";
   private static final String ARMORED = "-----BEGIN AGE ENCRYPTED FILE-----";
@@ -74,6 +75,11 @@ public final class AgeFile {
         }
       }
     };
+  }
+
+  /// {@return a stream that encrypts to the recipients of some keys} Closing it ends the file.
+  public static OutputStream encrypt(OutputStream stored, Keys keys) throws IOException {
+    return Envelope.encrypting(stored, keys);
   }
 
   /// {@return whether the identities among some keys decrypt what their recipients encrypt}

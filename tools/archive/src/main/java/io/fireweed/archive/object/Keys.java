@@ -2,6 +2,7 @@ package io.fireweed.archive.object;
 
 import com.exceptionfactory.jagged.RecipientStanzaReader;
 import com.exceptionfactory.jagged.RecipientStanzaWriter;
+import com.exceptionfactory.jagged.x25519.X25519KeyFactory;
 import com.exceptionfactory.jagged.x25519.X25519KeyPairGenerator;
 import com.exceptionfactory.jagged.x25519.X25519RecipientStanzaReaderFactory;
 import com.exceptionfactory.jagged.x25519.X25519RecipientStanzaWriterFactory;
@@ -12,7 +13,8 @@ import io.fireweed.format.wire.Bytes;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.SecureRandom;
-import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -30,7 +32,7 @@ import javax.crypto.spec.SecretKeySpec;
 public final class Keys {
   /// For a repository without encryption.
   public static final Keys NONE =
-      new Keys(Map.of(), List.of(), Bytes.EMPTY, false, Optional.empty());
+      new Keys(Map.of(), new Identities(Map.of(), Set.of()), Bytes.EMPTY, false, Optional.empty());
 
   private static final int LINK_KEY_BYTES = 32;
   private static final int RECIPIENT_LENGTH = 62;
@@ -39,7 +41,7 @@ public final class Keys {
   private static final Pattern IDENTITY = Pattern.compile("(?i)AGE-SECRET-KEY-1\\w*");
 
   private final SortedMap<String, RecipientStanzaWriter> recipients;
-  private final List<RecipientStanzaReader> identities;
+  private final Identities identities;
   private final Bytes linkKey;
   private final boolean isConfirmed;
 
@@ -54,15 +56,24 @@ public final class Keys {
     }
   }
 
+  /// @param readers by their secret keys, in the order in which those were given
+  /// @param retired the [KeyMentions] of the texts that the keys came from
+  private record Identities(Map<String, RecipientStanzaReader> readers, Set<String> retired) {
+    @Override
+    public String toString() {
+      return readers.size() + " identities";
+    }
+  }
+
   private Keys(
       Map<String, RecipientStanzaWriter> recipients,
-      List<RecipientStanzaReader> identities,
+      Identities identities,
       Bytes linkKey,
       boolean isConfirmed,
       Optional<String> keylessFile) {
     this.keylessFile = keylessFile;
     this.recipients = new TreeMap<>(recipients);
-    this.identities = List.copyOf(identities);
+    this.identities = identities;
     this.linkKey = linkKey;
     this.isConfirmed = isConfirmed;
   }
@@ -73,6 +84,26 @@ public final class Keys {
       return new Pair(pair.getPrivate().toString(), pair.getPublic().toString());
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("every JDK has X25519", e);
+    }
+  }
+
+  /// {@return the public keys of the age identities that stand anywhere in a text} A mistyped
+  /// identity has none.
+  public static List<String> publicKeysOfSecretsIn(String text) {
+    return IDENTITY
+        .matcher(PastedText.plain(text))
+        .results()
+        .flatMap(found -> findPublicKey(found.group().toUpperCase(Locale.ROOT)).stream())
+        .distinct()
+        .toList();
+  }
+
+  private static Optional<String> findPublicKey(String identity) {
+    try {
+      SecretKeySpec secret = new SecretKeySpec(Bytes.ofUtf8(identity).toArray(), "X25519");
+      return Optional.of(new X25519KeyFactory().translateKey(secret).toString());
+    } catch (GeneralSecurityException | RuntimeException mistyped) {
+      return Optional.empty();
     }
   }
 
@@ -105,6 +136,21 @@ public final class Keys {
     return new Keys(Map.of(), identities, linkKey, isConfirmed, keylessFile);
   }
 
+  /// {@return these keys, encrypting only to their own identities} The retired identities of a
+  /// recovery kit are left out if there is another, because whoever has left has them too.
+  public Keys toOwnIdentities() {
+    List<String> own = publicKeysOfSecretsIn(String.join("\n", identities.readers().keySet()));
+    List<String> current =
+        own.stream()
+            .filter(key -> !identities.retired().contains(KeyMentions.retired(key)))
+            .toList();
+    Keys keys = withoutRecipients();
+    for (String key : current.isEmpty() ? own : current) {
+      keys = keys.withRecipient(key, "an identity");
+    }
+    return keys;
+  }
+
   /// In Bech32 the last `1` ends the name of the kind.
   private static void requireKnownKind(String recipient, String where) {
     Matcher other =
@@ -123,21 +169,23 @@ public final class Keys {
   /// {@return these keys, with the age identities and the link key that stand anywhere in a text}
   public Keys withSecrets(String typed, String where) {
     String text = PastedText.plain(typed);
-    List<RecipientStanzaReader> more = new ArrayList<>(identities);
+    Map<String, RecipientStanzaReader> readers = new LinkedHashMap<>(identities.readers());
     String hint = "copy it again from the recovery kit that fireweed init printed";
     for (Matcher found = IDENTITY.matcher(text); found.find(); ) {
       try {
-        more.add(
-            X25519RecipientStanzaReaderFactory.newRecipientStanzaReader(
-                found.group().toUpperCase(Locale.ROOT)));
+        String secret = found.group().toUpperCase(Locale.ROOT);
+        readers.put(secret, X25519RecipientStanzaReaderFactory.newRecipientStanzaReader(secret));
       } catch (GeneralSecurityException | RuntimeException e) {
         throw new RefusedException(
             Code.KEYS_NEEDED, where + ": the AGE-SECRET-KEY is incomplete or mistyped", hint);
       }
     }
+    Set<String> retired = new HashSet<>(identities.retired());
+    retired.addAll(KeyMentions.retiredIn(text));
+    Identities more = new Identities(readers, retired);
     Matcher link = LINK_KEY.matcher(text);
     if (!link.find()) {
-      if (more.size() == identities.size()) {
+      if (!IDENTITY.matcher(text).find()) {
         throw new RefusedException(
             Code.KEYS_NEEDED,
             "%s has no AGE-SECRET-KEY-1... or %s...%s"
@@ -202,7 +250,7 @@ public final class Keys {
   }
 
   public boolean hasIdentity() {
-    return !identities.isEmpty();
+    return !identities.readers().isEmpty();
   }
 
   public boolean hasLinkKey() {
@@ -254,7 +302,7 @@ public final class Keys {
   }
 
   List<RecipientStanzaReader> identities() {
-    return identities;
+    return List.copyOf(identities.readers().values());
   }
 
   private static String otherIdentity(String text) {

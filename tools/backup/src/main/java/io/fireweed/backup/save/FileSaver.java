@@ -8,6 +8,7 @@ import io.fireweed.archive.files.StoredSet;
 import io.fireweed.archive.files.Valuables;
 import io.fireweed.archive.object.Alarm;
 import io.fireweed.archive.object.Head;
+import io.fireweed.archive.object.KeyMentions;
 import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.object.Label;
 import io.fireweed.archive.object.ObjectKind;
@@ -19,7 +20,6 @@ import io.fireweed.format.fault.FailureText;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.StoredAdvice;
 import io.fireweed.format.wire.Bytes;
-import io.fireweed.settings.KitKeys;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.util.List;
@@ -123,7 +123,7 @@ public record FileSaver(RunState run) {
   /// A kit that replaces this machine's keys would be encrypted to them, and whoever has the old
   /// kit would get the new one.
   private FileSet withoutNewerKits(FileSet set) {
-    List<String> mentions = run.keys().publicKeys().stream().map(KitKeys::mention).toList();
+    List<String> mentions = run.keys().publicKeys().stream().map(KeyMentions::retired).toList();
     return set.without(
         file -> mentions.stream().anyMatch(file.content().toUtf8()::contains),
         "a recovery kit with newer keys than this machine uses");

@@ -24,7 +24,7 @@ import java.util.stream.Collectors;
 /// @param locations of the repository, and of a second if there is one
 /// @param keys absent without encryption
 /// @param identities the secret keys; none if the operator has their own
-/// @param retired a [KitKeys#mention] of each public key of the kits that this one replaces
+/// @param retired one of the `KeyMentions` for each public key of the kits that this one replaces
 /// @param opensNew whether one of the secret keys belongs to a recipient
 public record RecoveryKit(
     List<String> locations,

@@ -4,6 +4,7 @@ import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.catalog.KeyFlags;
 import io.fireweed.archive.object.AgeFile;
+import io.fireweed.archive.object.KeyMentions;
 import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.object.ObjectKind;
 import io.fireweed.archive.object.ObjectName;
@@ -188,7 +189,8 @@ public final class KeyRetirement {
             Optional.of(new WritingKeys(fresh.publicKeys(), old.linkKey())),
             identities,
             Stream.concat(
-                    fromOldKits(KitKeys::retired).stream(), retired.stream().map(KitKeys::mention))
+                    fromOldKits(KitKeys::retired).stream(),
+                    retired.stream().map(KeyMentions::retired))
                 .toList(),
             AgeFile.canReadOwn(
                 fresh.withSecrets(String.join("\n", identities), "the recovery kit")),

@@ -30,7 +30,7 @@ final class PlanFile implements AutoCloseable {
   private static final int DIGEST_BYTES = 32;
   private static final ValueLayout.OfInt LENGTH =
       ValueLayout.JAVA_INT_UNALIGNED.withOrder(ByteOrder.BIG_ENDIAN);
-  private static final String HINT = "nothing was written; save a new plan with --output";
+  static final String HINT = "nothing was written; save a new plan with --output";
 
   /// In which order the wishes are to be fulfilled.
   enum Order {
@@ -62,8 +62,13 @@ final class PlanFile implements AutoCloseable {
   }
 
   /// @throws CorruptException if it is no plan, or was changed
-  @SuppressWarnings("MustBeClosedChecker") // The result closes the arena.
   static PlanFile open(Disk disk, Path path) throws IOException {
+    return open(disk, path, path);
+  }
+
+  /// @param name what messages call the file
+  @SuppressWarnings("MustBeClosedChecker") // The result closes the arena.
+  static PlanFile open(Disk disk, Path path, Path name) throws IOException {
     if (disk.kind(path) != FileKind.REGULAR) {
       throw new NotFoundException(
           path
@@ -75,8 +80,8 @@ final class PlanFile implements AutoCloseable {
     try (DiskFile file = disk.openRead(path)) {
       return new PlanFile(
           arena,
-          requireWhole(file.map(0, file.size(), arena), path),
-          new Origin(path.toString(), MAGIC_BYTES));
+          requireWhole(file.map(0, file.size(), arena), name),
+          new Origin(name.toString(), MAGIC_BYTES));
     } catch (IOException | RuntimeException refused) {
       arena.close();
       throw refused;

@@ -4,8 +4,6 @@ import io.fireweed.api.rpc.ResponseHeader;
 import io.fireweed.archive.point.replay.Scratch;
 import io.fireweed.archive.rows.Excerpt;
 import io.fireweed.client.EtcdClient;
-import io.fireweed.format.disk.AtomicFile;
-import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.wire.Bytes;
@@ -15,9 +13,6 @@ import io.fireweed.restore.history.Moment;
 import io.fireweed.restore.point.OpenPoint;
 import io.fireweed.storage.mvcc.KeyRange;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.ByteBuffer;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -170,8 +165,8 @@ public final class PutBack {
   ///
   /// @param liberties with [Liberty#OVERWRITE] an undo file also replaces values that have changed
   /// @throws RefusedException if it was made for another cluster
-  public Preview preview(Path planFile, Set<Liberty> liberties) throws IOException {
-    try (PlanFile plan = PlanFile.open(scratch.disk(), planFile)) {
+  public Preview preview(SavedPlan saved, Set<Liberty> liberties) throws IOException {
+    try (PlanFile plan = saved.open(scratch)) {
       ResponseHeader cluster = living.header();
       PlanFile.Head head = plan.head();
       if (cluster.getClusterId() != head.clusterId()
@@ -183,7 +178,7 @@ public final class PutBack {
             Code.OTHER_CLUSTER,
             "%s was made for cluster %x at revision %d, and this cluster (%x at revision %d) has another history; nothing was written"
                 .formatted(
-                    planFile,
+                    saved.path(),
                     head.clusterId(),
                     head.seenRevision(),
                     cluster.getClusterId(),
@@ -231,28 +226,14 @@ public final class PutBack {
     }
   }
 
-  /// Saves the plan under a new name, readable by its owner alone.
-  public void savePlan(Preview preview, Path target) throws IOException {
-    publish(preview.plan, target);
+  /// Saves the plan under a new name.
+  public void savePlan(Preview preview, SavedPlan target) throws IOException {
+    target.writeFrom(preview.plan);
   }
 
   /// Saves the plan that takes it back, however far it will get.
-  public void saveUndo(Preview preview, Path target) throws IOException {
-    publish(preview.undo, target);
-  }
-
-  private static void publish(Path source, Path target) throws IOException {
-    try (InputStream in = Files.newInputStream(source);
-        AtomicFile copy = AtomicFile.create(LocalDisk.allowingShares(), target)) {
-      byte[] block = new byte[PlanWriter.PIECE_BYTES];
-      long offset = 0;
-      for (int count = in.read(block); count > 0; count = in.read(block)) {
-        copy.file().write(ByteBuffer.wrap(block, 0, count), offset);
-        copy.file().forceData();
-        offset += count;
-      }
-      copy.publish();
-    }
+  public void saveUndo(Preview preview, SavedPlan target) throws IOException {
+    target.writeFrom(preview.undo);
   }
 
   /// Writes, and reads back. {@return what has become of the keys of the plan}

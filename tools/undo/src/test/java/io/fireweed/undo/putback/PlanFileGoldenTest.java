@@ -3,8 +3,12 @@ package io.fireweed.undo.putback;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.fireweed.archive.object.KeyMentions;
+import io.fireweed.archive.object.Keys;
+import io.fireweed.archive.point.replay.Scratch;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.fault.CorruptException;
+import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.fault.UnsupportedException;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.format.wire.ProtoReader;
@@ -22,8 +26,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/// Formats 1 and 2 of plans and undo files, which every later release must read.
+/// Formats 1 and 2 of plans and undo files, also inside age, which every later release must read.
 class PlanFileGoldenTest {
   private static final PlanFile.Head HEAD =
       new PlanFile.Head(
@@ -66,8 +71,11 @@ class PlanFileGoldenTest {
   }
 
   private static byte[] recorded(int format) throws IOException {
-    try (InputStream in =
-        PlanFileGoldenTest.class.getResourceAsStream("put-back-" + format + ".plan")) {
+    return resource("put-back-" + format + ".plan");
+  }
+
+  private static byte[] resource(String name) throws IOException {
+    try (InputStream in = PlanFileGoldenTest.class.getResourceAsStream(name)) {
       return in.readAllBytes();
     }
   }
@@ -110,6 +118,78 @@ class PlanFileGoldenTest {
     byte[] later = recorded();
     later[PlanFile.TITLE.length()] = '3';
     assertThatThrownBy(() -> open(later)).isInstanceOf(UnsupportedException.class);
+  }
+
+  @Test
+  void anEncryptedFileOpensAndIsRefusedIfCutOrChangedAtAnyByte() throws IOException {
+    byte[] whole = resource("put-back-2.plan.age");
+    Keys keys = Keys.NONE.withSecrets(Bytes.of(resource("throw-away.key")).toUtf8(), "key");
+    SavedPlan saved = new SavedPlan(Files.write(folder.resolve("saved"), whole), keys);
+    try (Scratch scratch = new Scratch(folder)) {
+      try (PlanFile plan = saved.open(scratch)) {
+        assertThat(plan.head()).isEqualTo(HEAD);
+        assertThat(plan.wishes(PlanFile.Order.FORWARDS)).containsAll(WISHES).endsWith(OF_FORMAT_2);
+      }
+      for (int at = 0; at < whole.length; at++) {
+        byte[] changed = whole.clone();
+        changed[at] ^= 0x40;
+        for (byte[] damaged : List.of(changed, Arrays.copyOf(whole, at))) {
+          Files.write(saved.path(), damaged);
+          assertThatThrownBy(() -> saved.open(scratch))
+              .isInstanceOfAny(CorruptException.class, RefusedException.class)
+              .hasMessageContaining(saved.path().toString());
+        }
+      }
+    }
+  }
+
+  @Test
+  void aRetiredKeyOpensAFileOnlyIfTheCallerHadNoOther() throws IOException {
+    Keys.Pair old = Keys.newPair();
+    Keys retired = Keys.NONE.withSecrets(old.identity(), "old key");
+    Keys current = Keys.NONE.withSecrets(Keys.newPair().identity(), "new key");
+    String mention = KeyMentions.retired(old.recipient()) + "\n" + Keys.newLinkKey();
+    Path plain = Files.write(folder.resolve("plain"), recorded(2));
+    Path first = folder.resolve("first");
+    Path second = folder.resolve("second");
+
+    new SavedPlan(first, current.withSecrets(mention, "kit").withSecrets(old.identity(), "key"))
+        .writeFrom(plain);
+    new SavedPlan(second, retired.withSecrets(mention, "kit")).writeFrom(plain);
+
+    try (Scratch scratch = new Scratch(folder)) {
+      new SavedPlan(first, current).open(scratch).close();
+      new SavedPlan(second, retired).open(scratch).close();
+      assertThatThrownBy(() -> new SavedPlan(first, retired).open(scratch))
+          .isInstanceOf(RefusedException.class);
+    }
+  }
+
+  /// age encrypts in chunks of 64 KiB.
+  @ParameterizedTest
+  @ValueSource(ints = {-1, 0, 1})
+  void aPlanOfManyChunksComesBackWhole(int beyondChunkBytes) throws IOException {
+    Keys keys = Keys.NONE.withSecrets(Keys.newPair().identity(), "key");
+    int sizeBytes = 20 * 65_536 + beyondChunkBytes;
+    int frameBytes = (int) Files.size(planWithValueOf(1 << 20)) - (1 << 20);
+    Path plain = planWithValueOf(sizeBytes - frameBytes);
+    assertThat(plain).hasSize(sizeBytes);
+    SavedPlan saved = new SavedPlan(folder.resolve("saved"), keys);
+
+    saved.writeFrom(plain);
+
+    try (Scratch scratch = new Scratch(folder);
+        PlanFile plan = saved.open(scratch)) {
+      assertThat(plan.wishes(PlanFile.Order.FORWARDS)).hasSize(1);
+    }
+  }
+
+  private Path planWithValueOf(int sizeBytes) throws IOException {
+    try (PlanWriter writer = new PlanWriter(folder.resolve("plan-" + sizeBytes), HEAD)) {
+      Wish.Content value = new Wish.Content(Bytes.of(new byte[sizeBytes]), 0);
+      writer.add(Wish.plain(Bytes.ofUtf8("a"), Optional.of(value), new Wish.Condition.Seen(0)));
+      return writer.finish();
+    }
   }
 
   @ParameterizedTest
