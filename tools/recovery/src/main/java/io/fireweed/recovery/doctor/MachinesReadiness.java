@@ -12,6 +12,7 @@ import io.fireweed.recovery.doctor.Readiness.State;
 import io.fireweed.recovery.machine.LastSeenMember;
 import io.fireweed.recovery.machine.Machine;
 import io.fireweed.recovery.saved.RecentHeads;
+import io.fireweed.recovery.settings.SettingAlarms;
 import io.fireweed.recovery.settings.SharedStoreCheck;
 import io.fireweed.restore.plan.Peer;
 import java.io.IOException;
@@ -30,11 +31,14 @@ record MachinesReadiness(Machine machine, Repository repository, Instant now, Ch
     if (voters.size() > 1 && SharedStoreCheck.mayBeUnshared(catalog)) {
       checks.add(Part.MACHINES, State.FAILED, SharedStoreCheck.flaw(repository));
     }
-    for (RecentHeads.WrongSetting wrong : recent.wrongSettings()) {
+    List<RecentHeads.WrongSetting> raised = recent.wrongSettings();
+    for (RecentHeads.WrongSetting wrong : recent.wrongSettings(SettingAlarms::withPending)) {
       if (!wrong.machine().equals(machine.id()) && wrong.code() != Code.MEMBER_LEFT_OUT) {
         checks.add(
             Part.MACHINES,
-            State.FAILED,
+            raised.contains(wrong) && wrong.code() != Code.CHECK_SKIPPED
+                ? State.FAILED
+                : State.WARNING,
             new Finding(
                 wrong.code(),
                 "on the machine " + wrong.title() + ": " + wrong.text(),
@@ -97,7 +101,8 @@ record MachinesReadiness(Machine machine, Repository repository, Instant now, Ch
           Part.MACHINES,
           "those of "
               + Peer.names(members)
-              + " save here, and found their settings right"
+              + " save here"
+              + (checks.hasFailed(Part.SETTINGS) ? "" : ", and found their settings right")
               + (unread.isEmpty()
                   ? ""
                   : "; the backups of "

@@ -1,6 +1,7 @@
 package io.fireweed.recovery.doctor;
 
 import io.fireweed.archive.catalog.Catalog;
+import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.Repository;
 import io.fireweed.backup.connect.MemberListing;
 import io.fireweed.format.fault.Code;
@@ -13,9 +14,11 @@ import io.fireweed.recovery.probe.Network;
 import io.fireweed.recovery.saved.FormerAddresses;
 import io.fireweed.recovery.saved.OtherRepository;
 import io.fireweed.recovery.saved.SavedPlans;
+import io.fireweed.recovery.settings.ForcedOutMembers;
 import io.fireweed.recovery.settings.LeftOutMembers;
 import io.fireweed.recovery.settings.MemberCheck;
 import io.fireweed.recovery.settings.MissingMembers;
+import io.fireweed.recovery.settings.PeerUrlCheck;
 import io.fireweed.recovery.settings.RemovedAddresses;
 import io.fireweed.recovery.settings.SettingsCheck;
 import io.fireweed.restore.plan.Peer;
@@ -35,12 +38,9 @@ record SettingsReadiness(
     Instant now,
     Checklist checks) {
   void examine(MemberListing seen, Optional<Catalog> catalog) throws IOException {
+    List<Head> heads = catalog.stream().flatMap(FormerAddresses::heads).toList();
     List<KnownEndpoint> before =
-        catalog.stream()
-            .flatMap(all -> all.folders().stream())
-            .flatMap(folder -> folder.head().stream())
-            .flatMap(head -> KnownEndpoint.all(head).stream())
-            .toList();
+        heads.stream().flatMap(head -> KnownEndpoint.all(head).stream()).toList();
     List<Plan> all =
         SavedPlans.inOrder(
             List.of(
@@ -50,7 +50,7 @@ record SettingsReadiness(
                 other.plans()));
     LeftOutMembers.Source plans = () -> LeftOutMembers.unjoined(all);
     List<KnownEndpoint> awaited =
-        RemovedAddresses.of(catalog.stream().flatMap(FormerAddresses::heads).toList())
+        RemovedAddresses.of(heads)
             .leaveOut(
                 new SettingsCheck(machine.cluster(), Optional.of(machine), repository, plans)
                     .endpoints(before, seen));
@@ -71,6 +71,16 @@ record SettingsReadiness(
       }
     }
     result.unchecked().ifPresent(flaw -> checks.add(Part.SETTINGS, State.WARNING, flaw));
+    for (Finding flaw :
+        new PeerUrlCheck(network, machine.cluster().client(), seen).findOfAll(machine.name())) {
+      checks.addUnlessListed(Readiness.Item.failure(Part.SETTINGS, flaw));
+    }
+    ForcedOutMembers.find(heads, seen, machine.place(), now)
+        .ifPresent(forced ->
+            checks.add(
+                Part.CLUSTER,
+                forced.isSettled(now) ? State.WARNING : State.FAILED,
+                forced.finding(seen)));
     if (!checks.has(Part.SETTINGS)) {
       checks.ok(
           Part.SETTINGS,

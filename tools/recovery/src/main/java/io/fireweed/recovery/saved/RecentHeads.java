@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Function;
 
 /// The heads of the machines that still back a cluster up.
 ///
@@ -55,10 +56,15 @@ public record RecentHeads(SortedMap<String, Head> byMachine, List<Clocks.Skew> s
         heads, skews.stream().filter(skew -> heads.containsKey(skew.behind().machine())).toList());
   }
 
+  /// {@return the wrong settings that are alarms}
   public List<WrongSetting> wrongSettings() {
+    return wrongSettings(Head::alarms);
+  }
+
+  public List<WrongSetting> wrongSettings(Function<Head, List<Alarm>> found) {
     return byMachine.entrySet().stream()
         .flatMap(one ->
-            one.getValue().alarms().stream()
+            found.apply(one.getValue()).stream()
                 .filter(alarm -> alarm.kind() == Alarm.Kind.SETTING)
                 .filter(alarm -> !OF_THE_WHOLE_CLUSTER.contains(alarm.code()))
                 .map(alarm ->

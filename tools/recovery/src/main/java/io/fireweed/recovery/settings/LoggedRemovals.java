@@ -21,22 +21,20 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/// Reads from a member's log which members were removed on request. Such a removal has the id of
+/// Reads from a member's log which members were removed, and how. A requested removal has the id of
 /// its request, while a removal by `--force-new-cluster` has none. The log can be read while the
 /// member runs.
-final class LoggedRemovals {
+///
+/// @param changes the removals, in the order of the log
+record LoggedRemovals(List<ConfChange> changes) {
   /// A removal has only ids. A longer entry adds or updates a member.
   private static final int MAX_REMOVAL_BYTES = 64;
 
-  private LoggedRemovals() {}
-
-  /// {@return the ids of the members that were removed on request; none if the log is unreadable or
-  /// of another cluster}
-  static Set<Long> requestedIn(MemberDir place, long cluster) {
+  /// {@return the removals in a log; none if the log is unreadable or of another cluster}
+  static LoggedRemovals of(MemberDir place, long cluster) {
     Disk disk = new LocalDisk();
     List<WalRecord.EntryRecord> changes = new ArrayList<>();
-    Set<Long> requested = new HashSet<>();
-    Set<Long> forced = new HashSet<>();
+    List<ConfChange> removals = new ArrayList<>();
     try {
       WalSurvey log =
           LenientWal.scan(
@@ -50,21 +48,37 @@ final class LoggedRemovals {
                 }
               });
       if (log.metadata().filter(ids -> ids.clusterId() == cluster).isEmpty()) {
-        return Set.of();
+        return new LoggedRemovals(List.of());
       }
       for (WalRecord.EntryRecord entry : changes) {
         ConfChange change = read(disk, entry);
         if (change.type() == ConfChangeType.REMOVE_NODE) {
-          (change.id() == 0 ? forced : requested).add(change.nodeId());
+          removals.add(change);
         }
       }
     } catch (Fault | IOException unreadable) {
-      return Set.of();
+      return new LoggedRemovals(List.of());
     }
+    return new LoggedRemovals(List.copyOf(removals));
+  }
+
+  /// {@return the ids of the members that were removed on request}
+  Set<Long> requested() {
+    Set<Long> requested = new HashSet<>();
+    Set<Long> forced = new HashSet<>();
+    changes.forEach(change -> (change.id() == 0 ? forced : requested).add(change.nodeId()));
     // A requested removal may never have been committed, and `--force-new-cluster` may then have
     // removed the member.
     requested.removeAll(forced);
     return Collections.unmodifiableSet(requested);
+  }
+
+  /// {@return whether the last removal was by `--force-new-cluster`, and of one of these members} A
+  /// removal after that is of a member that was added since, and may have replaced one of them.
+  boolean endWithForcing(List<Long> members) {
+    return !changes.isEmpty()
+        && changes.getLast().id() == 0
+        && members.contains(changes.getLast().nodeId());
   }
 
   private static ConfChange read(Disk disk, WalRecord.EntryRecord entry) throws IOException {

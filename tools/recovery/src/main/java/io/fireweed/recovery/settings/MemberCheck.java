@@ -93,6 +93,14 @@ public final class MemberCheck {
         flaws.add(notOwn(own.orElseThrow(), identity));
       }
       findOtherRelease(machine, answer.get().version()).ifPresent(flaws::add);
+      if (process.isPresent()) {
+        Optional<Finding> wrongUrl =
+            new PeerUrlCheck(network, machine.cluster().client(), seen)
+                .findOfOwn(own.orElseThrow(), process.get().flags());
+        if (wrongUrl.isPresent() && answersAgain(answer.get())) {
+          flaws.add(wrongUrl.get());
+        }
+      }
     } else if (own.isPresent() && held.isEmpty()) {
       boolean isEmpty =
           identity.isEmpty() && process.isEmpty() && Files.notExists(machine.place().db());

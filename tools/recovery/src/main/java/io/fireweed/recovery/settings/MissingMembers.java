@@ -1,11 +1,14 @@
 package io.fireweed.recovery.settings;
 
+import io.fireweed.archive.compare.Lookup;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.Repository;
 import io.fireweed.backup.connect.MemberListing;
 import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
+import io.fireweed.format.fault.FailureText;
 import io.fireweed.format.fault.Fault;
+import io.fireweed.format.fault.Finding;
 import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.recovery.machine.Machine;
@@ -20,6 +23,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /// The voters that a recovered cluster still lacks, compared with the cluster that the operator
 /// had.
@@ -96,7 +100,16 @@ public record MissingMembers(List<String> names, int voterCount, int formerCount
 
   /// {@return the head with the members that the running cluster is meant to have} The plan is
   /// settled once the cluster has that many voters, so that a later removal raises no alarm.
-  static Head recordIn(Head head, MemberListing seen, Repository repository, String cluster) {
+  ///
+  /// @param failures receives a failure to read or settle the plans. The head then stays as it was,
+  ///   so the other settings are still checked, and the next run tries again.
+  static Head recordIn(
+      Head head,
+      MemberListing seen,
+      Repository repository,
+      String cluster,
+      Consumer<Finding> failures)
+      throws IOException {
     List<String> id = List.of(Long.toHexString(seen.clusterId()));
     if (head.notes(SETTLED).equals(id)) {
       return head;
@@ -114,8 +127,16 @@ public record MissingMembers(List<String> names, int voterCount, int formerCount
         plans.findMaker(seen.clusterId()).orElseThrow().note(Step.SETTLED, "");
       }
       return head.withNotes(EXPECTED, List.of()).withNotes(SETTLED, id);
-    } catch (Fault | IOException unread) {
-      // The other settings must still be checked, and the next run tries again.
+    } catch (Fault | IOException failure) {
+      if (Lookup.isInterruption(failure)) {
+        throw failure;
+      }
+      failures.accept(
+          new Finding(
+              Code.CHECK_SKIPPED,
+              "cannot check in the recovery plans whether the cluster lacks members: "
+                  + FailureText.of(failure),
+              ""));
       return head;
     }
   }

@@ -70,7 +70,9 @@ public record RemovedAddresses(Set<Address> addresses) {
         before,
         members,
         () ->
-            place.map(own -> LoggedRemovals.requestedIn(own, seen.clusterId())).orElse(Set.of()))) {
+            place
+                .map(own -> LoggedRemovals.of(own, seen.clusterId()).requested())
+                .orElse(Set.of()))) {
       List<String> names = Peer.names(members);
       Stream.concat(
               before.listedAddresses().stream(),

@@ -102,7 +102,8 @@ public final class SettingsCheck implements MachineCheck {
     if (machine.isPresent()) {
       List<KnownEndpoint> awaited =
           RemovedAddresses.of(List.of(head)).leaveOut(KnownEndpoint.all(head));
-      head = MissingMembers.recordIn(head, seen, repository, cluster.name());
+      head = ForcedOutMembers.recordIn(head, before, seen, machine.get().place());
+      head = MissingMembers.recordIn(head, seen, repository, cluster.name(), flaws::add);
       LeftOutMembers leftOut =
           LeftOutMembers.among(awaited, seen, Optional.of(before), plans, network)
               .expecting(MissingMembers.expectedIn(head), machine.get(), awaited, seen);

@@ -9,7 +9,8 @@
 /// | in each backup run, and in `doctor` | [SettingsCheck], [MemberCheck], [SettingAlarms] |
 /// | at the same times, for a cluster of one member | [SameDiskCheck] |
 /// | at the same times, after a recovery without some machines | [LeftOutMembers], [MissingMembers] |
-/// | at the same times, after members were removed | [RemovedAddresses], with [LoggedRemovals] |
+/// | at the same times, after members were removed | [RemovedAddresses] and [ForcedOutMembers], with [LoggedRemovals] |
+/// | at the same times, for the members' peer URLs | [PeerUrlCheck] |
 /// | before a command acts for a member | [IdentityCheck], with [DirectoryCheck] and [Mounts] |
 /// | on a machine that takes the place of another | [NewAddress]; [PortCensus] if it is blank |
 /// | when a machine enters a plan | [PlanRole], with [MovedMember] and [MemberHosts] |

@@ -8,6 +8,7 @@ import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.object.Label;
 import io.fireweed.backup.connect.MemberListing;
+import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Finding;
 import io.fireweed.format.wire.Bytes;
@@ -16,12 +17,14 @@ import io.fireweed.recovery.probe.KnownEndpoint;
 import io.fireweed.recovery.probe.SocketNetwork;
 import io.fireweed.recovery.probe.V2KeysNote;
 import io.fireweed.recovery.process.EtcdUser;
+import io.fireweed.recovery.settings.ForcedOutMembers;
 import io.fireweed.recovery.settings.LeftOutMembers;
 import io.fireweed.recovery.settings.RemovedAddresses;
 import io.fireweed.recovery.settings.SettingAlarms;
 import io.fireweed.restore.secrets.SavedKeys;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -53,6 +56,30 @@ class HeadNotesGoldenTest {
 
     assertThat(head.notes(SavedKeys.NOTE)).containsExactly(SavedKeys.ELSEWHERE);
     assertThat(V2KeysNote.saysPresent(head)).isTrue();
+  }
+
+  /// The two of three voters count until one of them is replaced, and for at most 30 days.
+  @ParameterizedTest
+  @CsvSource({"m1, 29, true", "m1, 30, false", "m1 m4 m5, 0, true", "m1 m3, 0, false"})
+  void theVotersThatWereForcedOutAreRememberedWithoutTheLog(
+      String members, int days, boolean canFormQuorum) throws IOException {
+    Head head = head("/head-after-forcing.txt");
+    MemberListing seen =
+        new MemberListing(
+            head.clusterId(),
+            Stream.of(members.split(" "))
+                .map(name -> Member.newBuilder().setName(name).build())
+                .toList(),
+            List.of());
+    assertThat(
+            ForcedOutMembers.find(
+                List.of(head),
+                seen,
+                MemberDir.of(Path.of("no-such-directory")),
+                REMOVED_AT.plus(Duration.ofDays(days))))
+        .isEqualTo(
+            Optional.of(new ForcedOutMembers(List.of("m2", "m3"), REMOVED_AT))
+                .filter(_ -> canFormQuorum));
   }
 
   @Test

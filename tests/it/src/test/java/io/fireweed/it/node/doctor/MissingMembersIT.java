@@ -3,11 +3,14 @@ package io.fireweed.it.node.doctor;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.fixtures.Slow;
+import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.fault.Code;
 import io.fireweed.it.node.site.Box;
 import io.fireweed.it.node.site.Scenarios;
 import io.fireweed.restore.plan.Plan;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -72,6 +75,23 @@ class MissingMembersIT extends Scenarios {
     recoverAlone();
     m1.follow(m1.fireweed("doctor").ends(0), "recover stay-smaller").ends(0);
     requireNoneMissing(m1);
+  }
+
+  @Test
+  void plansThatCannotBeReadAreAnAlarmUntilTheyCan() throws IOException {
+    recoverAlone();
+    Path step =
+        new LocalDisk()
+            .list(site.store().resolve("plans")).stream()
+                .filter(file -> file.toString().endsWith("-built.m1.txt"))
+                .findFirst()
+                .orElseThrow();
+    byte[] whole = Files.readAllBytes(step);
+    Files.writeString(step, "damaged");
+    m1.fireweed("backup").ends(0, Code.CHECK_SKIPPED, "lacks members", ONE_OF_THREE);
+
+    Files.write(step, whole);
+    assertThat(m1.fireweed("backup").ends(0).text()).doesNotContain("lacks members");
   }
 
   @Test
