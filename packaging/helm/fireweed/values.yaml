@@ -66,7 +66,7 @@ fireweed:
 
 etcd:
   # Any image of etcd 3.5.24 or later, or Fireweed's.
-  image: registry.k8s.io/etcd:3.6.5-0
+  image: registry.k8s.io/etcd:3.6.18-0
   program: /usr/local/bin/etcd
   # More flags, without the dashes. Put numbers in quotes.
   flags:
