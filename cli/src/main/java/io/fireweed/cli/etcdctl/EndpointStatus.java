@@ -117,7 +117,6 @@ final class EndpointStatus {
         .unsigned("Leader", status.getLeader())
         .field("IsLearner", Boolean.toString(status.getIsLearner()))
         .unsigned("RaftIndex", status.getRaftIndex())
-        .unsigned("RaftTerm", status.getRaftTerm())
         .unsigned("RaftAppliedIndex", status.getRaftAppliedIndex())
         .field("Errors", "[" + String.join(" ", status.getErrorsList()) + "]")
         .field("Endpoint", GoQuote.quote(told.endpoint()))

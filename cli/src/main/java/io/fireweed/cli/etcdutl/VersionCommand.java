@@ -9,7 +9,7 @@ import java.util.List;
 /// `version`: the release of etcd whose tools these programs stand in for.
 public final class VersionCommand {
   /// The etcd release whose behaviour is followed where releases differ.
-  public static final String ETCD_VERSION = "3.7.1";
+  public static final String ETCD_VERSION = "3.7.5";
 
   private static final String API_VERSION = "3.7";
 

@@ -213,6 +213,18 @@ class OnlineCommandsIT {
   }
 
   @Test
+  void theStatusNamesEachFieldOnce() {
+    try (RealEtcd etcd =
+        RealEtcd.start(EtcdPrograms.assumeAny().getFirst(), temporary.resolve("m"))) {
+      CtlRun status =
+          CtlRun.against(etcd.clientUrl(), Map.of(), "", "endpoint", "status", "-w=fields");
+      assertThat(status.out().lines().map(line -> line.split(" : ", -1)[0]))
+          .contains("\"RaftTerm\"")
+          .doesNotHaveDuplicates();
+    }
+  }
+
+  @Test
   @Slow
   void endpointsAndMembersAreToldAs35Does() {
     EtcdPrograms programs = EtcdPrograms.assume("3.5");

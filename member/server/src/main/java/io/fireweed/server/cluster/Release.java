@@ -12,7 +12,7 @@ import java.util.Optional;
 /// Which etcd a member speaks as, and which release its cluster is on.
 public final class Release {
   /// What clients and other members are told as the server's version.
-  public static final EtcdVersion SERVER = new EtcdVersion(3, 7, 1);
+  public static final EtcdVersion SERVER = new EtcdVersion(3, 7, 5);
 
   /// The first version that is too new.
   static final EtcdVersion NEXT = new EtcdVersion(SERVER.major(), SERVER.minor() + 1, 0);

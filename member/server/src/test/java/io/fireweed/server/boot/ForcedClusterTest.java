@@ -7,6 +7,8 @@ import io.fireweed.fixtures.EtcdPrograms;
 import io.fireweed.fixtures.FreePorts;
 import io.fireweed.fixtures.GateCases;
 import io.fireweed.fixtures.RealEtcd;
+import io.fireweed.format.bbolt.Db;
+import io.fireweed.format.bbolt.DbOptions;
 import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.fault.RefusedException;
@@ -20,14 +22,19 @@ import io.fireweed.format.schema.MemberRow;
 import io.fireweed.format.wal.WalMetadata;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.raft.message.StorageMessage.StorageAppend;
+import io.fireweed.server.cluster.Release;
 import io.fireweed.server.log.DurableLog;
 import io.fireweed.server.log.LogOptions;
 import io.fireweed.server.state.StoredPlace;
+import io.fireweed.storage.apply.Applier;
+import io.fireweed.storage.apply.ApplyResult;
+import io.fireweed.storage.apply.ApplyRules;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -75,16 +82,20 @@ class ForcedClusterTest {
     add(EntryType.NORMAL, LoneVoterTailTest.put(key));
   }
 
-  /// Not even the state record that tells of the entries' term is written.
-  private void write(long owner) throws IOException {
+  private List<Entry> founders() {
     List<Entry> founders = new ArrayList<>();
     for (int id = 1; id <= FOUNDERS; id++) {
       founders.add(
           new Entry(1, id, EntryType.CONF_CHANGE, encoded(0, ConfChangeType.ADD_NODE, id)));
     }
+    return founders;
+  }
+
+  /// Not even the state record that tells of the entries' term is written.
+  private void write(long owner) throws IOException {
     try (DurableLog log =
         DurableLog.create(
-            new LocalDisk(), places(), new WalMetadata(owner, 7), founders, LogOptions.DEFAULT)) {
+            new LocalDisk(), places(), new WalMetadata(owner, 7), founders(), LogOptions.DEFAULT)) {
       log.write(
           List.of(
               new StorageAppend(owner, Optional.empty(), entries, Optional.empty(), List.of())));
@@ -184,6 +195,31 @@ class ForcedClusterTest {
           .carryOut(log, List.of(), LogOptions.DEFAULT.dialect());
     }
     requireAloneWith("tail");
+  }
+
+  /// etcd applies entries while it saves them, so a power cut may leave such a directory. Entries
+  /// behind the gap would make the log unreadable for good.
+  @Test
+  void aDbAheadOfItsLogIsRefusedBeforeAnythingIsAppended() throws Exception {
+    put("logged");
+    write(1);
+    put("only applied");
+    try (Db db = Db.open(new LocalDisk(), places().db(), DbOptions.create());
+        Applier applier = Applier.open(db, ApplyRules.of(Release.SERVER), _ -> Bytes.EMPTY)) {
+      for (Entry entry : Stream.concat(founders().stream(), entries.stream()).toList()) {
+        ApplyResult _ = applier.apply(entry);
+      }
+      applier.commit();
+    }
+    assertThat(StoredPlace.read(new LocalDisk(), places().db()).confState().voters()).hasSize(3);
+
+    assertThatThrownBy(() -> start(FORCE))
+        .isInstanceOf(RefusedException.class)
+        .hasMessageContainingAll("db reflects entry 5", "ends at 4");
+
+    try (DurableLog log = DurableLog.open(new LocalDisk(), places(), LogOptions.DEFAULT).log()) {
+      assertThat(log.lastIndex()).isEqualTo(4);
+    }
   }
 
   @Test

@@ -43,7 +43,7 @@ class PeerPortTest {
             "--initial-cluster=m1=" + url);
     try (RunningMember member = RunningMember.start(new LocalDisk(), config)) {
       assertThat(get(url + "/version").body())
-          .isEqualTo("{\"etcdserver\":\"3.7.1\",\"etcdcluster\":\"3.7.0\",\"storage\":\"3.7.0\"}");
+          .isEqualTo("{\"etcdserver\":\"3.7.5\",\"etcdcluster\":\"3.7.0\",\"storage\":\"3.7.0\"}");
       HttpResponse<String> members = get(url + "/members");
       assertThat(members.body())
           .isEqualTo(

@@ -115,6 +115,26 @@ class OddEntriesTest {
     }
   }
 
+  /// Rights are checked for the single key. Upstream etcd read on from that key until 3.7.5.
+  @Test
+  void aRangeEndThatIsPresentAndEmptyMeansOneKey() throws IOException {
+    try (Db db = Replay.create(work.resolve("db"));
+        Applier applier = Replay.applier(db, "3.7.5")) {
+      long index = 0;
+      for (String key : List.of("a", "b")) {
+        Bytes put = request("", 4, text(1, key), ApplyResult.KeysChanged.class).data();
+        ApplyResult _ = applier.apply(new Entry(2, ++index, EntryType.NORMAL, put));
+      }
+      ProtoWriter range = text(1, "a").bytes(2, Bytes.EMPTY);
+      assertThat(range.toBytes().toHex()).endsWith("1200");
+      Bytes deletion = request("", 5, range, ApplyResult.KeysChanged.class).data();
+
+      assertThat(applier.apply(new Entry(2, ++index, EntryType.NORMAL, deletion)))
+          .isInstanceOfSatisfying(
+              ApplyResult.KeysChanged.class, keys -> assertThat(keys.changes()).isOne());
+    }
+  }
+
   /// As 3.4 does, which the cluster's version says may be there.
   @Test
   void anAlarmWithoutTypeIsKeptWhileTheClusterIsOf34() throws IOException {

@@ -82,7 +82,7 @@ class DrillCommandIT {
     assertThat(run.err()).isEmpty();
     assertThat(run.out())
         .contains("three members of Fireweed's own server")
-        .contains("etcd      3.7.1, " + etcd + ", Fireweed's own server")
+        .contains("etcd      3.7.5, " + etcd + ", Fireweed's own server")
         .doesNotContain("members of etcd", "healthy: etcd")
         .contains("writes acknowledged")
         .contains("destroy the three members")

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Launchers of a checkout: the first call builds, later ones do not, newer sources build again.
 class CheckoutLauncherIT {
   private static final Set<String> LEFT_OUT = Set.of("target", ".git", ".fireweed", "node_modules");
-  private static final String VERSION = "etcdutl version: 3.7.1\nAPI version: 3.7\n";
+  private static final String VERSION = "etcdutl version: 3.7.5\nAPI version: 3.7\n";
 
   @TempDir Path folder;
 

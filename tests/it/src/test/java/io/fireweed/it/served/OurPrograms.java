@@ -41,7 +41,7 @@ public final class OurPrograms {
       Runtime.getRuntime().addShutdownHook(new Thread(() -> delete(folder)));
       script(folder, "fireweed", FIREWEED, heapMebibytes, options);
       return new EtcdPrograms(
-          "3.7.1",
+          "3.7.5",
           script(folder, "etcd", ETCD, heapMebibytes, options),
           script(folder, "etcdctl", ETCDCTL, heapMebibytes, options),
           Optional.of(script(folder, "etcdutl", ETCDUTL, heapMebibytes, options)));
