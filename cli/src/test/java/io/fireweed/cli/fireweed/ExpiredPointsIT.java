@@ -176,6 +176,29 @@ class ExpiredPointsIT extends BackupScene {
     assertThat(storedHead()).contains(afterExpiry);
   }
 
+  @Test
+  void withoutRetentionALostIncrementIsNotedWithinADay() throws IOException {
+    repo.save(etcd.write(1), "a", Due.BASE);
+    repo.save(etcd.write(1), "a");
+    Path lost = repo.files("segment").getLast();
+    repo.save(etcd.write(1), "a", Due.BASE);
+    Instant next = repo.now;
+    repo.save(etcd.write(1), "a");
+    Path aside = Files.move(lost, folder.resolve("aside"));
+    String noted = "intact-since " + next.toEpochMilli();
+
+    repo.save(etcd, "a");
+    assertThat(storedHead()).as("not every run lists old backups").doesNotContain(noted);
+    repo.now = repo.now.plus(Duration.ofHours(13));
+    repo.save(etcd, "a");
+    assertThat(storedHead()).contains(noted);
+
+    Files.move(aside, lost);
+    repo.now = repo.now.plus(Duration.ofHours(13));
+    repo.save(etcd, "a");
+    assertThat(storedHead()).doesNotContain(noted);
+  }
+
   private String storedHead() throws IOException {
     return Files.readString(repo.root.resolve("prod/a/head"));
   }

@@ -99,6 +99,14 @@ final class BackupRunner implements SlowStoreWork {
   /// During a long upload or deletion, new revisions are saved no more often than at this interval.
   private static final Duration SHORTEST_INTERVAL = Duration.ofSeconds(5);
 
+  /// Half a day, so that a lost object is noticed within a day even if one listing fails.
+  private static final Duration LISTING_INTERVAL = Duration.ofHours(12);
+
+  /// About nine days of one machine's backups, whose names fit into the heap of any command.
+  private static final long LISTED_PART_COUNT = 25_000;
+
+  private static final String LISTED = "listed";
+
   private final RunState run;
   private final MemberConnections connections;
 
@@ -193,6 +201,7 @@ final class BackupRunner implements SlowStoreWork {
     if (run.report().base().isPresent() && run.job().keep().isPresent()) {
       expire(run.job().keep().get());
     }
+    listOldBackupsIfDue();
   }
 
   /// Makes a reduced backup run, which saves only the revisions that a watch delivers after the
@@ -593,15 +602,33 @@ final class BackupRunner implements SlowStoreWork {
     }
   }
 
+  /// Looks for lost objects in the old chains, which other listings skip. The time of an attempt is
+  /// kept before it begins, so that a listing that fails is not repeated by every run.
+  private void listOldBackupsIfDue() {
+    try {
+      Instant now = run.clock().instant();
+      Optional<Instant> last =
+          run.workspace().find(LISTED).flatMap(Bytes::findUtf8).map(Instant::parse);
+      if (last.isPresent()
+          && Duration.between(last.get(), now).abs().compareTo(LISTING_INTERVAL) < 0) {
+        return;
+      }
+      run.workspace().keep(LISTED, Bytes.ofUtf8(now.toString()));
+      // A new work directory only starts the interval, because some jobs get one for each run.
+      if (last.isPresent()) {
+        noteLastBreak(Catalog.readRecent(run.job().repository(), run.job().cluster().name() + "/"));
+      }
+    } catch (Fault | IOException failure) {
+      run.noteSkipped("cannot tell whether old backups are lost", failure);
+    }
+  }
+
   /// Records in the head what only a full listing shows, so that `status` needs no such listing.
-  private void noteLastBreak(Catalog all) throws IOException {
-    Head head = run.writer().head();
+  private void noteLastBreak(Catalog catalog) throws IOException {
+    String history = run.writer().head().history();
     Optional<Instant> since =
-        all.folders().stream()
-            .filter(folder -> folder.history().equals(head.history()))
-            .findFirst()
-            .flatMap(own -> Reach.findEndOfLastBreak(all, all.kin(own)));
-    if (!since.equals(head.findIntactSince())) {
+        await(() -> Reach.findEndOfLastBreak(catalog, history, LISTED_PART_COUNT));
+    if (!since.equals(run.writer().head().findIntactSince())) {
       run.writer().change(last -> last.withIntactSince(since));
       publishHead();
     }

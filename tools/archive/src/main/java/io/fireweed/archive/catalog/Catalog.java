@@ -182,6 +182,35 @@ public record Catalog(
     return new ClusterGeneration(longer, generation.knownRevision());
   }
 
+  /// {@return ranges of revisions that together cover the unlisted chains} A caller can list one
+  /// after the other with [#listedIn], so that its memory does not grow with the history.
+  ///
+  /// @param objectCount about how many bases and segments a range has, if no chain is longer
+  public List<Span> unlistedParts(long objectCount) {
+    List<Span> parts = new ArrayList<>();
+    long count = objectCount;
+    for (UnlistedChain chain :
+        folders.stream()
+            .flatMap(folder -> folder.unlisted().stream())
+            .sorted(Comparator.comparingLong(one -> one.base().to()))
+            .toList()) {
+      if (count >= objectCount) {
+        parts.add(new Span(chain.base().to(), chain.next().to()));
+        count = 0;
+      }
+      Span part = parts.removeLast();
+      parts.add(new Span(part.first(), Math.max(part.last(), chain.next().to())));
+      count += chain.next().serial() - chain.base().serial();
+    }
+    return parts;
+  }
+
+  /// {@return this catalog with every machine's chains that may hold any of the revisions}
+  public Catalog listedIn(Span revisions) throws IOException {
+    return withChains(
+        chain -> chain.base().to() <= revisions.last() && revisions.first() <= chain.next().to());
+  }
+
   private Catalog withChains(Predicate<UnlistedChain> isWanted) throws IOException {
     return withChainsOfEach(_ -> isWanted);
   }

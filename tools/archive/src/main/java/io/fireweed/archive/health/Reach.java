@@ -2,10 +2,13 @@ package io.fireweed.archive.health;
 
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.Folder;
+import io.fireweed.archive.catalog.Span;
 import io.fireweed.archive.object.Head;
+import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -14,8 +17,8 @@ import java.util.stream.Stream;
 /// restores.
 ///
 /// It begins after the last hole, and after what has expired, is lost, archived or disputed. A
-/// short listing shows all of that, except the damage inside its unlisted chains. Retention lists
-/// everything after each base, and notes in its machine's head where the last break ends.
+/// short listing shows all of that, except the damage inside its unlisted chains. So a backup run
+/// lists those twice a day, and notes in its machine's head where the last break ends.
 ///
 /// @param outages the oldest first
 public record Reach(Instant since, Instant until, List<Outage> outages) {
@@ -64,10 +67,26 @@ public record Reach(Instant since, Instant until, List<Outage> outages) {
   /// {@return the time of the first backup after the last break between two windows} The break may
   /// lie in a cluster from which the given one was restored.
   ///
-  /// @param catalog listed in full
-  /// @param folders of one cluster
-  public static Optional<Instant> findEndOfLastBreak(Catalog catalog, List<Folder> folders) {
-    return LastWindow.find(folders)
+  /// The unlisted chains of the catalog are listed too, part by part. Such a chain counts as whole
+  /// while another part is listed, so each part shows its own breaks and invents none.
+  ///
+  /// @param history one of the cluster's histories
+  /// @param partCount about how many bases and segments are listed at a time
+  public static Optional<Instant> findEndOfLastBreak(
+      Catalog catalog, String history, long partCount) throws IOException {
+    List<Instant> ends = new ArrayList<>();
+    findEndOfListedBreak(catalog, history).ifPresent(ends::add);
+    for (Span part : catalog.unlistedParts(partCount)) {
+      findEndOfListedBreak(catalog.listedIn(part), history).ifPresent(ends::add);
+    }
+    return ends.stream().max(Comparator.naturalOrder());
+  }
+
+  private static Optional<Instant> findEndOfListedBreak(Catalog catalog, String history) {
+    return catalog.folders().stream()
+        .filter(folder -> folder.history().equals(history))
+        .findFirst()
+        .flatMap(own -> LastWindow.find(catalog.kin(own)))
         .map(last -> last.withOrigins(catalog).getFirst())
         .filter(LastWindow::followsBreak)
         .map(oldest -> oldest.window().from());

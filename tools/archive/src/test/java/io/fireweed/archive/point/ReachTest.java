@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
 import io.fireweed.archive.catalog.Catalog;
-import io.fireweed.archive.catalog.ClusterGenerations;
 import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.catalog.Moment;
+import io.fireweed.archive.catalog.Span;
 import io.fireweed.archive.health.Overview;
 import io.fireweed.archive.health.Reach;
 import io.fireweed.archive.object.Head;
@@ -58,10 +58,16 @@ class ReachTest extends ModelScene {
     return Reach.find(catalog, Overview.ofAnyAge(catalog, site.now));
   }
 
+  /// The full listing and a listing in parts of any size must agree.
   private Optional<Instant> findEndOfLastBreak() throws IOException {
-    Catalog catalog = site.catalog();
-    return Reach.findEndOfLastBreak(
-        catalog, new ClusterGenerations(catalog).current().getFirst().folders());
+    String history = a.head.orElseThrow().history();
+    Optional<Instant> end = Reach.findEndOfLastBreak(site.catalog(), history, 1);
+    for (long partCount : List.of(1L, 8L, 1_000L)) {
+      assertThat(Reach.findEndOfLastBreak(new BothListings(site).recent(), history, partCount))
+          .as("in parts of %d", partCount)
+          .isEqualTo(end);
+    }
+    return end;
   }
 
   /// Replaces the cluster an hour after its last backup, and saves the new one.
@@ -201,6 +207,31 @@ class ReachTest extends ModelScene {
 
     assertThat(new BothListings(site).recent().isFull()).isFalse();
     requireReach(next);
+  }
+
+  @Test
+  void aListingInPartsFindsTheLastSegmentThatEveryMachineHasLost() throws IOException {
+    ModelMachine b = site.machine("b", prod).save();
+    List<Instant> bases = new ArrayList<>();
+    for (int chain = 0; chain < 6; chain++) {
+      bases.add(saveChain(a, b));
+    }
+    Catalog recent = new BothListings(site).recent();
+    List<Span> parts = recent.unlistedParts(1);
+    assertThat(recent.listedIn(parts.getFirst()).isFull()).isFalse();
+    List<String> ofA = site.store.names(a.path() + "segment-");
+    List<String> ofB = site.store.names(b.path() + "segment-");
+    int perChain = ofA.size() / bases.size();
+
+    site.store.delete(ofA.get(3 * perChain + 1));
+    assertThat(findEndOfLastBreak()).isEmpty();
+
+    for (int chain = 0; chain < 3; chain++) {
+      site.store.delete(ofA.get(chain * perChain + 1));
+      site.store.delete(ofB.get(chain * perChain + 1));
+      assertThat(findEndOfLastBreak().orElseThrow())
+          .isCloseTo(bases.get(chain), within(5, SECONDS));
+    }
   }
 
   @Test

@@ -49,6 +49,7 @@ import java.util.function.Function;
 /// | `look-beside` | empty, unless `ClusterBesideRestoreCheck` is due |
 /// | `vanished` | how often a snapshot was tried to explain vanished members |
 /// | `compared` | the heads of inactive machines that were already compared |
+/// | `listed` | when a run last began to look for lost objects in the old chains |
 /// | `ticked` | empty, unless ticks of this machine may be in the store |
 /// | `spool/` | the [Spool] |
 /// | `ticks/` | the tick that is being uploaded |
