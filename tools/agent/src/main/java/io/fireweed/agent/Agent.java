@@ -51,6 +51,7 @@ public final class Agent {
   private final Metrics metrics;
   private final PageProcess page;
   private final Optional<CopyLoops> copy;
+  private final DuplicateNamesLoop duplicateNames;
   private final Worker certificates =
       new Worker("certificates", this::lookAtCertificates, () -> {});
   private final AtomicBoolean mustReload = new AtomicBoolean();
@@ -126,6 +127,10 @@ public final class Agent {
         new Metrics(
             () -> fleet().coverages(), () -> fleet().certificateEnds(), notifier, host.clock());
     this.page = new PageProcess(file, () -> setup, host);
+    this.duplicateNames =
+        new DuplicateNamesLoop(
+            () -> clusters().stream().flatMap(one -> one.findNamed().stream()).toList(),
+            host.log());
     this.copy =
         settings
             .agent()
@@ -165,6 +170,9 @@ public final class Agent {
         clusters().forEach(ServedCluster::start);
         copy.ifPresent(CopyLoops::start);
         certificates.start();
+        if (setup.settings().configured().areSeveral()) {
+          duplicateNames.start();
+        }
         host.log()
             .accept(
                 "",
@@ -181,6 +189,7 @@ public final class Agent {
         supervisor.stopping();
         fleet().stop();
         certificates.stop();
+        duplicateNames.stop();
         page.stop();
         port.ifPresent(ListeningPorts::close);
       }
@@ -350,6 +359,7 @@ public final class Agent {
         .with(settingsAlarms)
         .with(setup.alarms())
         .with(fleet().alarms())
+        .with(duplicateNames.alarms(own.cluster()))
         .with(podAlarms.map(Supplier::get).orElse(List.of()));
   }
 

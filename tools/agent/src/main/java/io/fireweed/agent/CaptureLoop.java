@@ -441,7 +441,7 @@ final class CaptureLoop {
     return steps.isAlive() && ticks.isAlive() && copies.isAlive() && users.isAlive();
   }
 
-  private Optional<ContinuousCapture.Standing> standing() {
+  Optional<ContinuousCapture.Standing> standing() {
     Optional<ContinuousCapture.Standing> own = open.map(one -> one.capture().standing());
     return own.filter(one -> one.revision() > 0 || one.store() != ContinuousCapture.Store.THERE)
         .or(() -> previousStanding)

@@ -81,6 +81,24 @@ final class ClusterLoops {
     return repositoryLoop.listedNanos();
   }
 
+  /// {@return what this repository's backups know of the cluster; nothing before the first backup}
+  Optional<DuplicateNames.Named> findNamed() {
+    return capture
+        .flatMap(CaptureLoop::standing)
+        .flatMap(now ->
+            now.head()
+                .map(head ->
+                    new DuplicateNames.Named(
+                        context.cluster(),
+                        context.clusterSetup().cluster().client(),
+                        head.clusterId(),
+                        head.history(),
+                        head.revision(),
+                        now.seenRevision(),
+                        head.tips(),
+                        now.isWatching())));
+  }
+
   private boolean isWaitingForMember() {
     return capture.isEmpty() && context.setup().captures();
   }

@@ -27,8 +27,8 @@ import java.util.stream.Stream;
 /// One cluster of an agent: its settings, its loops for each repository, and its alarms. It has no
 /// loops until it has usable settings.
 ///
-/// Only the agent's main thread changes it. Any thread may ask for its [#coverages], and a separate
-/// thread calls [#lookAtCertificates].
+/// Only the agent's main thread changes it. Any thread may ask for its [#coverages], and separate
+/// threads call [#lookAtCertificates] and [#findNamed].
 final class ServedCluster {
   /// The pause before another attempt to create the loops. It is long because each attempt can keep
   /// the main thread waiting for a lock.
@@ -259,6 +259,10 @@ final class ServedCluster {
   /// whole agent are ignored.
   boolean isCovered() {
     return !loops.isEmpty() && loops.stream().allMatch(one -> one.coverage().isCovered());
+  }
+
+  Optional<DuplicateNames.Named> findNamed() {
+    return loops.stream().flatMap(one -> one.findNamed().stream()).findFirst();
   }
 
   /// {@return the cluster's status in each repository}

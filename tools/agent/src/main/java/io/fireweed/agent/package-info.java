@@ -14,6 +14,7 @@
 /// | [StandbyLoop] | keeps the standby up to date |
 /// | [MaintenanceLoop], one for each cluster | compacts, defragments and disarms NOSPACE |
 /// | [DiagnosisLoop], one for each cluster | finds out what is wrong with the cluster |
+/// | [DuplicateNamesLoop], one for all clusters | finds [DuplicateNames] of one cluster |
 /// | one thread for all clusters | checks the files of each [CertificateWatch] |
 ///
 /// Once a second, `agent.status` turns what the loops know into a status with alarms, such as
