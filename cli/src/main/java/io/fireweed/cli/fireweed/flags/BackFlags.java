@@ -19,7 +19,7 @@ public final class BackFlags {
   private BackFlags() {}
 
   public static Flag locksFlag() {
-    return Flag.onOff(LOCKS, "leave out the locks that were later released or passed on")
+    return Flag.onOff(LOCKS, "leave out the locks that were later released or passed on; must be given if a key with a lease of 10 minutes or more has passed to another lease")
         .onByDefault();
   }
 
@@ -29,7 +29,8 @@ public final class BackFlags {
   }
 
   public static BackOptions options(Invocation call) {
-    return new BackOptions(call.isOn(LOCKS) ? LockPolicy.DROP : LockPolicy.KEEP, findUsers(call));
+    LockPolicy chosen = call.isOn(LOCKS) ? LockPolicy.DROP : LockPolicy.KEEP;
+    return new BackOptions(call.isGiven(LOCKS) ? chosen : LockPolicy.DROP_OR_ASK, findUsers(call));
   }
 
   /// Without a bump all keys stay, or else one revision would stand for two different states.

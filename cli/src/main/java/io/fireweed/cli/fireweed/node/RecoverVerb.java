@@ -71,7 +71,7 @@ public final class RecoverVerb {
 
       Exit codes: 0 done; 3 the backups are damaged, or the plan was written although its point
       could not be compared with the newest backup; 4 a plan is open, histories contradict each other,
-      or --users is needed; 5 no backups, or no plan.
+      or --users or --drop-stale-locks is needed; 5 no backups, or no plan.
       """;
 
   private RecoverVerb() {}

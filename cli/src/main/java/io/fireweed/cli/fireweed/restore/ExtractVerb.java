@@ -58,8 +58,8 @@ public record ExtractVerb(Disk disk) implements Action {
 
       Exit codes: 0 written; 2 wrong usage; 3 the point is damaged, or was written although it lacks
       something; 4 FILE exists, the revision is compacted or still to come, the log of a directory
-      holds more than its db, --users is needed, or --bump auto has only a snapshot; 5 no such point,
-      or no such key.
+      holds more than its db, --users or --drop-stale-locks is needed, or --bump auto has only a
+      snapshot; 5 no such point, or no such key.
       """;
 
   public static Command command() {

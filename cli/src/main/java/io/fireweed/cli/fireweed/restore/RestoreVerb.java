@@ -80,8 +80,8 @@ public final class RestoreVerb implements Action {
 
       Exit codes: 0 restored; 2 wrong usage; 3 the snapshot is damaged, or was restored all the same
       with --accept-damage, or a file or @latest was restored and later writes are in reach; 4 a target is
-      taken, the log of a directory holds more than its db or is not there, --users is needed, or
-      --bump auto lacks evidence; 5 not found.
+      taken, the log of a directory holds more than its db or is not there, --users, --bump or
+      --drop-stale-locks is needed, or --bump auto lacks evidence; 5 not found.
       """;
 
   private final Disk disk;

@@ -27,7 +27,7 @@ final class DatabaseServer implements AutoCloseable {
       restapi: {listen: '127.0.0.1:%3$d', connect_address: '127.0.0.1:%3$d'}
       watchdog: {mode: 'off'}
       bootstrap:
-        dcs: {ttl: 60, loop_wait: 1, retry_timeout: 10}
+        dcs: {ttl: %7$d, loop_wait: 1, retry_timeout: 10}
         initdb: [no-sync, {auth: trust}]
       postgresql:
         listen: '127.0.0.1:%4$d'
@@ -50,7 +50,7 @@ final class DatabaseServer implements AutoCloseable {
   private final Thread atExit = new Thread(this::kill);
   private Optional<LoggedProcess> patroni = Optional.empty();
 
-  DatabaseServer(Site site, String name) throws IOException {
+  DatabaseServer(Site site, String name, int ttlSeconds) throws IOException {
     Site.assumeProgram("patroni");
     String initdb = "ls /usr/lib/postgresql/*/bin/initdb";
     assumeTrue(Site.succeeds(initdb), "PostgreSQL is not installed");
@@ -64,7 +64,7 @@ final class DatabaseServer implements AutoCloseable {
             .collect(Collectors.joining("', '", "'", "'"));
     Files.writeString(
         configuration(),
-        CONFIGURATION.formatted(name, hosts, FreePorts.one(), port, home, programs));
+        CONFIGURATION.formatted(name, hosts, FreePorts.one(), port, home, programs, ttlSeconds));
     boolean isRoot = Site.run("id", "-u").strip().equals("0");
     this.asOwner =
         isRoot

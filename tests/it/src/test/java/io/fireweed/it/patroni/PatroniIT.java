@@ -12,8 +12,9 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Each test begins after a failover: etcd was pinned while pg1 led and had one row, then pg1 was
 /// stopped, and pg2 has committed 99 more.
@@ -30,10 +31,9 @@ class PatroniIT extends Scenarios {
   private DatabaseServer pg1;
   private DatabaseServer pg2;
 
-  @BeforeEach
-  void failOver() throws IOException {
-    pg1 = add("pg1");
-    pg2 = add("pg2");
+  private void failOver(int ttlSeconds) throws IOException {
+    pg1 = add("pg1", ttlSeconds);
+    pg2 = add("pg2", ttlSeconds);
     site.begin();
     pg1.start();
     awaitLeader(pg1);
@@ -53,8 +53,8 @@ class PatroniIT extends Scenarios {
     pg2.value("insert into orders select generate_series(2, 100)");
   }
 
-  private DatabaseServer add(String name) throws IOException {
-    servers.add(new DatabaseServer(site, name));
+  private DatabaseServer add(String name, int ttlSeconds) throws IOException {
+    servers.add(new DatabaseServer(site, name, ttlSeconds));
     return servers.getLast();
   }
 
@@ -107,11 +107,15 @@ class PatroniIT extends Scenarios {
     assertThat(m1.keys()).containsEntry(LEADER, pg2.name);
   }
 
-  @Test
-  void goingBackInTimeKeepsThePrimaryAndItsCommits() {
+  /// By its lease alone, a leader key with `ttl: 900` looks like data.
+  @ParameterizedTest
+  @ValueSource(ints = {60, 900})
+  void goingBackInTimeKeepsThePrimaryAndItsCommits(int ttlSeconds) throws IOException {
+    failOver(ttlSeconds);
     String life = pg2.value(LIFE);
     site.backup();
-    m1.fireweed("recover --at pin:good --dry-run").ends(0, "leaving out", LEADER + " (moved)");
+    m1.fireweed("recover --at pin:good --dry-run")
+        .ends(ttlSeconds < 600 ? 0 : 4, LEADER + " (moved)");
 
     assertThat(follow("Pause Patroni", pg2)).containsPattern("pg2 .* Leader");
     servers.forEach(server -> follow("Stop Patroni", server));
@@ -129,7 +133,8 @@ class PatroniIT extends Scenarios {
   }
 
   @Test
-  void aRunningPatroniGoesOnAfterAllDisksOfEtcdWereLost() {
+  void aRunningPatroniGoesOnAfterAllDisksOfEtcdWereLost() throws IOException {
+    failOver(60);
     pg1.start();
     pg1.await(COUNT, "100");
     site.backup();

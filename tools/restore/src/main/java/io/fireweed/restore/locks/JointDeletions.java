@@ -15,8 +15,8 @@ import java.util.Set;
 /// --prefix` does. They are data that an accident has hit, and no locks.
 ///
 /// The end of a client's session deletes all keys of its lease in one revision too. So other keys
-/// of the same lease count only if that lease has lived on, or is too long for a session. A key
-/// stays a lock, however it was deleted, if another client has since held it or queued for it.
+/// of the same lease count only if that lease has lived on. A key stays a lock, however it was
+/// deleted, if another client has since held it or queued for it.
 final class JointDeletions implements LaterRows.Reader {
   /// Says whether the deletion of all keys of a lease was something else than the end of a session.
   interface Leases {

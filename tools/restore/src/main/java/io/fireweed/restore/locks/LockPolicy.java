@@ -4,6 +4,13 @@ package io.fireweed.restore.locks;
 public enum LockPolicy {
   /// They are restored with a warning, as `--drop-stale-locks=false` and `--bump none` ask.
   KEEP,
-  /// They are left out. This is the default.
-  DROP
+  /// They are left out, as `--drop-stale-locks` asks.
+  DROP,
+  /// They are left out, but the operator must choose if one of them may be data. This is the
+  /// default.
+  DROP_OR_ASK;
+
+  public boolean drops() {
+    return this != KEEP;
+  }
 }

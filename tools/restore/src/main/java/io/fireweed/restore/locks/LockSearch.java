@@ -4,12 +4,14 @@ import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.object.EndedLeases;
 import io.fireweed.archive.point.replay.Scratch;
 import io.fireweed.archive.point.write.BuiltPoint;
+import io.fireweed.archive.rows.LockNames;
 import io.fireweed.format.checksum.Crc32c;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.FailureText;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.fault.RefusedException;
+import io.fireweed.format.text.ListText;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.host.Progress;
 import io.fireweed.kubernetes.key.ObjectKey;
@@ -23,7 +25,6 @@ import io.fireweed.storage.mvcc.KeyRange;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -36,6 +37,10 @@ import java.util.function.Predicate;
 /// that is back on its old lease is not stale, and neither is one of the [JointDeletions]. The
 /// events and master leases of Kubernetes are ignored: they expire all the time, and grant nothing.
 ///
+/// A key with a [long][EndedLeases#isLong] lease is data, unless it has one of the [LockNames]. It
+/// comes back, however it was deleted or overwritten. If another lease has held it since, it may be
+/// a lock after all, as Patroni's leader key with a long `ttl` is.
+///
 /// A restore that goes back revives old locks, so the newest backup alone would hide them. The end
 /// of each history that such a restore has left behind is compared too.
 ///
@@ -47,9 +52,9 @@ public record LockSearch(Predicate<Bytes> selection) {
   public StaleLocks inFile(History db, long revision) throws IOException {
     return revision < db.revision()
         ? compare(
-            leased(db, revision),
+            leased(db, revision, Set.of()),
             db,
-            leases(db.leases(), db, db.revision()),
+            db.revision(),
             LaterRows.inFile(db, revision))
         : StaleLocks.NONE;
   }
@@ -71,7 +76,7 @@ public record LockSearch(Predicate<Bytes> selection) {
             return compare(
                 leased,
                 db,
-                leases(later.point().metadata().leases(), db, state.chain().revision()),
+                state.chain().revision(),
                 later.rowsUpTo(end));
           }
         });
@@ -108,7 +113,7 @@ public record LockSearch(Predicate<Bytes> selection) {
     }
     List<LeasedKey> leased;
     try (History db = History.open(later.disk(), later.point().examination(), History.Trust.NONE)) {
-      leased = leased(db, db.revision());
+      leased = leased(db, db.revision(), later.point().guessedLeases());
     }
     if (leased.stream().noneMatch(LeasedKey::mayBeLock)) {
       return StaleLocks.NONE;
@@ -134,24 +139,36 @@ public record LockSearch(Predicate<Bytes> selection) {
     }
   }
 
-  private List<LeasedKey> leased(History db, long revision) {
+  /// @param guessed the leases whose TTL in the db says nothing
+  private List<LeasedKey> leased(History db, long revision, Set<Long> guessed) {
+    Map<Long, Long> seconds = db.leases();
     List<LeasedKey> leased = new ArrayList<>();
     try (Moment moment = db.at(revision, KeyRange.all())) {
       for (MomentCursor keys = moment.cursor(); keys.next(); ) {
-        if (keys.lease() != 0) {
-          boolean mayBeLock = selection.test(keys.key()) && !isOfKubernetes(keys);
+        long lease = keys.lease();
+        if (lease != 0) {
+          long ttlSeconds = guessed.contains(lease) ? 0 : seconds.getOrDefault(lease, 0L);
           leased.add(
               new LeasedKey(
                   keys.key(),
-                  keys.lease(),
+                  lease,
                   leased.size(),
                   keys.lastPut(),
                   Crc32c.of(keys.value()),
-                  mayBeLock));
+                  useOf(keys, ttlSeconds)));
         }
       }
     }
     return leased;
+  }
+
+  private LeasedKey.Use useOf(MomentCursor keys, long ttlSeconds) {
+    if (!selection.test(keys.key()) || isOfKubernetes(keys)) {
+      return LeasedKey.Use.NONE;
+    }
+    return EndedLeases.isLong(ttlSeconds) && !LockNames.isLock(keys.key(), keys.lease())
+        ? LeasedKey.Use.DATA
+        : LeasedKey.Use.LOCK;
   }
 
   private static boolean isOfKubernetes(MomentCursor keys) {
@@ -160,25 +177,24 @@ public record LockSearch(Predicate<Bytes> selection) {
         .isPresent();
   }
 
-  /// @param then the times to live of the point's leases, in seconds
   /// @param knownRevision the later state has the leases that existed at this revision
-  private static JointDeletions.Leases leases(
-      Map<Long, Long> then, History later, long knownRevision) {
-    Set<Long> living = later.leases().keySet();
-    return (lease, revision) ->
-        EndedLeases.isLong(then.getOrDefault(lease, 0L))
-            || (revision <= knownRevision && living.contains(lease));
-  }
-
   private static StaleLocks compare(
-      List<LeasedKey> leased, History later, JointDeletions.Leases leases, LaterRows between)
+      List<LeasedKey> leased, History later, long knownRevision, LaterRows between)
       throws IOException {
     List<StaleLocks.Lock> stale = new ArrayList<>();
     List<LeasedKey> gone = new ArrayList<>();
+    List<LeasedKey> unheld = new ArrayList<>();
     try (Moment now = later.at(later.revision(), KeyRange.all())) {
       for (LeasedKey old : leased.stream().filter(LeasedKey::mayBeLock).toList()) {
         MomentCursor found = now.cursorFrom(old.key());
-        if (!found.next() || !found.key().equals(old.key())) {
+        boolean exists = found.next() && found.key().equals(old.key());
+        if (old.use() == LeasedKey.Use.DATA) {
+          if (!exists || found.lease() == 0) {
+            unheld.add(old);
+          } else if (found.lease() != old.lease()) {
+            stale.add(old.stale(StaleLocks.Fate.DISPUTED));
+          }
+        } else if (!exists) {
           gone.add(old);
         } else if (old.isTakenBy(found.lease(), found.value())) {
           stale.add(old.stale(StaleLocks.Fate.MOVED));
@@ -186,7 +202,10 @@ public record LockSearch(Predicate<Bytes> selection) {
       }
     }
     if (!gone.isEmpty()) {
-      JointDeletions joint = new JointDeletions(gone, leased, leases);
+      Set<Long> living = later.leases().keySet();
+      JointDeletions joint =
+          new JointDeletions(
+              gone, leased, (lease, revision) -> revision <= knownRevision && living.contains(lease));
       boolean hasGap = between.read(joint).isPresent();
       joint.finish();
       for (LeasedKey old : gone) {
@@ -196,7 +215,21 @@ public record LockSearch(Predicate<Bytes> selection) {
         }
       }
     }
-    stale.sort(Comparator.comparingInt(StaleLocks.Lock::position));
-    return new StaleLocks(stale, Optional.empty());
+    return new StaleLocks(stale, Optional.empty()).and(findHeldMeanwhile(unheld, between));
+  }
+
+  /// {@return those keys that another lease has held, although none holds them in the end}
+  private static StaleLocks findHeldMeanwhile(List<LeasedKey> data, LaterRows between)
+      throws IOException {
+    if (data.isEmpty()) {
+      return StaleLocks.NONE;
+    }
+    StaleLocks held = RecentChanges.compare(data, between);
+    return new StaleLocks(
+        held.locks(),
+        held.failure()
+            .map(gap ->
+                "%s, in which another lease may have held %s"
+                    .formatted(gap, ListText.ofFirst(data.stream().map(one -> one.key().toString()).toList()))));
   }
 }

@@ -15,7 +15,8 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// Follows the leased keys of a point through the newest segments and ticks.
+/// Follows the leased keys of a point through later rows, such as those of the newest segments and
+/// ticks.
 final class RecentChanges implements LaterRows.Reader {
   /// Segments from before an earlier search are read only up to this stored size, which takes
   /// seconds. The changes since an old point can be far larger than a db.
@@ -50,7 +51,8 @@ final class RecentChanges implements LaterRows.Reader {
     return point;
   }
 
-  /// {@return the keys whose last change among some rows took them from their lease}
+  /// {@return the locks whose last change among some rows took them from their lease, and the data
+  /// whose last lease among those rows is another}
   static StaleLocks compare(List<LeasedKey> keys, LaterRows rows) throws IOException {
     RecentChanges changes = new RecentChanges(keys);
     Optional<String> unread = rows.read(changes);
@@ -63,7 +65,13 @@ final class RecentChanges implements LaterRows.Reader {
     if (old == null) {
       return;
     }
-    if (view.version() == 0) {
+    if (old.use() == LeasedKey.Use.DATA) {
+      if (view.lease() == old.lease()) {
+        staleByPosition.remove(old.position());
+      } else if (view.lease() != 0) {
+        staleByPosition.put(old.position(), old.stale(StaleLocks.Fate.DISPUTED));
+      }
+    } else if (view.version() == 0) {
       staleByPosition.put(old.position(), old.stale(StaleLocks.Fate.DELETED));
     } else if (old.isTakenBy(view.lease(), view.value())) {
       staleByPosition.put(old.position(), old.stale(StaleLocks.Fate.MOVED));

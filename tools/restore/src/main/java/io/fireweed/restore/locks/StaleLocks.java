@@ -8,7 +8,6 @@ import io.fireweed.format.text.Humanize;
 import io.fireweed.format.wire.Bytes;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -16,7 +15,8 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// The keys that had a lease at a point, and have since been deleted or moved to another lease.
+/// The locks of a point that have since been deleted or moved to another lease, and the keys with a
+/// long lease that another lease has since held.
 ///
 /// @param failure why the point could not be compared in full
 public record StaleLocks(List<Lock> locks, Optional<String> failure) {
@@ -25,11 +25,23 @@ public record StaleLocks(List<Lock> locks, Optional<String> failure) {
 
   /// The more dangerous comes first.
   public enum Fate {
+    /// The key had a long lease, and another lease has held it since. It may be a lock or data.
+    DISPUTED("moved"),
     /// The key has another lease now, or another value and no lease.
-    MOVED,
-    DELETED,
+    MOVED("moved"),
+    DELETED("deleted"),
     /// The key was deleted in a gap of the backups, so it may be one of the [JointDeletions].
-    VANISHED
+    VANISHED("vanished");
+
+    private final String word;
+
+    Fate(String word) {
+      this.word = word;
+    }
+
+    private boolean hasNewHolder() {
+      return this == DISPUTED || this == MOVED;
+    }
   }
 
   /// @param position how many keys with a lease come before it in the point, in the order of keys
@@ -53,8 +65,21 @@ public record StaleLocks(List<Lock> locks, Optional<String> failure) {
   /// operator keeps clients out, so only a new holder counts.
   public StaleLocks beyond(DroppedLocks dropped) {
     return new StaleLocks(
-        locks.stream().filter(lock -> lock.fate() == Fate.MOVED && !dropped.has(lock)).toList(),
+        locks.stream().filter(lock -> lock.fate().hasNewHolder() && !dropped.has(lock)).toList(),
         failure);
+  }
+
+  /// Refuses if a key may be a lock or data, and the policy does not say which.
+  public void requireChoice(LockPolicy policy) {
+    List<Lock> disputed = locks.stream().filter(lock -> lock.fate() == Fate.DISPUTED).toList();
+    if (policy == LockPolicy.DROP_OR_ASK && !disputed.isEmpty()) {
+      throw new Finding(
+              Code.STALE_LOCKS,
+              "cannot go back yet: another lease has since held %s whose lease had 10 minutes or more, and such a key may be a lock or data: %s"
+                  .formatted(Humanize.count(disputed.size(), "key"), named(disputed)),
+              "to leave out such keys, as locks and leader keys need, run the command again with --drop-stale-locks=true\nhint: to bring back every key with a lease, old locks too, run it again with --drop-stale-locks=false")
+          .refusal();
+    }
   }
 
   public boolean hasVanished() {
@@ -65,7 +90,7 @@ public record StaleLocks(List<Lock> locks, Optional<String> failure) {
   public Set<Revision> droppedRows(LockPolicy policy) {
     return switch (policy) {
       case KEEP -> Set.of();
-      case DROP -> locks.stream().map(Lock::row).collect(Collectors.toUnmodifiableSet());
+      case DROP, DROP_OR_ASK -> locks.stream().map(Lock::row).collect(Collectors.toUnmodifiableSet());
     };
   }
 
@@ -106,17 +131,17 @@ public record StaleLocks(List<Lock> locks, Optional<String> failure) {
   }
 
   private String described() {
-    return "%s that had a lease then and %s since been deleted or moved to another lease: %s%s"
+    return "%s that had a lease then and %s since been deleted or moved to another lease: %s"
         .formatted(
-            Humanize.count(locks.size(), "key"),
-            locks.size() == 1 ? "has" : "have",
-            locks.stream()
-                .sorted(Comparator.comparing(Lock::fate))
-                .limit(MAX_NAMED_KEYS)
-                .map(lock -> lock.key() + " (" + lock.fate().name().toLowerCase(Locale.ROOT) + ")")
-                .collect(Collectors.joining(", ")),
-            locks.size() > MAX_NAMED_KEYS
-                ? " and " + (locks.size() - MAX_NAMED_KEYS) + " more"
-                : "");
+            Humanize.count(locks.size(), "key"), locks.size() == 1 ? "has" : "have", named(locks));
+  }
+
+  private static String named(List<Lock> locks) {
+    return locks.stream()
+            .sorted(Comparator.comparing(Lock::fate))
+            .limit(MAX_NAMED_KEYS)
+            .map(lock -> lock.key() + " (" + lock.fate().word + ")")
+            .collect(Collectors.joining(", "))
+        + (locks.size() > MAX_NAMED_KEYS ? " and " + (locks.size() - MAX_NAMED_KEYS) + " more" : "");
   }
 }

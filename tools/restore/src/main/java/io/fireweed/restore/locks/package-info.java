@@ -3,6 +3,7 @@
 /// | type | job |
 /// |---|---|
 /// | [LockSearch] | the way in: compares the leased keys of a point with later states |
+/// | [LeasedKey] | a key of the point, and whether it counts as a lock or as data |
 /// | [JointDeletions] | tells keys that an accident has deleted from locks that were released |
 /// | [RecentChanges] | a second, cheap search, which reads changes and builds no db |
 /// | [StaleLocks] | the keys that it has found, and the warning about them |

@@ -98,7 +98,8 @@ public final class BackCheck {
 
   /// Compares a point of a repository with the later backups.
   ///
-  /// @throws RefusedException if the users differ, and the operator has not chosen
+  /// @throws RefusedException if the users differ or a key may be a lock or data, and the operator
+  ///   has not chosen
   public BackDecisions of(Catalog catalog, BuiltPoint point, Scratch scratch) throws IOException {
     return decide(catalog, point, scratch, Optional.empty());
   }
@@ -106,7 +107,7 @@ public final class BackCheck {
   private BackDecisions decide(
       Catalog catalog, BuiltPoint point, Scratch scratch, Optional<EarlierRestore> earlier)
       throws IOException {
-    boolean drops = options.locks() == LockPolicy.DROP;
+    boolean drops = options.locks().drops();
     Optional<EarlierRestore> withLocks =
         earlier.filter(one -> drops && one.decisions().locks().isPresent());
     Optional<UsersDifference> users;
@@ -116,7 +117,7 @@ public final class BackCheck {
       users = part.isEmpty() ? compareUsers(later) : Optional.empty();
       stale =
           withLocks.isPresent()
-              ? findMovedSince(withLocks.get(), catalog, point, scratch)
+              ? findRecent(withLocks.get(), catalog, point, scratch)
               : compareLocks(later);
       jobs = compareJobs(later);
     } finally {
@@ -187,7 +188,7 @@ public final class BackCheck {
       return new StaleLocks(stale.locks(), unread);
     }
     unread.ifPresent(why -> miss("old locks may return to their former holders", why));
-    if (options.locks() == LockPolicy.DROP && stale.hasVanished()) {
+    if (options.locks().drops() && stale.hasVanished()) {
       miss(
           "the keys that are left out as vanished may be data, which --drop-stale-locks=false keeps",
           "the backups have a gap, in which those keys were deleted");
@@ -221,30 +222,33 @@ public final class BackCheck {
         .toList();
   }
 
-  private StaleLocks findMovedSince(
+  private StaleLocks findRecent(
       EarlierRestore earlier, Catalog catalog, BuiltPoint point, Scratch scratch)
       throws IOException {
     // Once the new cluster runs, its own clients take locks.
     return catalog.hasBackupsOf(earlier.record().clusterId())
         ? StaleLocks.NONE
         : LockSearch.inRecentChanges(
-                catalog, point, earlier.record().time(), scratch, listener.progress())
-            .beyond(earlier.decisions().locks().orElseThrow());
+                catalog, point, earlier.record().time(), scratch, listener.progress());
   }
 
   /// @throws RefusedException if a lock has moved that the earlier restore has kept
-  private void tellRepeated(EarlierRestore earlier, StaleLocks moved) {
+  private void tellRepeated(EarlierRestore earlier, StaleLocks recent) {
+    StaleLocks moved = recent.beyond(earlier.decisions().locks().orElseThrow());
     Optional<Finding> found =
         moved.findWarning(
             Advice.of("to leave those keys out too, restore every member with another --token"));
     if (!moved.locks().isEmpty()) {
       throw found.orElseThrow().refusal();
     }
+    recent.requireChoice(options.locks());
     earlier.findToldAsRepeated().ifPresent(text -> listener.hear(new PointRemark.Repeated(text)));
     found.ifPresent(warning -> listener.hear(new PointRemark.LocksKept(warning)));
   }
 
+  /// @throws RefusedException if a key may be a lock or data, and the operator has not chosen
   private void tell(StaleLocks stale) {
+    stale.requireChoice(options.locks());
     switch (options.locks()) {
       case KEEP ->
           stale
@@ -252,7 +256,7 @@ public final class BackCheck {
                   Advice.of(
                       "to leave those keys out, go back without --drop-stale-locks=false and without --bump none"))
               .ifPresent(warning -> listener.hear(new PointRemark.LocksKept(warning)));
-      case DROP ->
+      case DROP, DROP_OR_ASK ->
           stale
               .findToldAsDropped()
               .ifPresent(text -> listener.hear(new PointRemark.LocksDropped(text)));

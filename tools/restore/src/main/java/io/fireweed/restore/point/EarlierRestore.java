@@ -10,7 +10,6 @@ import io.fireweed.restore.cluster.RestorePlan;
 import io.fireweed.restore.compare.RestoreGraph;
 import io.fireweed.restore.later.UsersDecision;
 import io.fireweed.restore.locks.DroppedLocks;
-import io.fireweed.restore.locks.LockPolicy;
 import java.io.IOException;
 import java.time.temporal.ChronoUnit;
 import java.util.Optional;
@@ -78,7 +77,7 @@ record EarlierRestore(RestoreRecord record, BackDecisions decisions) {
   }
 
   private boolean had(BackOptions options) {
-    return decisions.locks().isPresent() == (options.locks() == LockPolicy.DROP)
+    return decisions.locks().isPresent() == options.locks().drops()
         && decisions.users().stream()
             .allMatch(one -> options.users().equals(Optional.of(one.choice())));
   }

@@ -103,7 +103,7 @@ class RecoveryCostIT extends Scenarios {
     site.size = 1;
     m1.start();
     fill(KEYS);
-    String lease = m1.etcdctl("lease grant 3600").requireSuccess().out().split(" ")[1];
+    String lease = m1.etcdctl("lease grant 599").requireSuccess().out().split(" ")[1];
     m1.etcdctl("put lock holder --lease " + lease).requireSuccess();
     long earlier = site.write("base");
     m1.etcdctl("defrag --command-timeout 4m").requireSuccess();

@@ -38,8 +38,9 @@ class StaleLocksIT extends Scenarios {
 
   private final Map<String, String> pinned = new HashMap<>();
 
+  /// {@return the longest lease whose keys count as locks}
   private String grant() {
-    return grant(3600);
+    return grant(599);
   }
 
   private String grant(int seconds) {
@@ -458,9 +459,9 @@ class StaleLocksIT extends Scenarios {
     site.begin();
     List<String> data =
         List.of("/app/session", "/app/web-1", "/own/a", "/own/b", "/long/a", "/long/b", "/kept");
-    String living = grant(599);
-    String ended = grant(599);
-    String revoked = grant();
+    String living = grant();
+    String ended = grant();
+    String revoked = grant(3600);
     String mutex = "/app/mutex/" + living;
     List<String> locks =
         List.of("/app/leader", "/ended/leader", "/ended/member", "/released", mutex);

@@ -33,6 +33,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -146,8 +147,17 @@ class PodsIT {
     release.pod(0).exec("backup").requireSuccess();
     release.loseVolumes(release.pods());
     recoverAsPrinted(release.pod(1), "--lost etcd-0,etcd-1,etcd-2");
+    Bytes leased = Bytes.ofUtf8("leased for a month");
+    release.awaitReady();
+    try (EtcdClient client = EtcdClient.open(release.client())) {
+      client.put(leased, Bytes.EMPTY, client.grantLease(0, Duration.ofDays(30)));
+      acknowledged.add(leased);
+    }
     long revision = verify("all volumes lost");
 
+    try (EtcdClient client = EtcdClient.open(release.client())) {
+      client.put(leased, Bytes.ofUtf8("overwritten"));
+    }
     verify("a mistake");
     release.pod(0).exec("backup").requireSuccess();
     release.pod(0).exec("recover --at rev:" + revision).requireSuccess();

@@ -1,5 +1,6 @@
 package io.fireweed.archive.point.replay;
 
+import io.fireweed.archive.object.EndedLeases;
 import io.fireweed.archive.object.Label;
 import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.point.choose.ReplayPlan;
@@ -29,6 +30,9 @@ public final class ReplayedMetadata {
 
   /// The recent segments, and before them those on which their leases build.
   private final List<SegmentMetadata> passed = new ArrayList<>();
+
+  /// The label of the last of them.
+  private Optional<Label> lastLabel = Optional.empty();
 
   /// Whether the last of them ends after the chain's revision.
   private boolean isBeyond;
@@ -83,6 +87,7 @@ public final class ReplayedMetadata {
     if (name.from() < revision || name.to() == revision) {
       accounts = label.text("accounts");
       passed.add(stored);
+      lastLabel = Optional.of(label);
       recent = List.of();
       if (passed.get(firstRecent()).hasAllLeases()) {
         passed.subList(0, firstRecent()).clear();
@@ -145,6 +150,11 @@ public final class ReplayedMetadata {
   /// {@return the granted seconds of the leases around the chain's revision}
   public Map<Long, Long> knownLeases() {
     return recent().stream().reduce(LeaseTable::with).orElseThrow().with(tickLeases);
+  }
+
+  /// {@return the granted seconds of the [EndedLeases] of the segment with the chain's revision}
+  public Map<Long, Long> endedLeases() {
+    return lastLabel.isPresent() ? EndedLeases.of(lastLabel.get()).seconds() : Map.of();
   }
 
   /// {@return whether a run had seen other users or roles than the base has, by the chain's

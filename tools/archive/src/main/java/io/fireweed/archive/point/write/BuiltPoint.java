@@ -18,12 +18,14 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /// A point as a db file without a SHA-256, with how far it is verified and what it lacks.
 ///
 /// @param ticks the rows beyond the chain; valid until the scratch directory is used again
+/// @param guessedLeases the ids of the leases whose TTL in the db is a guess
 /// @param provenRevision the newest proven revision up to this point; 0 if there is none
 /// @param agreedRevision the newest revision whose hash any member confirmed, even the member that
 ///   gave the base
@@ -42,6 +44,7 @@ public record BuiltPoint(
     Optional<TickRows> ticks,
     CheckedDb db,
     ClusterMetadata metadata,
+    Set<Long> guessedLeases,
     String version,
     long provenRevision,
     long agreedRevision,
@@ -59,6 +62,7 @@ public record BuiltPoint(
   public record Part(KeyFilter keys, long keyCount) {}
 
   public BuiltPoint {
+    guessedLeases = Set.copyOf(guessedLeases);
     splits = List.copyOf(splits);
     losses = List.copyOf(losses);
     warnings = List.copyOf(warnings);
@@ -82,6 +86,7 @@ public record BuiltPoint(
         ticks,
         db,
         metadata,
+        guessedLeases,
         version,
         provenRevision,
         agreedRevision,

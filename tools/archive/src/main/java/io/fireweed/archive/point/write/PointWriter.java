@@ -253,6 +253,7 @@ public record PointWriter(
             made.ticks(),
             made.written(),
             made.metadata().metadata(),
+            made.small().guessedLeases().keySet(),
             base.version(),
             confirmation.proven(),
             confirmation.agreed(),

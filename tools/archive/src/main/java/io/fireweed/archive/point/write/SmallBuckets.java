@@ -72,11 +72,12 @@ public final class SmallBuckets {
     this.savedLeases = metadata.metadata().leases();
     Map<Long, Long> known = metadata.knownLeases();
     long shortest = known.values().stream().min(Long::compare).orElse(FALLBACK_LEASE_SECONDS);
+    Map<Long, Long> ended = metadata.endedLeases();
     for (long id : ledger.leases(revision)) {
       if (!savedLeases.containsKey(id)) {
-        laterLeases.put(id, known.getOrDefault(id, shortest));
+        laterLeases.put(id, known.getOrDefault(id, ended.getOrDefault(id, shortest)));
       }
-      if (!known.containsKey(id)) {
+      if (!known.containsKey(id) && !ended.containsKey(id)) {
         guessedLeases.put(id, shortest);
       }
     }
