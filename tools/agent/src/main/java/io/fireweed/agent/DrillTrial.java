@@ -112,6 +112,7 @@ record DrillTrial(LoopContext context, AgentSettings.Drill settings) {
         DrillPlan.Remains.REMOVED,
         etcd,
         context.clusterSetup().cluster().client().login(),
+        DrillPlan.RefusedLogin.FAILS,
         settings.timeout(),
         new DrillPlan.Trial.OneMember(
             settings.command(),

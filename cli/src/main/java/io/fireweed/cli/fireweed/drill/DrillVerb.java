@@ -7,8 +7,11 @@ import io.fireweed.cli.command.CommandFailure;
 import io.fireweed.cli.command.ExitCode;
 import io.fireweed.cli.command.Flag;
 import io.fireweed.cli.command.Invocation;
+import io.fireweed.cli.fireweed.flags.Configuration;
 import io.fireweed.cli.fireweed.flags.KeysFlag;
+import io.fireweed.cli.fireweed.flags.MeantCluster;
 import io.fireweed.cli.fireweed.flags.PointFlags;
+import io.fireweed.cli.fireweed.flags.RepositoryFlags;
 import io.fireweed.cli.fireweed.output.PointQuality;
 import io.fireweed.cli.fireweed.output.StoredText;
 import io.fireweed.cli.fireweed.output.WriteOut;
@@ -56,8 +59,9 @@ public final class DrillVerb implements Action {
       --etcd none starts none: then the files alone are compared, of a built-in snapshot if there is
       no POINT.
 
-      With authentication in the snapshot, --user is needed to read back through the API. Rows that
-      the installed etcd could not open are changed in the copies, and every change is told.
+      With authentication in the snapshot, the keys are read back with the login of the
+      configuration. Rows that the installed etcd could not open are changed in the copies, and every
+      change is told.
 
       Every value that Kubernetes has encrypted is decrypted with the keys in the saved files.
 
@@ -85,7 +89,7 @@ public final class DrillVerb implements Action {
             Flag.span("load", "5s", "how long to write before the loss"),
             Flag.string("work-dir", "", "make the work directory in this one, not in TMPDIR"),
             Flag.onOff("keep", "leave the work directory in place, and say where it is"),
-            Flag.string("user", "", "read back as `name:password`, if the snapshot asks for one"),
+            Flag.string("user", "", "read back as `name:password` instead; other users of this machine can see it"),
             KeysFlag.flag(),
             Flag.span("wait", "2m", "how long the members may take to become healthy")),
         new Command.Body.Leaf(
@@ -98,7 +102,7 @@ public final class DrillVerb implements Action {
     Optional<PointName.Stored> name =
         call.arguments().isEmpty() ? Optional.empty() : PointFlags.findStored(call, 0);
     if (name.isEmpty()) {
-      return tell(call, format, drill(call, source(call)));
+      return tell(call, format, drill(call, source(call), Optional.empty()));
     }
     return switch (name.get()) {
       case PointName.InFolder kept -> drill(call, format, kept);
@@ -109,7 +113,7 @@ public final class DrillVerb implements Action {
   private ExitCode drill(Invocation call, WriteOut format, PointName.InFolder name)
       throws IOException {
     try (FetchedFile fetched = PointFlags.opener(disk, call).fetch(name.requireWhole())) {
-      DrillReport report = drill(call, new DrillPlan.Source.Given(fetched.file()));
+      DrillReport report = drill(call, new DrillPlan.Source.Given(fetched.file()), Optional.empty());
       return PointQuality.exitCodeOfFolder(
           Optional.of(fetched.taken()),
           tell(call, format, report.withOrigin(StoredText.shown(fetched.taken().where()))));
@@ -126,15 +130,17 @@ public final class DrillVerb implements Action {
                   point.built().db(),
                   KeysFlag.isOn(call)
                       ? SavedKeys.of(point.catalog(), Settings.ApiServerKeys.ELSEWHERE)
-                      : point.savedKeys()));
+                      : point.savedKeys()),
+              Optional.of(point.built().chain().folder().cluster()).filter(one -> !one.isEmpty()));
       return PointQuality.exitCode(
           Optional.of(point.built()),
           tell(call, format, report.withOrigin(call.arguments().getFirst())));
     }
   }
 
-  private DrillReport drill(Invocation call, DrillPlan.Source source) throws IOException {
-    DrillPlan plan = plan(call, source);
+  /// @param cluster its name in the backups, if the source is of a repository
+  private DrillReport drill(Invocation call, DrillPlan.Source source, Optional<String> cluster) throws IOException {
+    DrillPlan plan = plan(call, source, cluster);
     try (DrillProgress progress = new DrillProgress(call.terminal())) {
       return new Drill(disk, progress).run(plan);
     }
@@ -153,7 +159,8 @@ public final class DrillVerb implements Action {
     };
   }
 
-  private static DrillPlan plan(Invocation call, DrillPlan.Source source) {
+  private static DrillPlan plan(Invocation call, DrillPlan.Source source, Optional<String> cluster) throws IOException {
+    Optional<UserLogin> typed = findTypedLogin(call);
     Path parent =
         call.isGiven("work-dir")
             ? call.pathFlag("work-dir")
@@ -166,7 +173,8 @@ public final class DrillVerb implements Action {
         parent,
         call.isOn("keep") ? DrillPlan.Remains.KEPT : DrillPlan.Remains.REMOVED,
         etcd(call),
-        login(call),
+        typed.isPresent() ? typed : findConfiguredLogin(call, cluster),
+        typed.isPresent() ? DrillPlan.RefusedLogin.FAILS : DrillPlan.RefusedLogin.SKIPS,
         call.duration("wait"),
         new DrillPlan.Trial.ThreeMembers());
   }
@@ -212,7 +220,23 @@ public final class DrillVerb implements Action {
         .findFirst();
   }
 
-  private static Optional<UserLogin> login(Invocation call) {
+  private static Optional<UserLogin> findConfiguredLogin(Invocation call, Optional<String> cluster)
+      throws IOException {
+    // The configuration may be in a pipe, which opening the repository has emptied.
+    boolean isUsedUp = cluster.isPresent() && !Files.isRegularFile(call.pathFlag(Configuration.FLAG));
+    if (call.arguments().isEmpty() || isUsedUp) {
+      return Optional.empty();
+    }
+    Optional<Settings> settings =
+        call.isGiven(Configuration.FLAG)
+            ? Optional.of(Configuration.read(call))
+            : RepositoryFlags.findUsualSettings(call);
+    return settings
+        .flatMap(found -> MeantCluster.find(call, found, cluster))
+        .flatMap(found -> found.client().login());
+  }
+
+  private static Optional<UserLogin> findTypedLogin(Invocation call) {
     String text = call.text("user");
     if (text.isEmpty()) {
       return Optional.empty();

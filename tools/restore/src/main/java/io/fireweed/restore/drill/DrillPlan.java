@@ -19,8 +19,17 @@ public record DrillPlan(
     Remains remains,
     EtcdChoice etcd,
     Optional<UserLogin> login,
+    RefusedLogin refusedLogin,
     Duration healthLimit,
     Trial trial) {
+
+  /// What follows if the restored members refuse the login.
+  public enum RefusedLogin {
+    FAILS,
+    /// The keys are not read back. This is for a login that nobody gave for this very snapshot,
+    /// which may be older than the password.
+    SKIPS
+  }
 
   /// Which members are restored, and what else is asked of them.
   public sealed interface Trial {

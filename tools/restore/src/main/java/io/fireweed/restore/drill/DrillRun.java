@@ -1,5 +1,6 @@
 package io.fireweed.restore.drill;
 
+import io.fireweed.client.CallWords;
 import io.fireweed.format.bbolt.DbFile;
 import io.fireweed.format.bbolt.ReadTx;
 import io.fireweed.format.datadir.MemberDir;
@@ -8,6 +9,7 @@ import io.fireweed.format.disk.FileKind;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.FailureText;
 import io.fireweed.format.fault.NotFoundException;
+import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.fault.UnavailableException;
 import io.fireweed.format.schema.EtcdRelease;
 import io.fireweed.format.schema.SnapshotImage.Digest;
@@ -359,9 +361,15 @@ final class DrillRun {
                     .compareAfterUse(placement.places().db())));
   }
 
-  private static StepResult readBack(ApiComparison api, TrialSockets.Member member) {
+  private StepResult readBack(ApiComparison api, TrialSockets.Member member) {
     try {
       return api.compare(member);
+    } catch (RefusedException e) {
+      if (plan.refusedLogin() == DrillPlan.RefusedLogin.FAILS || !CallWords.isDenied(e)) {
+        throw e;
+      }
+      return new StepResult.Skipped(
+          "the backup refuses the configured login: name a configuration with its cluster.user and cluster.password-file in -c (compared: files, health)");
     } catch (UnavailableException e) {
       return new StepResult.Unhealthy(FailureText.of(e), List.of());
     } catch (NotFoundException e) {

@@ -65,6 +65,7 @@ class DrillIT {
                     DrillPlan.Remains.REMOVED,
                     new DrillPlan.EtcdChoice.Given(etcd),
                     login,
+                    DrillPlan.RefusedLogin.FAILS,
                     HEALTH_LIMIT,
                     new DrillPlan.Trial.ThreeMembers()));
     try (Stream<Path> left = Files.list(parent)) {
