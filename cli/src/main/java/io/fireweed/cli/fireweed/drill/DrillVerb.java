@@ -89,7 +89,10 @@ public final class DrillVerb implements Action {
             Flag.span("load", "5s", "how long to write before the loss"),
             Flag.string("work-dir", "", "make the work directory in this one, not in TMPDIR"),
             Flag.onOff("keep", "leave the work directory in place, and say where it is"),
-            Flag.string("user", "", "read back as `name:password` instead; other users of this machine can see it"),
+            Flag.string(
+                "user",
+                "",
+                "read back as `name:password` instead; other users of this machine can see it"),
             KeysFlag.flag(),
             Flag.span("wait", "2m", "how long the members may take to become healthy")),
         new Command.Body.Leaf(
@@ -113,7 +116,8 @@ public final class DrillVerb implements Action {
   private ExitCode drill(Invocation call, WriteOut format, PointName.InFolder name)
       throws IOException {
     try (FetchedFile fetched = PointFlags.opener(disk, call).fetch(name.requireWhole())) {
-      DrillReport report = drill(call, new DrillPlan.Source.Given(fetched.file()), Optional.empty());
+      DrillReport report =
+          drill(call, new DrillPlan.Source.Given(fetched.file()), Optional.empty());
       return PointQuality.exitCodeOfFolder(
           Optional.of(fetched.taken()),
           tell(call, format, report.withOrigin(StoredText.shown(fetched.taken().where()))));
@@ -139,7 +143,8 @@ public final class DrillVerb implements Action {
   }
 
   /// @param cluster its name in the backups, if the source is of a repository
-  private DrillReport drill(Invocation call, DrillPlan.Source source, Optional<String> cluster) throws IOException {
+  private DrillReport drill(Invocation call, DrillPlan.Source source, Optional<String> cluster)
+      throws IOException {
     DrillPlan plan = plan(call, source, cluster);
     try (DrillProgress progress = new DrillProgress(call.terminal())) {
       return new Drill(disk, progress).run(plan);
@@ -159,7 +164,8 @@ public final class DrillVerb implements Action {
     };
   }
 
-  private static DrillPlan plan(Invocation call, DrillPlan.Source source, Optional<String> cluster) throws IOException {
+  private static DrillPlan plan(Invocation call, DrillPlan.Source source, Optional<String> cluster)
+      throws IOException {
     Optional<UserLogin> typed = findTypedLogin(call);
     Path parent =
         call.isGiven("work-dir")
@@ -223,7 +229,8 @@ public final class DrillVerb implements Action {
   private static Optional<UserLogin> findConfiguredLogin(Invocation call, Optional<String> cluster)
       throws IOException {
     // The configuration may be in a pipe, which opening the repository has emptied.
-    boolean isUsedUp = cluster.isPresent() && !Files.isRegularFile(call.pathFlag(Configuration.FLAG));
+    boolean isUsedUp =
+        cluster.isPresent() && !Files.isRegularFile(call.pathFlag(Configuration.FLAG));
     if (call.arguments().isEmpty() || isUsedUp) {
       return Optional.empty();
     }

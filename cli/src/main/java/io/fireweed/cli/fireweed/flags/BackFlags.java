@@ -19,7 +19,9 @@ public final class BackFlags {
   private BackFlags() {}
 
   public static Flag locksFlag() {
-    return Flag.onOff(LOCKS, "leave out the locks that were later released or passed on; must be given if a key with a lease of 10 minutes or more has passed to another lease")
+    return Flag.onOff(
+            LOCKS,
+            "leave out the locks that were later released or passed on; must be given if a key with a lease of 10 minutes or more has passed to another lease")
         .onByDefault();
   }
 

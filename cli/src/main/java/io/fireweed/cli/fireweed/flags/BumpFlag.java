@@ -27,7 +27,7 @@ public final class BumpFlag {
         "",
         "how far to raise the revision: `auto|N|none`; by default auto for a repository, and "
             + RevisionCeiling.MARGIN
-            + " for a file");
+            + " or a multiple for a file");
   }
 
   /// {@return the bump that the flag says, or else `usual`; nothing for auto}

@@ -14,10 +14,12 @@ import io.fireweed.format.fault.Finding;
 import io.fireweed.format.text.Humanize;
 import io.fireweed.format.text.ShellWord;
 import io.fireweed.host.Progress;
+import io.fireweed.restore.cluster.Bump;
 import io.fireweed.restore.directory.RevisionCeiling;
 import io.fireweed.restore.folder.TakenFile;
 import io.fireweed.restore.later.UsersChoice;
 import io.fireweed.restore.packed.Packing;
+import io.fireweed.restore.point.KnownRevision;
 import io.fireweed.restore.point.PointListener;
 import io.fireweed.restore.point.PointRemark;
 import java.nio.file.Path;
@@ -131,6 +133,10 @@ public final class RemarkPrinter implements PointListener {
               .run("fireweed salvage DIR... --output FILE");
       case PointRemark.BumpBeyondBackups(AutoBump bump) ->
           Advice.of("bump: to revision " + bump.revision() + ": " + bump.reason());
+      case PointRemark.BumpBeyondKnown(Bump.By(long by), KnownRevision known) ->
+          Advice.of(
+              "bump: by %d, because %s; if other machines restore this file too, give them --bump %1$d"
+                  .formatted(by, known.told()));
       case PointRemark.TokenIgnoresBump() ->
           Advice.of(
               "warning: start all members from this one call: another may bump differently under the same token");

@@ -22,6 +22,7 @@ import io.fireweed.format.text.RawWords;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.restore.cluster.Bump;
 import io.fireweed.restore.point.BackOptions;
+import io.fireweed.restore.point.KnownRevision;
 import io.fireweed.restore.point.LaterWrites;
 import io.fireweed.restore.point.PointName;
 import io.fireweed.restore.snapshot.KeySelection;
@@ -100,7 +101,13 @@ public record ExtractVerb(Disk disk) implements Action {
                 call, saved, RepositoryFlags.findSettings(call, saved.location()))
             : Optional.empty();
     ExtractReport report =
-        new Extraction(point, keys, bump, options, output)
+        new Extraction(
+                point,
+                keys,
+                bump,
+                isOfRepository ? KnownRevision.NONE : LaterSources.knownRevision(call, disk),
+                options,
+                output)
             .run(PointFlags.opener(disk, call), search);
     new ExtractPrinter(call.terminal(), format).print(report);
     return PointQuality.exitCodeOfFolder(

@@ -63,7 +63,8 @@ public final class RestoreVerb implements Action {
       1,000,000,000 beyond the highest revision that POINT and the --evidence prove (data directories
       or db files of the lost cluster), or just beyond it if the logs of all its voters are there;
       none leaves the revision where the snapshot has it. --evidence alone means --bump auto.
-      From a file it is 1,000,000,000 unless given, which is equal on every machine.
+      From a file it is 1,000,000,000 unless given, or a multiple of that if the configured cluster,
+      its directories or its repository show that an earlier restore has gone that far.
       From a REPO it is auto unless given: 1,000,000,000 beyond the highest revision known there, or
       50,000 for each second since that was written if that is more.
 
@@ -208,7 +209,8 @@ public final class RestoreVerb implements Action {
         opener,
         source,
         plan(call, source.file(), proof(call, source.isDirectory())),
-        givenBump(call, call.isGiven("evidence") ? BumpFlag.AUTO : BumpFlag.FOR_A_FILE));
+        givenBump(call, call.isGiven("evidence") ? BumpFlag.AUTO : BumpFlag.FOR_A_FILE),
+        LaterSources.knownRevision(call, disk));
   }
 
   private static RestoreSource.Evidence evidence(Invocation call) {

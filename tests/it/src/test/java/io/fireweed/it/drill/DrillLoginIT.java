@@ -30,7 +30,7 @@ class DrillLoginIT extends Scenarios {
 
     m1.fireweed("drill @latest").ends(0, "PROVEN:");
     m1.fireweed("drill " + file).ends(0, "PROVEN:");
-    m1.fireweed("drill " + file + " --user root:wrong").ends(4);
+    assertThat(m1.fireweed("drill " + file + " --user root:wrong").exitCode()).isEqualTo(4);
 
     // A backup may be older than the password.
     site.clusterSettings = ", user: root, password: newer";

@@ -24,6 +24,7 @@
 /// | Which machines were left out of that choice? | [AbsentMachines] |
 /// | Has the old cluster come back since? | [ReturnedCluster] |
 /// | Where may `restore` or `extract` miss later writes? | [RestoreSources], for `PointCheck` |
+/// | Which revision must the restore of a file go beyond? | [RevisionSearch] |
 ///
 /// These classes check a new member, which a plan describes as a [PlannedMember]:
 ///

@@ -87,7 +87,8 @@ final class ApiComparison {
 
   /// If authentication is enabled and no password was given, only the revision can be read.
   private StepResult withoutPassword(EtcdClient client, Endpoint endpoint) {
-    String reason = "needs a password: name a configuration with cluster.user and cluster.password-file in -c (compared: files, health%s)";
+    String reason =
+        "needs a password: name a configuration with cluster.user and cluster.password-file in -c (compared: files, health%s)";
     Differences differences = new Differences();
     try {
       compareRevision(client.status(endpoint), true, differences);

@@ -51,11 +51,7 @@ public record LockSearch(Predicate<Bytes> selection) {
   /// Compares an earlier revision of a db with its newest.
   public StaleLocks inFile(History db, long revision) throws IOException {
     return revision < db.revision()
-        ? compare(
-            leased(db, revision, Set.of()),
-            db,
-            db.revision(),
-            LaterRows.inFile(db, revision))
+        ? compare(leased(db, revision, Set.of()), db, db.revision(), LaterRows.inFile(db, revision))
         : StaleLocks.NONE;
   }
 
@@ -73,11 +69,7 @@ public record LockSearch(Predicate<Bytes> selection) {
                 "no backup after revision %d can be read".formatted(later.point().revision()));
           }
           try (History db = History.open(later.disk(), state.examination(), History.Trust.PROVEN)) {
-            return compare(
-                leased,
-                db,
-                state.chain().revision(),
-                later.rowsUpTo(end));
+            return compare(leased, db, state.chain().revision(), later.rowsUpTo(end));
           }
         });
   }
@@ -205,7 +197,9 @@ public record LockSearch(Predicate<Bytes> selection) {
       Set<Long> living = later.leases().keySet();
       JointDeletions joint =
           new JointDeletions(
-              gone, leased, (lease, revision) -> revision <= knownRevision && living.contains(lease));
+              gone,
+              leased,
+              (lease, revision) -> revision <= knownRevision && living.contains(lease));
       boolean hasGap = between.read(joint).isPresent();
       joint.finish();
       for (LeasedKey old : gone) {
@@ -230,6 +224,9 @@ public record LockSearch(Predicate<Bytes> selection) {
         held.failure()
             .map(gap ->
                 "%s, in which another lease may have held %s"
-                    .formatted(gap, ListText.ofFirst(data.stream().map(one -> one.key().toString()).toList()))));
+                    .formatted(
+                        gap,
+                        ListText.ofFirst(
+                            data.stream().map(one -> one.key().toString()).toList()))));
   }
 }

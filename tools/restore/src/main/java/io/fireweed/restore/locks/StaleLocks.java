@@ -90,7 +90,8 @@ public record StaleLocks(List<Lock> locks, Optional<String> failure) {
   public Set<Revision> droppedRows(LockPolicy policy) {
     return switch (policy) {
       case KEEP -> Set.of();
-      case DROP, DROP_OR_ASK -> locks.stream().map(Lock::row).collect(Collectors.toUnmodifiableSet());
+      case DROP, DROP_OR_ASK ->
+          locks.stream().map(Lock::row).collect(Collectors.toUnmodifiableSet());
     };
   }
 
@@ -142,6 +143,8 @@ public record StaleLocks(List<Lock> locks, Optional<String> failure) {
             .limit(MAX_NAMED_KEYS)
             .map(lock -> lock.key() + " (" + lock.fate().word + ")")
             .collect(Collectors.joining(", "))
-        + (locks.size() > MAX_NAMED_KEYS ? " and " + (locks.size() - MAX_NAMED_KEYS) + " more" : "");
+        + (locks.size() > MAX_NAMED_KEYS
+            ? " and " + (locks.size() - MAX_NAMED_KEYS) + " more"
+            : "");
   }
 }

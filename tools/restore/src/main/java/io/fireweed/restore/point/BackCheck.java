@@ -229,7 +229,7 @@ public final class BackCheck {
     return catalog.hasBackupsOf(earlier.record().clusterId())
         ? StaleLocks.NONE
         : LockSearch.inRecentChanges(
-                catalog, point, earlier.record().time(), scratch, listener.progress());
+            catalog, point, earlier.record().time(), scratch, listener.progress());
   }
 
   /// @throws RefusedException if a lock has moved that the earlier restore has kept

@@ -13,7 +13,8 @@ import java.util.function.Predicate;
 /// @param locks only [LockPolicy#KEEP] works without a bump
 /// @param users nothing if the operator has not chosen
 public record BackOptions(LockPolicy locks, Optional<UsersChoice> users) {
-  public static final BackOptions DEFAULT = new BackOptions(LockPolicy.DROP_OR_ASK, Optional.empty());
+  public static final BackOptions DEFAULT =
+      new BackOptions(LockPolicy.DROP_OR_ASK, Optional.empty());
 
   /// {@return the losses of a point that do not matter, because it gets the newest users}
   public Predicate<Advice> excused(Moment asked) {

@@ -5,6 +5,7 @@ import io.fireweed.archive.point.AutoBump;
 import io.fireweed.archive.point.write.BuiltPoint;
 import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Finding;
+import io.fireweed.restore.cluster.Bump;
 import io.fireweed.restore.directory.RevisionCeiling;
 import io.fireweed.restore.folder.TakenFile;
 import io.fireweed.restore.later.UsersChoice;
@@ -95,6 +96,9 @@ public sealed interface PointRemark {
 
   /// The bump goes beyond all that the repository knows.
   record BumpBeyondBackups(AutoBump bump) implements PointRemark {}
+
+  /// The usual bump of a file would end below a revision that this machine knows.
+  record BumpBeyondKnown(Bump.By bump, KnownRevision known) implements PointRemark {}
 
   /// The token was given, so another restore may bump differently under the same one.
   record TokenIgnoresBump() implements PointRemark {}

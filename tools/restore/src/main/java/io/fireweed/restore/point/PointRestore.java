@@ -13,6 +13,7 @@ import io.fireweed.format.bbolt.DbFile;
 import io.fireweed.format.bbolt.ReadTx;
 import io.fireweed.format.datadir.InUse;
 import io.fireweed.format.datadir.MemberDir;
+import io.fireweed.format.disk.Disk;
 import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.RefusedException;
@@ -64,9 +65,15 @@ public final class PointRestore implements AutoCloseable {
 
   /// {@return the restore of a file or a data directory}
   ///
-  /// @throws RefusedException if a bump is to be computed from nothing but a snapshot
+  /// @param known what the bump is to go beyond
+  /// @throws RefusedException if a bump is to be computed from nothing but a snapshot, or if it
+  ///   must grow and the members have a given token
   public static PointRestore of(
-      PointOpener opener, RestoreSource source, RestorePlan members, Optional<Bump> given)
+      PointOpener opener,
+      RestoreSource source,
+      RestorePlan members,
+      Optional<Bump> given,
+      KnownRevision known)
       throws IOException {
     Bump bump;
     Optional<Path> later = Optional.empty();
@@ -81,10 +88,47 @@ public final class PointRestore implements AutoCloseable {
     }
     return new PointRestore(
         opener,
-        members.withSource(source.file()).withBump(bump),
+        beyond(known, members.withSource(source.file()).withBump(bump), opener),
         Optional.empty(),
         BackDecisions.NONE,
         later.isPresent());
+  }
+
+  private static RestorePlan beyond(KnownRevision known, RestorePlan usual, PointOpener opener)
+      throws IOException {
+    if (known.revision() == 0) {
+      return usual;
+    }
+    long restored;
+    try {
+      restored = revisionOf(opener.disk(), usual.source());
+    } catch (Fault damaged) {
+      // The restore itself says what is wrong with the file.
+      restored = 0;
+    }
+    Optional<Bump.By> larger = known.findLarger(usual.bump(), restored);
+    if (larger.isEmpty()) {
+      return usual;
+    }
+    if (known.waiting().isPresent()) {
+      // The machines that came first may have restored this very file, and started their members.
+      KnownRevision.Waiting waiting = known.waiting().get();
+      RestorePlan same = usual.withBump(waiting.bumpFrom(restored));
+      RestorePreview preview = new Restore(opener.disk(), Progress.NONE).preview(same);
+      if (waiting.awaitsOwnMemberOf(preview.plan().cluster())) {
+        return same;
+      }
+    }
+    if (usual.naming() == RestorePlan.Naming.GIVEN && usual.cluster().members().size() > 1) {
+      // A machine that knows less would build members with the same ids at another revision.
+      throw new RefusedException(
+          "cannot restore yet: %s, so the usual bump may let revisions run backwards; nothing was written"
+              .formatted(known.told()),
+          "run the command with --bump %d, on every machine that restores with this token"
+              .formatted(larger.get().by()));
+    }
+    opener.listener().hear(new PointRemark.BumpBeyondKnown(larger.get(), known));
+    return usual.withBump(larger.get());
   }
 
   /// {@return the restore of a moment of a repository, which is built by then}
@@ -235,11 +279,12 @@ public final class PointRestore implements AutoCloseable {
 
   /// Whoever names a history has chosen to leave out the cluster that was restored from it.
   private boolean isOfUnchosenHistory(MemberDir place, long restored) throws IOException {
-    return opener.history().isPresent() && RestoreGraph.isBumpBetween(restored, revisionOf(place));
+    return opener.history().isPresent()
+        && RestoreGraph.isBumpBetween(restored, revisionOf(opener.disk(), place.db()));
   }
 
-  private long revisionOf(MemberDir place) throws IOException {
-    try (DbFile db = DbFile.open(opener.disk(), place.db());
+  private static long revisionOf(Disk disk, Path file) throws IOException {
+    try (DbFile db = DbFile.open(disk, file);
         ReadTx tx = db.read()) {
       return HashKv.currentRevision(tx);
     }
@@ -247,7 +292,7 @@ public final class PointRestore implements AutoCloseable {
 
   /// The running member may have lost its quorum, and then no backup has read its last writes.
   private void compareWithRunning(MemberDir place, long restored) throws IOException {
-    long revision = revisionOf(place);
+    long revision = revisionOf(opener.disk(), place.db());
     if (revision > restored) {
       opener
           .listener()

@@ -7,6 +7,7 @@
 /// | [ExcerptOpener] | one point or a [PointPair] with only some keys, such as [ObjectKeys] |
 /// | [PointRestore] | new members from a point; [RestoreSource] is what it reads |
 /// | [RepositoryRestore] | bump, token, members and record of any restore from a repository |
+/// | [KnownRevision] | what the bump of a file must go beyond |
 /// | [PointCheck] | what the newest point lacks of the [LaterWrites] within reach |
 /// | [OtherWrites] | whether evidence that is not later has gone another way |
 /// | [BackCheck] | turns [BackOptions] and what happened after a point into [BackDecisions] |

@@ -15,10 +15,12 @@ import io.fireweed.restore.history.History;
 import io.fireweed.restore.history.Moment;
 import io.fireweed.restore.point.BackDecisions;
 import io.fireweed.restore.point.BackOptions;
+import io.fireweed.restore.point.KnownRevision;
 import io.fireweed.restore.point.LaterWrites;
 import io.fireweed.restore.point.PointFile;
 import io.fireweed.restore.point.PointName;
 import io.fireweed.restore.point.PointOpener;
+import io.fireweed.restore.point.PointRemark;
 import io.fireweed.restore.snapshot.Cut;
 import io.fireweed.restore.snapshot.KeySelection;
 import io.fireweed.restore.snapshot.SnapshotWriter;
@@ -34,8 +36,14 @@ import java.util.Optional;
 /// Makes a plain snapshot of a point.
 ///
 /// @param bump nothing for the one that a restore would compute
+/// @param known what the bump is to go beyond
 public record Extraction(
-    PointName point, KeySelection keys, Optional<Bump> bump, BackOptions options, Path output) {
+    PointName point,
+    KeySelection keys,
+    Optional<Bump> bump,
+    KnownRevision known,
+    BackOptions options,
+    Path output) {
   /// Writes the snapshot in a hidden directory beside the output, proves it, and gives it its name.
   ///
   /// @param search for later writes, as a restore does
@@ -60,7 +68,7 @@ public record Extraction(
                 isAsItWas ? PointRequest.Shape.AS_IT_WAS : PointRequest.Shape.COMPACTED,
                 search)) {
       KeySelection selected = inOneTenant(disk, source);
-      Bump chosen = bump.isPresent() ? bump.get() : source.autoBump();
+      Bump chosen = chooseBump(opener, source);
       BackDecisions decisions =
           source.goBack(options, keys.isAll() ? Optional.empty() : Optional.of(selected::matches));
       List<Advice> keyless = source.trySecrets(selected::matches);
@@ -91,6 +99,13 @@ public record Extraction(
           isRecorded,
           token);
     }
+  }
+
+  private Bump chooseBump(PointOpener opener, PointFile source) throws IOException {
+    Bump usual = bump.isPresent() ? bump.get() : source.autoBump();
+    Optional<Bump.By> larger = known.findLarger(usual, source.revision());
+    larger.ifPresent(by -> opener.listener().hear(new PointRemark.BumpBeyondKnown(by, known)));
+    return larger.isPresent() ? larger.get() : usual;
   }
 
   private static Optional<ServerToken> findToken(
