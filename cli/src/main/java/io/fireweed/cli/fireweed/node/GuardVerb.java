@@ -8,6 +8,7 @@ import io.fireweed.cli.command.Flag;
 import io.fireweed.cli.command.Invocation;
 import io.fireweed.cli.fireweed.flags.Configuration;
 import io.fireweed.cli.fireweed.flags.MachineFlag;
+import io.fireweed.cli.fireweed.flags.PointFlags;
 import io.fireweed.cli.fireweed.flags.RepositoryFlags;
 import io.fireweed.cli.fireweed.output.RemarkPrinter;
 import io.fireweed.cli.fireweed.restore.AlternateRepository;
@@ -18,9 +19,11 @@ import io.fireweed.recovery.guard.GuardCheck;
 import io.fireweed.recovery.guard.PodGuard;
 import io.fireweed.recovery.kubeadm.EtcdRestart;
 import io.fireweed.recovery.machine.Machine;
+import io.fireweed.recovery.node.OldCopyGuard;
 import io.fireweed.settings.Settings;
 import java.io.IOException;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /// `fireweed node guard`, which a systemd unit runs before etcd, or before the kubelet.
 final class GuardVerb {
@@ -32,13 +35,16 @@ final class GuardVerb {
 
         - A recovery has replaced this member's cluster, or needs the member to stay stopped.
         - The data directory is a copy of another member's.
+        - The data directory is an old copy, which lacks writes that a backup has seen on this
+          member, and no quorum serves.
         - The data directory is empty, although a backup has seen the member here. A member that the
           cluster lists as new may start empty.
         - With kubeadm, the data directory is empty, unless the storage answers that it has no
           backups of this cluster.
 
       If the storage does not answer within 5 seconds, the guard decides from what this machine
-      remembers. Without a configuration that has a member section, it allows the start.
+      remembers, and allows an old copy. Without a configuration that has a member section, it
+      allows the start.
 
       With kubeadm, --hold also enforces the result. A refusal moves the manifests out of the
       kubelet's folder. Otherwise they are moved back, and etcd's manifest gets
@@ -71,7 +77,12 @@ final class GuardVerb {
       Settings settings = Configuration.read(call);
       if (settings.member().isPresent()) {
         Machine machine = NodeVerbs.machine(call, settings);
-        objection = findObjection(call, settings, machine);
+        GuardCheck check = check(call, settings, machine);
+        objection =
+            findObjection(check, call, settings, machine)
+                .or(() ->
+                    new OldCopyGuard(machine, notes(call), call.clock())
+                        .findObjection(settings, check.answering(), PointFlags.folders(call)));
         PodGuard pods = new PodGuard(machine, call.terminal().err()::println);
         if (call.isOn(HOLD) && objection.isPresent()) {
           pods.hold();
@@ -91,11 +102,23 @@ final class GuardVerb {
     return ExitCode.DONE;
   }
 
-  /// {@return why etcd must not start here}
+  /// {@return why etcd must not start here} An old copy is left to the checks of `node start`.
   static Optional<RefusedException> findObjection(
       Invocation call, Settings settings, Machine machine) throws IOException {
-    return new GuardCheck(
-            settings, machine, note -> RemarkPrinter.note(call, note.printed()), call.clock())
+    return findObjection(check(call, settings, machine), call, settings, machine);
+  }
+
+  private static GuardCheck check(Invocation call, Settings settings, Machine machine) {
+    return new GuardCheck(settings, machine, notes(call), call.clock());
+  }
+
+  private static Consumer<Finding> notes(Invocation call) {
+    return note -> RemarkPrinter.note(call, note.printed());
+  }
+
+  private static Optional<RefusedException> findObjection(
+      GuardCheck check, Invocation call, Settings settings, Machine machine) throws IOException {
+    return check
         .findObjection()
         .map(objection ->
             objection.isFromSecondRepository()

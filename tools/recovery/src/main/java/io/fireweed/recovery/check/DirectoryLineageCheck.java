@@ -92,7 +92,7 @@ public record DirectoryLineageCheck(CommandContext context, StoppedMember member
     long cluster = member.cluster();
     Optional<String> against = BackupLineage.of(context).findObjectionById(cluster);
     if (against.isEmpty()) {
-      against = findTooLow(cluster);
+      requireNone(Code.DATA_DIR_OUTDATED, findTooLow(cluster));
     } else if (BackupLineage.of(context).isRestoredElsewhere(cluster)) {
       throw new Finding(
               Code.DATA_DIR_OF_OTHER_CLUSTER,
@@ -101,7 +101,7 @@ public record DirectoryLineageCheck(CommandContext context, StoppedMember member
               "run the command " + context.backups().other().switching())
           .refusal();
     }
-    requireNone(against);
+    requireNone(Code.DATA_DIR_OF_OTHER_CLUSTER, against);
   }
 
   /// Objects to a db from before the cluster's recovery, and to a cluster's only voter if it is
@@ -126,13 +126,14 @@ public record DirectoryLineageCheck(CommandContext context, StoppedMember member
   }
 
   public void requireNothingSpooled() throws IOException {
-    requireNone(BackupLineage.of(context).findSpooled(member.cluster()));
+    requireNone(
+        Code.DATA_DIR_OF_OTHER_CLUSTER, BackupLineage.of(context).findSpooled(member.cluster()));
   }
 
-  private void requireNone(Optional<String> against) {
+  private void requireNone(Code code, Optional<String> against) {
     if (against.isPresent()) {
       throw new Finding(
-              Code.DATA_DIR_OF_OTHER_CLUSTER,
+              code,
               "%s belongs to cluster %s, and does not continue the backups: %s"
                   .formatted(
                       member.directory().path(), new ClusterId(member.cluster()), against.get()),

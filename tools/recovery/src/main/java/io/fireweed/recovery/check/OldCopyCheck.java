@@ -71,25 +71,45 @@ public record OldCopyCheck(CommandContext context, StoppedMember member) {
   /// it must be an old copy or damaged. Members on old copies could hold an election and outvote
   /// the up-to-date members.
   public void requireNoOldCopy() throws IOException {
-    long id = member.directory().findIdentity().orElseThrow().nodeId();
-    long seen =
-        BackupLineage.of(context).seenMembers(member.cluster()).stream()
-            .mapToLong(one -> one.revisionOf(id))
-            .max()
-            .orElse(0);
-    long inDb = context.directories().findRoster().map(Roster::revision).orElse(1L);
-    if (inDb >= seen) {
+    List<Head> beyond = headsBeyondDb();
+    if (beyond.isEmpty()) {
       return;
     }
-    long here = member.directory().findRevision().orElse(inDb);
-    if (here < seen) {
-      throw new Finding(
-              Code.DATA_DIR_OUTDATED,
-              "%s is an old copy, or damaged: a backup saw %s at revision %d, but the directory is at revision %d, and could outvote the members that have the later writes"
-                  .formatted(member.directory().path(), context.machine().name(), seen, here),
-              INSTEAD_OF_OLD_COPY)
-          .refusal();
+    Optional<Long> withLog = member.directory().findRevision();
+    Optional<Finding> behind = findBehind(beyond, withLog.isPresent() ? withLog.get() : inDb());
+    if (behind.isPresent()) {
+      throw behind.get().refusal();
     }
+  }
+
+  /// {@return the heads that saw this very member at a higher revision than its db has}
+  public List<Head> headsBeyondDb() throws IOException {
+    long id = id();
+    long inDb = inDb();
+    return BackupLineage.of(context).heads(member.cluster()).stream()
+        .filter(head -> head.members().revisionOf(id) > inDb)
+        .toList();
+  }
+
+  /// @param reach a revision beyond which the db does not get with its whole log
+  public Optional<Finding> findBehind(List<Head> heads, long reach) throws IOException {
+    long id = id();
+    long seen = heads.stream().mapToLong(head -> head.members().revisionOf(id)).max().orElse(0);
+    return Optional.of(
+            new Finding(
+                Code.DATA_DIR_OUTDATED,
+                "%s is an old copy, or damaged: a backup saw %s at revision %d, but the directory does not go beyond revision %d, and could outvote the members that have the later writes"
+                    .formatted(member.directory().path(), context.machine().name(), seen, reach),
+                INSTEAD_OF_OLD_COPY))
+        .filter(_ -> reach < seen);
+  }
+
+  private long id() throws IOException {
+    return member.directory().findIdentity().orElseThrow().nodeId();
+  }
+
+  private long inDb() throws IOException {
+    return context.directories().findRoster().map(Roster::revision).orElse(1L);
   }
 
   /// Refuses a directory whose log is behind the backups, if it has only one voter, or if its

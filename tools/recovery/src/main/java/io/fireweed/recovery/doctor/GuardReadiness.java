@@ -15,11 +15,13 @@ import io.fireweed.recovery.guard.GuardUnit;
 import io.fireweed.recovery.kubeadm.StaticPods;
 import io.fireweed.recovery.kubeadm.Units;
 import io.fireweed.recovery.machine.Machine;
+import io.fireweed.recovery.node.OldCopyGuard;
 import io.fireweed.recovery.process.RunningMember;
 import io.fireweed.recovery.saved.OtherRepository;
 import io.fireweed.recovery.saved.SavedPlans;
 import io.fireweed.restore.plan.Plan;
 import io.fireweed.restore.plan.Plans;
+import io.fireweed.restore.point.ScratchFolders;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -66,6 +68,12 @@ record GuardReadiness(
                       .flatMap(read -> read.folders().stream())
                       .flatMap(folder -> folder.head().stream())
                       .toList());
+    }
+    if (objection.isEmpty() && catalog.isPresent()) {
+      objection =
+          new OldCopyGuard(machine, note -> checks.warnUnlessListed(Part.GUARD, note), () -> now)
+              .findObjection(
+                  catalog.get(), other, new ScratchFolders(machine.environment(), List.of()));
     }
     if (objection.isPresent()) {
       throw objection.get();

@@ -5,7 +5,6 @@ import io.fireweed.archive.catalog.ClusterGeneration;
 import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.RestoreRecord;
-import io.fireweed.archive.object.SeenMembers;
 import io.fireweed.backup.job.BackupHints;
 import io.fireweed.backup.job.RecoveryRecords;
 import io.fireweed.backup.workdir.KeptHead;
@@ -131,11 +130,6 @@ public record BackupLineage(
       plan.findClusterId().ifPresent(known::add);
     }
     return known;
-  }
-
-  /// Returns what each backup status file of a cluster has recorded about the cluster's members.
-  public List<SeenMembers> seenMembers(long cluster) throws IOException {
-    return heads(cluster).stream().map(Head::members).toList();
   }
 
   /// Returns the backup status files of a cluster, from both repositories and this machine's work

@@ -34,8 +34,8 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
-/// The whole decision of the guard: reads the repositories, and applies [Guard], [PodGuard] and
-/// [EmptyStartCheck] in that order.
+/// The checks that the guard and `node start` begin with: reads the repositories, and applies
+/// [Guard], [PodGuard] and [EmptyStartCheck] in that order.
 ///
 /// A repository that fails or hangs must not keep etcd down. So every read has a time limit, and a
 /// read that fails is named in a note and otherwise ignored.
@@ -51,6 +51,7 @@ public final class GuardCheck {
   private final InstantSource clock;
   private final Guard guard;
   private final Set<String> skipped = ConcurrentHashMap.newKeySet();
+  private Set<String> answering = Set.of();
 
   /// Why etcd must not start.
   ///
@@ -84,6 +85,7 @@ public final class GuardCheck {
   /// {@return why etcd must not start here} The bans are saved for later starts without the store.
   public Optional<Objection> findObjection() throws IOException {
     Map<String, Plans> byRepository = readPlans();
+    answering = Set.copyOf(byRepository.keySet());
     List<Plan> plans = SavedPlans.inOrder(byRepository.values().stream().map(Plans::all).toList());
     Optional<Objection> objection = findByPlans(plans, byRepository);
     if (objection.isEmpty()) {
@@ -95,6 +97,12 @@ public final class GuardCheck {
     saveBans(plans, objection.isEmpty());
     return objection.map(
         found -> findBannedExtract(byRepository.keySet(), plans).map(Objection::new).orElse(found));
+  }
+
+  /// {@return the repositories that have answered [#findObjection]} Further checks need not wait
+  /// for the others again.
+  public Set<String> answering() {
+    return answering;
   }
 
   /// {@return the plans of each repository that answers} The repositories are read in parallel.

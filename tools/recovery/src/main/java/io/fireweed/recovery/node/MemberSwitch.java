@@ -69,6 +69,10 @@ public record MemberSwitch(Machine machine, Waiter waiter) {
       boolean wasDown = !directories.isInUse();
       boolean hadQuorum =
           wasDown && StartingChecks.beforeStartingTheMember(member, directories, clusterChoice);
+      if (wasDown
+          && (clusterChoice != NodeOptions.ClusterChoice.OF_THE_BACKUPS || history.isPresent())) {
+        OldCopyGuard.accept(new WorkFiles.OnDisk(DISK, machine), clock.instant());
+      }
       MemberProcess process = member.process();
       process.start();
       if (wasDown && !machine.isPod()) {

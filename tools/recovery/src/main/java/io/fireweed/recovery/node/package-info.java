@@ -14,7 +14,8 @@
 /// [MemberSwitch] is `node stop` and `node start`, which runs the [StartPreflight] and the
 /// [StartPhase] first. That phase and a recovery both claim an [ExtractedDirectory]. [MemberWait]
 /// waits until clients may come in, and [CatchUp] compares the members for it. [PlanCommand] and
-/// [AbandonCommand] write and give up a plan for the operator.
+/// [AbandonCommand] write and give up a plan for the operator. [OldCopyGuard] runs one of the
+/// checks of a start for the guard.
 ///
 /// The checks that guard all these steps are listed in `recovery.safety`.
 ///
