@@ -40,7 +40,7 @@ class LogVerbTest {
     agent.baseAfterHole();
     etcd.pass(Duration.ofHours(1)).put("k", "ticked");
     agent.tick();
-    FireweedRun run = repo.run("log", "latest", "k").requireExit(0);
+    FireweedRun run = repo.run("log", "latest", "k").requireExit(3);
     assertThat(run.lines())
         .containsExactly(
             "TIME                       REVISION EVENT    VERSION            LEASE  VALUE",
@@ -49,12 +49,13 @@ class LogVerbTest {
             "2026-12-01T02:00:00Z            5/0 delete",
             "<=2026-12-01T03:00:00Z          7/0 put            2                0  kept",
             "2026-12-01T04:00:00Z            8/0 put            3                0  ticked");
-    assertThat(run.err()).contains("warning: cannot show the changes of the revisions 6 to 7");
+    assertThat(run.err()).contains("missing: the changes of the revisions 6 to 7");
     assertThat(repo.run("log", "rev:4", "k").requireExit(0).lines()).hasSize(3);
     assertThat(repo.run("log", "latest", "k", "--since=rev:7", "-w", "json").requireExit(0).lines())
         .map(line -> BackedUp.field(line, "value") + " " + BackedUp.field(line, "time_exact"))
         .containsExactly("kept false", "ticked true");
-    repo.run("log", "latest", "never").requireExit(5);
+    repo.run("log", "latest", "never").requireExit(3);
+    repo.run("log", "latest", "never", "--since=rev:7").requireExit(5);
   }
 
   @Test

@@ -11,7 +11,7 @@
 ///    words of etcd's own client, for a program that prints both.
 /// 5. [SnapshotTransfer]: a db streamed from a member, its digest checked on the way.
 /// 6. [Watching], [LeaseRenewals], [LeaseSession] and [QueuePlace]: streams that outlive a lost
-///    member, and what is built on them: locks and elections.
+///    member, and what is built on them: locks and elections. [PastEvents] reads a few revisions.
 /// 7. [ClusterCalls] and [CallFaults]: which failed calls may be repeated elsewhere, and what a
 ///    failed call becomes.
 /// 8. [MemberMetrics], [MemberV2Api] and [PeerPort]: what a member tells only over plain HTTP.

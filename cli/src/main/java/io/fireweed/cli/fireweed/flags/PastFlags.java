@@ -80,16 +80,13 @@ public final class PastFlags {
     return PointFlags.opener(disk, call).open(name, trust(call), excerpt);
   }
 
-  /// Opens the point that an argument names. For a time that has expired, it opens the last point
-  /// before that time, which counts as incomplete.
-  public static OpenPoint openOrEarlier(Disk disk, Invocation call, int argument, Excerpt excerpt)
+  /// Opens the point of the first argument, for a command that compares it with the cluster itself.
+  public static OpenPoint openAsSaved(
+      Disk disk, Invocation call, Excerpt excerpt, PointRequest.ExpiredTime expiredTime)
       throws IOException {
     return PointFlags.opener(disk, call)
-        .open(
-            name(disk, call, argument),
-            trust(call),
-            excerpt,
-            PointRequest.ExpiredTime.EARLIER_POINT);
+        .comparingWith(Optional.empty())
+        .open(name(disk, call, 0), trust(call), excerpt, expiredTime);
   }
 
   /// Opens the points that the first two arguments name.
@@ -161,7 +158,11 @@ public final class PastFlags {
 
   /// {@return the fault of a key that is not there; it may be in what a point is known to lack}
   public static Fault unlessIncomplete(OpenPoint point, NotFoundException absent) {
-    return point.isComplete()
+    return unlessIncomplete(point.isComplete(), absent);
+  }
+
+  public static Fault unlessIncomplete(boolean isComplete, NotFoundException absent) {
+    return isComplete
         ? absent
         : new CorruptException(absent.getMessage() + "; it may be in what is missing");
   }

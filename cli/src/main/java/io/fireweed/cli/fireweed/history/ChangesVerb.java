@@ -24,6 +24,7 @@ import io.fireweed.cli.fireweed.output.TimePrinter;
 import io.fireweed.cli.fireweed.output.WriteOut;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.fault.Advice;
+import io.fireweed.format.fault.Finding;
 import io.fireweed.format.text.Humanize;
 import io.fireweed.format.text.ListText;
 import io.fireweed.format.text.Printable;
@@ -41,6 +42,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /// `fireweed changes [REPO]`.
@@ -69,8 +71,8 @@ public record ChangesVerb(Disk disk) implements Action {
       are hidden, and so are keys that come and go with an etcd lease, unless --show-noise or --kind
       asks for them. A lease of 10 minutes or more that was revoked before its time is shown.
 
-      This command calls no cluster: --endpoints and the flags for TLS and users are only handed on to
-      the printed commands.
+      It asks the configured cluster only whether the backups have stopped. --endpoints and the flags for
+      TLS and users are only handed on to the printed commands.
 
       """
           + TimePrinter.DETAILS
@@ -79,8 +81,8 @@ public record ChangesVerb(Disk disk) implements Action {
           + """
 
           Exit codes: 0 all that the backups should have was read, also if nothing changed; 3 revisions of
-          the period are missing or damaged; 4 histories contradict each other; 5 the repository does not
-          reach to the period.
+          the period are missing, damaged or not backed up; 4 histories contradict each other; 5 the
+          repository does not reach to the period.
           """;
 
   public static Command command() {
@@ -134,7 +136,7 @@ public record ChangesVerb(Disk disk) implements Action {
                     .andThen(change -> tellRestore(call, change)));
       }
       out.flush();
-      return tellRest(call, open.timeline(), changes);
+      return tellLag(call, open, tellRest(call, open.timeline(), changes));
     }
   }
 
@@ -224,6 +226,15 @@ public record ChangesVerb(Disk disk) implements Action {
         TimePrinter.seconds(timeline.reached()));
   }
 
+  /// {@return the exit code of a command that has answered from a period}
+  static ExitCode tellLag(Invocation call, OpenTimeline open, ExitCode otherwise)
+      throws IOException {
+    Optional<Finding> lag = open.findLag();
+    lag.ifPresent(
+        found -> call.terminal().err().println(Advice.of("missing: ").and(found.printed())));
+    return lag.isPresent() ? ExitCode.DAMAGED : otherwise;
+  }
+
   private static void tellRestore(Invocation call, Change change) {
     if (change instanceof Change.Restored(Restoration restore) && restore.leftChangesBehind()) {
       call.terminal().out().flush();
@@ -255,18 +266,30 @@ public record ChangesVerb(Disk disk) implements Action {
               + " of leases and events not shown; add --"
               + NOISE);
     }
-    timeline.warnings().forEach(text -> err.println("warning: " + text));
-    for (Gap gap : changes.gaps()) {
-      err.println((gap.isLoss() ? "missing: " : "warning: cannot show ") + gap.told());
-    }
-    timeline.losses().forEach(text -> err.println("missing: " + text));
+    boolean isWhole = tellMissing(call, timeline, changes.gaps(), _ -> false);
     List<String> times =
         timeline.missingTimes(changes.gaps()).stream().map(TimeSpan::told).toList();
     if (!times.isEmpty()) {
       err.println("not shown: changes " + ListText.ofFirst(times));
     }
-    return timeline.losses().isEmpty() && changes.gaps().stream().noneMatch(Gap::isLoss)
-        ? ExitCode.DONE
-        : ExitCode.DAMAGED;
+    return isWhole ? ExitCode.DONE : ExitCode.DAMAGED;
+  }
+
+  /// Prints what a reading has found missing or in doubt. {@return whether nothing is lost}
+  ///
+  /// @param isTold whether a text has been printed already
+  static boolean tellMissing(
+      Invocation call, Timeline timeline, List<Gap> gaps, Predicate<String> isTold) {
+    PrintStream err = call.terminal().err();
+    timeline.warnings().stream()
+        .filter(isTold.negate())
+        .forEach(text -> err.println("warning: " + text));
+    for (Gap gap : gaps) {
+      err.println((gap.isLoss() ? "missing: " : "warning: cannot show ") + gap.told());
+    }
+    timeline.losses().stream()
+        .filter(isTold.negate())
+        .forEach(text -> err.println("missing: " + text));
+    return timeline.losses().isEmpty() && gaps.stream().noneMatch(Gap::isLoss);
   }
 }

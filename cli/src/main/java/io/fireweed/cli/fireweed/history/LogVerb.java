@@ -1,6 +1,5 @@
 package io.fireweed.cli.fireweed.history;
 
-import io.fireweed.archive.health.Gap;
 import io.fireweed.archive.point.write.BuiltPoint;
 import io.fireweed.archive.rows.Excerpt;
 import io.fireweed.archive.timeline.Period;
@@ -46,7 +45,6 @@ public record LogVerb(Disk disk) implements Action {
 
       In a repository it reads every backup up to the point, even across restores, and shows
       times. --since makes that shorter: the first line is then the last event before that moment.
-      Gaps before the point's full snapshot are reported, and do not change the exit code.
 
       """
           + TimePrinter.DETAILS
@@ -63,8 +61,8 @@ public record LogVerb(Disk disk) implements Action {
           value_bytes, value, value_base64; for a later version of an object also fields (path, before,
           after); in a repository also the time.
 
-          Exit codes: 0 found; 3 damaged; 4 etcd runs on the db; 5 the key is nowhere in the history, or
-          no such file.
+          Exit codes: 0 found; 3 damaged, or revisions of the history are missing; 4 etcd runs on the db;
+          5 the key is nowhere in the history, or no such file.
           """;
 
   public static Command command() {
@@ -102,9 +100,10 @@ public record LogVerb(Disk disk) implements Action {
       throw new CommandFailure(ExitCode.USAGE, "--since requires a point of a REPO, not a file");
     }
     OpenPoint point = PastFlags.open(disk, call, name, Excerpt.historyOf(typed.filter()));
+    boolean isWhole = true;
     try (point) {
       if (saved.isPresent()) {
-        fromBackups(call, saved.get(), point, since, typed, printer);
+        isWhole = fromBackups(call, saved.get(), point, since, typed, printer);
       } else {
         fromFile(call, point, typed, printer);
       }
@@ -112,9 +111,10 @@ public record LogVerb(Disk disk) implements Action {
     printer.finish();
     if (!printer.hasPrinted()) {
       throw PastFlags.unlessIncomplete(
-          point, new NotFoundException(typed.told() + " does not appear in the history"));
+          isWhole && point.isComplete(),
+          new NotFoundException(typed.told() + " does not appear in the history"));
     }
-    return PastFlags.exitCode(point);
+    return isWhole ? PastFlags.exitCode(point) : ExitCode.DAMAGED;
   }
 
   private static void fromFile(
@@ -129,7 +129,8 @@ public record LogVerb(Disk disk) implements Action {
     }
   }
 
-  private void fromBackups(
+  /// {@return whether the backups have all revisions of the period, apart from expired ones}
+  private boolean fromBackups(
       Invocation call,
       PointName.InRepository name,
       OpenPoint end,
@@ -145,14 +146,12 @@ public record LogVerb(Disk disk) implements Action {
       if (timeline.oldest() > 1 && timeline.after() == timeline.oldest()) {
         noteCompaction(call, timeline.oldest());
       }
-      Stream.of(
-              timeline.warnings().stream(),
-              timeline.losses().stream(),
-              log.gaps().stream().map(Gap::told).map("cannot show "::concat))
-          .flatMap(texts -> texts)
-          .filter(
-              text -> !point.warnings().contains(text) && !point.losses().contains(Advice.of(text)))
-          .forEach(text -> call.terminal().err().println("warning: " + text));
+      boolean isWhole =
+          ChangesVerb.tellMissing(
+              call,
+              timeline,
+              log.gaps(),
+              text -> point.warnings().contains(text) || point.losses().contains(Advice.of(text)));
       log.restorations().stream()
           .filter(Restoration::leftChangesBehind)
           .forEach(restore -> RemarkPrinter.note(call, ChangesVerb.leftBehind(restore)));
@@ -160,6 +159,7 @@ public record LogVerb(Disk disk) implements Action {
       if (key.isPresent()) {
         log.forEach(key.get(), printer::print);
       }
+      return isWhole;
     }
   }
 

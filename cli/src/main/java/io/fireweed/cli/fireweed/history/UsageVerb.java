@@ -101,7 +101,8 @@ public record UsageVerb(Disk disk) implements Action {
       }
       usage.warnings().forEach(text -> call.terminal().err().println("warning: " + text));
       usage.losses().forEach(text -> call.terminal().err().println("missing: " + text));
-      return usage.losses().isEmpty() ? ExitCode.DONE : ExitCode.DAMAGED;
+      return ChangesVerb.tellLag(
+          call, open, usage.losses().isEmpty() ? ExitCode.DONE : ExitCode.DAMAGED);
     }
   }
 

@@ -91,6 +91,7 @@ public final class RemarkPrinter implements PointListener {
       case PointRemark.Taken(TakenFile file) ->
           Advice.of("point: " + StoredText.shown(file.where()) + ", " + file.reason());
       case PointRemark.OfFolder(String text) -> Advice.of("note: " + text);
+      case PointRemark.OfLag(String text) -> Advice.of("note: " + text);
       case PointRemark.AwaitingRun() ->
           Advice.of(
               "note: the repository is behind what is saved elsewhere; waiting for its next backup");

@@ -1,5 +1,6 @@
 package io.fireweed.cli.fireweed.putback;
 
+import io.fireweed.archive.point.choose.PointRequest.ExpiredTime;
 import io.fireweed.archive.point.replay.Scratch;
 import io.fireweed.archive.rows.Excerpt;
 import io.fireweed.cli.command.Action;
@@ -167,10 +168,8 @@ public final class PutBackVerb implements Action {
       long _ = putBack.revision();
       Excerpt needed = putBack.excerptFor(selection.get(), liberties(call));
       PutBack.Preview preview;
-      try (OpenPoint point =
-          call.isOn(FORCE)
-              ? PastFlags.openOrEarlier(disk, call, 0, needed)
-              : PastFlags.open(disk, call, 0, needed)) {
+      ExpiredTime expired = call.isOn(FORCE) ? ExpiredTime.EARLIER_POINT : ExpiredTime.NOT_FOUND;
+      try (OpenPoint point = PastFlags.openAsSaved(disk, call, needed, expired)) {
         preview = putBack.preview(point, selection.get(), liberties(call), isDispensable);
         Optional<String> repository =
             point.built().isEmpty()

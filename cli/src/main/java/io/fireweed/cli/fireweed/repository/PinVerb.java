@@ -1,6 +1,7 @@
 package io.fireweed.cli.fireweed.repository;
 
 import io.fireweed.agent.request.AgentCalls;
+import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.Moment;
 import io.fireweed.archive.pin.Pin;
 import io.fireweed.archive.pin.Pins;
@@ -15,9 +16,13 @@ import io.fireweed.cli.fireweed.flags.PointFlags;
 import io.fireweed.cli.fireweed.flags.RepositoryFlags;
 import io.fireweed.cli.fireweed.output.StoredText;
 import io.fireweed.cli.fireweed.output.WriteOut;
+import io.fireweed.format.disk.LocalDisk;
+import io.fireweed.format.fault.CorruptException;
+import io.fireweed.format.fault.Finding;
 import io.fireweed.format.text.Json;
 import io.fireweed.recovery.backup.MachineBackup;
 import io.fireweed.recovery.backup.ThisMachine;
+import io.fireweed.restore.point.BackupLag;
 import io.fireweed.restore.point.Pinning;
 import io.fireweed.restore.point.PointName;
 import io.fireweed.restore.repository.OpenRepository;
@@ -41,8 +46,8 @@ public final class PinVerb {
       then names it, and fireweed points lists it. It needs no identity. With -c FILE, REPO may be
       left out. An agent pins by itself the moment before a burst of deletes.
 
-      Exit codes: 0 pinned, or removed; 4 the name is taken, or the point is in doubt; 5 no such
-      point or pin.
+      Exit codes: 0 pinned, or removed; 3 the backups have stopped before the point; 4 the name is
+      taken, or the point is in doubt; 5 no such point or pin.
       """;
 
   private PinVerb() {}
@@ -129,6 +134,7 @@ public final class PinVerb {
       if (point.moment() instanceof Moment.Latest) {
         hurry(call, access);
       }
+      requireSaved(call, access, point.moment());
       Pin pin =
           new Pinning(
                   access, PointFlags.folders(call), call.terminal().err()::println, call.clock())
@@ -144,6 +150,21 @@ public final class PinVerb {
       return format == WriteOut.JSON
           ? PointsPrinter.describe(new Json(), pin).toString()
           : "pinned " + PointsPrinter.told(pin, call.now());
+    }
+  }
+
+  /// A pin of the present must not keep an older state under its name.
+  private static void requireSaved(Invocation call, OpenRepository access, Moment moment)
+      throws IOException {
+    try (BackupLag lag = PointFlags.opener(new LocalDisk(), call).lagOf(access, moment)) {
+      Catalog _ = lag.list();
+      Optional<Finding> found = lag.find();
+      if (found.isPresent()) {
+        throw new CorruptException(
+            found.get().code(),
+            "nothing was pinned, because " + found.get().message(),
+            found.get().hint());
+      }
     }
   }
 

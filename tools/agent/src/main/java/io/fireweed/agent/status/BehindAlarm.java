@@ -1,5 +1,6 @@
 package io.fireweed.agent.status;
 
+import io.fireweed.archive.health.Alarms;
 import io.fireweed.archive.health.Overview;
 import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
@@ -26,7 +27,7 @@ final class BehindAlarm {
   ///
   /// @param every the time between backup runs
   static Optional<AgentAlarm> findInRepository(Duration age, Duration every) {
-    return Overview.findTooOld(age, every.multipliedBy(2).plusMinutes(1))
+    return Overview.findTooOld(age, Alarms.usualLag(every))
         .map(problem ->
             new AgentAlarm(
                 AgentAlarm.Kind.BEHIND,

@@ -48,6 +48,11 @@ public final class Alarms {
 
   private Alarms() {}
 
+  /// {@return how old the newest backup of a healthy machine with this interval may be}
+  public static Duration usualLag(Duration every) {
+    return every.multipliedBy(2).plusMinutes(1);
+  }
+
   /// {@return how long a machine with this interval may go without a run before it counts as
   /// stopped}
   public static Duration silence(Duration every) {

@@ -32,9 +32,12 @@ import io.fireweed.recovery.saved.OtherRepository;
 import io.fireweed.restore.plan.Peer;
 import io.fireweed.restore.plan.Plans;
 import io.fireweed.restore.plan.ReplacedBackups;
+import io.fireweed.restore.point.BackupLag;
+import io.fireweed.restore.repository.OpenRepository;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -158,6 +161,15 @@ record BackupsReadiness(Machine machine, OtherRepository other, Instant now, Che
           new WorkFiles.OnDisk(new LocalDisk(), machine).requireRoom();
           checks.ok(Part.ROOM, "a second db fits beside the data, and one in the temporary folder");
         });
+  }
+
+  /// Checks that the backups have not stopped while the cluster goes on.
+  void examineLag(OpenRepository repository, Optional<String> history, InstantSource clock)
+      throws IOException {
+    try (BackupLag lag = new BackupLag(repository, new Moment.Latest(), history, _ -> {}, clock)) {
+      Catalog _ = lag.list();
+      lag.find().ifPresent(found -> checks.add(Part.BACKUPS, State.FAILED, found));
+    }
   }
 
   void examineSpools() {

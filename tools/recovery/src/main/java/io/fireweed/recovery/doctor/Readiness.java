@@ -18,6 +18,8 @@ import io.fireweed.recovery.saved.Backups;
 import io.fireweed.recovery.saved.OtherRepository;
 import io.fireweed.recovery.settings.SameDiskCheck;
 import io.fireweed.restore.plan.Peer;
+import io.fireweed.restore.repository.OpenRepository;
+import io.fireweed.restore.repository.SourceCluster;
 import io.fireweed.settings.Settings;
 import java.io.IOException;
 import java.time.Instant;
@@ -173,6 +175,9 @@ public final class Readiness {
       BackupsReadiness backups = new BackupsReadiness(machine, other, now, checks);
       checks.attempt(
           Part.BACKUPS, () -> backups.examine(catalog.get(), history, scratch, progress));
+      if (!voters.isEmpty()) {
+        checks.attempt(Part.BACKUPS, () -> backups.examineLag(withSource(), history, clock));
+      }
       backups.examineSpools();
       V2Keys.of(catalog.get(), _ -> true, Optional.of(machine.place()))
           .findUnsaved(settings)
@@ -202,5 +207,12 @@ public final class Readiness {
       }
     }
     return checks.sorted();
+  }
+
+  /// The store stays the caller's, so the result is not closed.
+  private OpenRepository withSource() {
+    String name = machine.cluster().name();
+    return new OpenRepository(repository, Optional.of(name))
+        .withSource(SourceCluster.find(settings, repository.store().location(), name));
   }
 }

@@ -1,6 +1,7 @@
 package io.fireweed.restore.point;
 
 import io.fireweed.archive.catalog.Catalog;
+import io.fireweed.archive.catalog.Moment;
 import io.fireweed.archive.point.PointBuilder;
 import io.fireweed.archive.point.choose.PointRequest;
 import io.fireweed.archive.point.replay.Scratch;
@@ -18,8 +19,9 @@ import java.util.Optional;
 record ExcerptOpener(PointOpener opener, History.Trust trust, Excerpt excerpt) {
   OpenPoint open(PointName.InRepository name, PointRequest.ExpiredTime expiredTime)
       throws IOException {
-    try (OpenRepository repository = opener.repositories().open(name.location())) {
-      Catalog catalog = repository.oneOf(recent(repository).reaching(name.moment()));
+    try (OpenRepository repository = opener.repositories().open(name.location());
+        BackupLag lag = opener.lagOf(repository, name.moment())) {
+      Catalog catalog = repository.oneOf(lag.list().reaching(name.moment()));
       try (Scratch scratch = opener.folders().newScratch()) {
         BuiltPoint built;
         try {
@@ -27,16 +29,19 @@ record ExcerptOpener(PointOpener opener, History.Trust trust, Excerpt excerpt) {
         } finally {
           opener.listener().stepsEnded();
         }
-        return announce(name, new RepositoryPoint(repository, catalog, scratch, built));
+        return announce(name, new RepositoryPoint(repository, catalog, scratch, lag.addTo(built)));
       }
     }
   }
 
   /// @param second in the same location as `first`
   PointPair open(PointName.InRepository first, PointName.InRepository second) throws IOException {
-    try (OpenRepository repository = opener.repositories().open(first.location())) {
+    boolean isFirstLater =
+        !BackupLag.isOpenEnded(second.moment()) || first.moment() instanceof Moment.Latest;
+    try (OpenRepository repository = opener.repositories().open(first.location());
+        BackupLag lag = opener.lagOf(repository, (isFirstLater ? first : second).moment())) {
       Catalog catalog =
-          repository.oneOf(recent(repository).reaching(first.moment()).reaching(second.moment()));
+          repository.oneOf(lag.list().reaching(first.moment()).reaching(second.moment()));
       try (Scratch one = opener.folders().newScratch();
           Scratch other = opener.folders().newScratch()) {
         List<BuiltPoint> built;
@@ -49,16 +54,13 @@ record ExcerptOpener(PointOpener opener, History.Trust trust, Excerpt excerpt) {
         } finally {
           opener.listener().stepsEnded();
         }
+        BuiltPoint ofFirst = isFirstLater ? lag.addTo(built.getFirst()) : built.getFirst();
+        BuiltPoint ofSecond = isFirstLater ? built.getLast() : lag.addTo(built.getLast());
         return PointPair.of(
-            announce(first, new RepositoryPoint(repository, catalog, one, built.getFirst())),
-            () ->
-                announce(second, new RepositoryPoint(repository, catalog, other, built.getLast())));
+            announce(first, new RepositoryPoint(repository, catalog, one, ofFirst)),
+            () -> announce(second, new RepositoryPoint(repository, catalog, other, ofSecond)));
       }
     }
-  }
-
-  private static Catalog recent(OpenRepository repository) throws IOException {
-    return Catalog.readRecent(repository.repository(), "");
   }
 
   private PointBuilder builder(

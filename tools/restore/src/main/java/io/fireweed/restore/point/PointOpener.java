@@ -35,6 +35,7 @@ import io.fireweed.restore.folder.Series;
 import io.fireweed.restore.folder.SnapshotFolder;
 import io.fireweed.restore.history.History;
 import io.fireweed.restore.repository.OpenRepository;
+import io.fireweed.restore.repository.SourceCluster;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.file.Path;
@@ -94,6 +95,24 @@ public record PointOpener(
         ? new PointOpener(
             disk, repositories, history, folders, listener, clock, options.excused(saved.moment()))
         : this;
+  }
+
+  /// {@return an opener that compares the end of the backups with another cluster, or with none}
+  public PointOpener comparingWith(Optional<SourceCluster> source) {
+    return new PointOpener(
+        disk,
+        location -> repositories.open(location).withSource(source),
+        history,
+        folders,
+        listener,
+        clock,
+        isExcused);
+  }
+
+  /// Begins to ask whether the backups reach the present, if a moment depends on that.
+  public BackupLag lagOf(OpenRepository repository, Moment moment) {
+    return new BackupLag(
+        repository, moment, history, text -> listener.hear(new PointRemark.OfLag(text)), clock);
   }
 
   /// Opens a point with all the history that it has.
@@ -250,12 +269,13 @@ public record PointOpener(
 
   /// {@return a moment of a repository as it was, after every check that its base allows}
   public RepositoryPoint buildForCheck(PointName.InRepository name) throws IOException {
-    return build(
-        name,
-        request(name, PointRequest.Shape.AS_IT_WAS, PointRequest.Dissent.REFUSED)
-            .with(BaseCheck.FULL),
-        Optional.empty(),
-        Optional.empty());
+    return comparingWith(Optional.empty())
+        .build(
+            name,
+            request(name, PointRequest.Shape.AS_IT_WAS, PointRequest.Dissent.REFUSED)
+                .with(BaseCheck.FULL),
+            Optional.empty(),
+            Optional.empty());
   }
 
   /// {@return a moment of a repository as a db file}
@@ -284,8 +304,8 @@ public record PointOpener(
       Optional<LaterWrites.Search> search)
       throws IOException {
     OpenRepository repository = repositories.open(name.location());
-    try {
-      Catalog all = Catalog.readRecent(repository.repository(), "").reaching(name.moment());
+    try (BackupLag lag = lagOf(repository, name.moment())) {
+      Catalog all = lag.list().reaching(name.moment());
       Catalog catalog = repository.oneOf(all);
       LaterWrites later = LaterWrites.NONE;
       Moment moment = name.moment();
@@ -323,7 +343,7 @@ public record PointOpener(
           built = built.lacking(check.lacksOf(later).values().stream().map(Lack::text).toList());
         }
         return announce(
-            new RepositoryPoint(repository, catalog, scratch, built),
+            new RepositoryPoint(repository, catalog, scratch, lag.addTo(built)),
             moment,
             isSearched ? Optional.of(later) : Optional.empty());
       } catch (IOException | RuntimeException failure) {

@@ -41,6 +41,9 @@ public sealed interface PointRemark {
   /// Files of that folder are left out or waited for.
   record OfFolder(String text) implements PointRemark {}
 
+  /// The cluster has or may have later writes than its backups, for an ordinary reason.
+  record OfLag(String text) implements PointRemark {}
+
   /// The repository lacks something that its next backup may bring, which is waited for.
   record AwaitingRun() implements PointRemark {}
 

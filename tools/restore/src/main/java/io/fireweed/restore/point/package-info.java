@@ -9,6 +9,7 @@
 /// | [RepositoryRestore] | bump, token, members and record of any restore from a repository |
 /// | [KnownRevision] | what the bump of a file must go beyond |
 /// | [PointCheck] | what the newest point lacks of the [LaterWrites] within reach |
+/// | [BackupLag] | whether the backups have stopped while their cluster goes on |
 /// | [OtherWrites] | whether evidence that is not later has gone another way |
 /// | [BackCheck] | turns [BackOptions] and what happened after a point into [BackDecisions] |
 /// | [EarlierRestore] | a recorded restore that a call repeats, and whose keys it must match |

@@ -28,12 +28,14 @@ import java.util.Optional;
 /// @param configured the names that the settings have
 /// @param keysElsewhere those of them whose API server keys are kept outside the backups
 /// @param kitKeys the keys for writing of the newest recovery kit that was given
+/// @param source the running cluster whose backups it gets, if the settings name one
 public record OpenRepository(
     Repository repository,
     Optional<String> cluster,
     List<String> configured,
     List<String> keysElsewhere,
-    Optional<WritingKeys> kitKeys)
+    Optional<WritingKeys> kitKeys,
+    Optional<SourceCluster> source)
     implements AutoCloseable {
 
   public OpenRepository {
@@ -42,7 +44,11 @@ public record OpenRepository(
   }
 
   public OpenRepository(Repository repository, Optional<String> cluster) {
-    this(repository, cluster, List.of(), List.of(), Optional.empty());
+    this(repository, cluster, List.of(), List.of(), Optional.empty(), Optional.empty());
+  }
+
+  public OpenRepository withSource(Optional<SourceCluster> other) {
+    return new OpenRepository(repository, cluster, configured, keysElsewhere, kitKeys, other);
   }
 
   /// {@return whether a word is a store's location, or a directory with backups}
@@ -95,16 +101,19 @@ public record OpenRepository(
     List<String> names = settings.map(all -> all.configured().names()).orElse(List.of());
     boolean isWatched = settings.flatMap(all -> all.agent().watch()).isPresent();
     String place = isWatched ? Locations.withoutPattern(location) : location;
+    Optional<String> meant =
+        cluster.or(() -> names.stream().findFirst().filter(_ -> names.size() == 1));
     return new OpenRepository(
         new Repository(Stores.open(place, environment, persistence), keys),
-        cluster.or(() -> names.stream().findFirst().filter(_ -> names.size() == 1)),
+        meant,
         names,
         settings.stream()
             .flatMap(all -> all.clusters().stream())
             .filter(Settings.Cluster::keysElsewhere)
             .map(Settings.Cluster::name)
             .toList(),
-        KitText.findWritingKeys(identities));
+        KitText.findWritingKeys(identities),
+        meant.flatMap(name -> settings.flatMap(all -> SourceCluster.find(all, location, name))));
   }
 
   /// {@return the repository, which encrypts to the recipients of the settings, or else of the kit}
