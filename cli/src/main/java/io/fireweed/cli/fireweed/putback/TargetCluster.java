@@ -11,6 +11,7 @@ import io.fireweed.cli.fireweed.flags.RepositoryFlags;
 import io.fireweed.client.ClientOptions;
 import io.fireweed.format.fault.Code;
 import io.fireweed.recovery.saved.OtherRepository;
+import io.fireweed.restore.repository.SourceCluster;
 import io.fireweed.settings.Settings;
 import io.fireweed.store.Persistence;
 import io.fireweed.undo.putback.Liberty;
@@ -57,6 +58,12 @@ record TargetCluster(Invocation call, Optional<Settings> settings, ClientOptions
 
   static Flag otherClusterFlag() {
     return Flag.onOff(OTHER_CLUSTER, "allow a cluster other than the one that was backed up");
+  }
+
+  /// {@return this cluster as the source of the backups, unless the call says that it is another}
+  Optional<SourceCluster> asSource() {
+    List<String> mayWait = settings.map(all -> all.agent().mayWait()).orElse(List.of());
+    return Optional.of(new SourceCluster(options, mayWait)).filter(_ -> !call.isOn(OTHER_CLUSTER));
   }
 
   Set<Liberty> liberties() {

@@ -2,10 +2,8 @@ package io.fireweed.cli.fireweed.putback;
 
 import io.fireweed.archive.catalog.Moment;
 import io.fireweed.archive.catalog.Span;
-import io.fireweed.archive.health.Gap;
 import io.fireweed.archive.point.replay.Scratch;
 import io.fireweed.archive.timeline.Period;
-import io.fireweed.archive.timeline.Timeline;
 import io.fireweed.cli.command.ArgumentCount;
 import io.fireweed.cli.command.Command;
 import io.fireweed.cli.command.CommandFailure;
@@ -25,12 +23,11 @@ import io.fireweed.cli.fireweed.output.RemarkPrinter;
 import io.fireweed.cli.fireweed.output.WriteOut;
 import io.fireweed.client.EtcdClient;
 import io.fireweed.format.disk.Disk;
-import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
-import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.text.ShellWord;
 import io.fireweed.format.wire.Bytes;
+import io.fireweed.host.Retry;
 import io.fireweed.kubernetes.revert.Side;
 import io.fireweed.restore.history.History;
 import io.fireweed.restore.point.OpenPoint;
@@ -40,19 +37,19 @@ import io.fireweed.undo.changes.ActWrites;
 import io.fireweed.undo.changes.ChangeFilter;
 import io.fireweed.undo.changes.CommandWords;
 import io.fireweed.undo.changes.OpenTimeline;
+import io.fireweed.undo.changes.UnsavedRows;
 import io.fireweed.undo.kubectl.Kubectl;
-import io.fireweed.undo.putback.Liberty;
 import io.fireweed.undo.putback.Pace;
 import io.fireweed.undo.putback.Refusals;
 import io.fireweed.undo.revert.Action;
 import io.fireweed.undo.revert.Counts;
+import io.fireweed.undo.revert.LiveHistory;
 import io.fireweed.undo.revert.Preview;
 import io.fireweed.undo.revert.Revert;
 import io.fireweed.undo.revert.Rules;
 import io.fireweed.undo.revert.WayBack;
 import java.io.IOException;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -74,8 +71,8 @@ public final class UndoVerb {
   private static final String CONTEXT = "context";
   private static final Pattern REVISIONS = Pattern.compile("(\\d{1,18})(?:-(\\d{1,18}))?");
 
-  /// An agent's backups are always a little behind, so that is no reason to refuse.
-  private static final Duration USUAL_LAG = Duration.ofSeconds(30);
+  /// After so long, an agent has saved the end of a change that was just made.
+  private static final Duration AGENT_PAUSE = Duration.ofSeconds(3);
 
   private static final String DETAILS =
       """
@@ -85,8 +82,9 @@ public final class UndoVerb {
 
       A plain key goes back if it still has the value that the change gave it. In an object of
       Kubernetes, only the fields that the change touched go back. What the change created is removed,
-      and what it deleted is put back, with its UID. A key or field that was changed again is a
-      conflict, and nothing is written until --keep-later or --overwrite decides.
+      and what it deleted is put back, with its UID. Plain keys that a CHANGE created after one of its
+      deletions stay. A key or field that was changed again is a conflict, and nothing is written until
+      --keep-later or --overwrite decides.
 
       Objects are edited and removed through kubectl, which must point at the same cluster. All of
       that is first tried in a dry run on the API server. Without kubectl, the commands are printed.
@@ -115,7 +113,7 @@ public final class UndoVerb {
     this.location = PeriodFlags.repository(call, "undo");
     this.commands = UndoCommand.of(call);
     this.cluster = TargetCluster.of(call, location.orElse(""));
-    this.opener = PointFlags.opener(disk, call);
+    this.opener = PointFlags.opener(disk, call).comparingWith(cluster.asSource());
   }
 
   public static Command command() {
@@ -189,34 +187,56 @@ public final class UndoVerb {
     List<Span> ignored = call.all(EXCEPT).stream().map(UndoVerb::revisions).toList();
     Period.Start since =
         PeriodFlags.since(call, new Period.Start.After(new Moment.AtRevision(name.orElse(1L) - 1)));
+    Moment until = PeriodFlags.until(call, since);
     try (UndoPrinter printer = new UndoPrinter(call, WriteOut.of(call));
-        EtcdClient client = EtcdClient.open(cluster.options());
-        KeySources keys =
+        EtcdClient client = EtcdClient.open(cluster.options())) {
+      UnsavedRows unsaved =
+          call.isOn(FORCE) || cluster.asSource().isEmpty()
+              ? UnsavedRows.NONE
+              : LiveHistory.unsavedRows(client);
+      Retry retry = Retry.every(AGENT_PAUSE).atMost(2);
+      while (true) {
+        try (OpenTimeline open = OpenTimeline.open(opener, location, since, until);
+            ActWrites change =
+                name.isPresent()
+                    ? ActWrites.ofChange(open, filter, name.get(), unsaved)
+                    : ActWrites.ofPeriod(open, filter)) {
+          if (change.goesOnUnsaved() && open.isFollowed() && retry.again()) {
+            continue;
+          }
+          WholeChange whole = new WholeChange(call, open, change, call.isOn(FORCE));
+          if (name.isEmpty()) {
+            ChangesVerb.tellPeriod(call, open.timeline());
+          }
+          whole.requireNoGap();
+          if (name.isPresent()) {
+            whole.requireEnded();
+          }
+          change.ignore(ignored);
+          printer.changes(change.acts());
+          return revert(whole, until, rules, client, printer);
+        }
+      }
+    }
+  }
+
+  private ExitCode revert(
+      WholeChange whole, Moment until, Rules rules, EtcdClient client, UndoPrinter printer)
+      throws IOException {
+    try (KeySources keys =
             KeySources.ofRepository(call, location, cluster.options(), cluster.settings());
         Kubectl kubectl = new Kubectl(kubeFlags(CONTEXT), call.terminal().environment());
-        Scratch scratch = PointFlags.folders(call).newScratch();
-        OpenTimeline open =
-            OpenTimeline.open(opener, location, since, PeriodFlags.until(call, since));
-        ActWrites change =
-            name.isPresent()
-                ? ActWrites.ofChange(open, filter, name.get())
-                : ActWrites.ofPeriod(open, filter)) {
-      if (name.isEmpty()) {
-        ChangesVerb.tellPeriod(call, open.timeline());
-      }
-      requireWhole(open.timeline(), change);
-      change.ignore(ignored);
-      printer.changes(change.acts());
+        Scratch scratch = PointFlags.folders(call).newScratch()) {
       Revert revert =
           new Revert(
-              change,
+              whole.change(),
               new Revert.Cluster(client, keys.evidence(), kubectl),
               rules,
               scratch,
               printer,
               call.now());
-      if (name.isEmpty() && !rules.liberties().contains(Liberty.OTHER_CLUSTER)) {
-        requireSaved(open.timeline(), PeriodFlags.until(call, since), revert);
+      if (!whole.change().isOfOneAct() && cluster.asSource().isPresent()) {
+        whole.requireSaved(until, revert);
       }
       List<String> rollbacks =
           revert.rollbacks().stream()
@@ -309,53 +329,6 @@ public final class UndoVerb {
       }
     }
     throw usage("--except must be a revision, or a first and a last revision such as 901-950");
-  }
-
-  /// A range that reaches beyond the backups would be undone only as far as they go.
-  private void requireSaved(Timeline timeline, Moment until, Revert revert) {
-    boolean reachesBeyond =
-        !call.isGiven(UNTIL)
-            || (until instanceof Moment.AtTime(Instant time) && time.isAfter(timeline.reached()));
-    Revert.Unsaved unsaved =
-        reachesBeyond ? revert.findUnsaved(timeline.upTo()) : Revert.Unsaved.NONE;
-    String lack =
-        "the cluster %s later changes than the backups, which end at revision %d"
-            .formatted(unsaved == Revert.Unsaved.SOME ? "has" : "may have", timeline.upTo());
-    if (unsaved != Revert.Unsaved.NONE
-        && timeline.reached().plus(USUAL_LAG).isBefore(call.now())
-        && !call.isOn(FORCE)) {
-      throw new RefusedException(
-          Code.CANNOT_UNDO,
-          "nothing was written, because " + lack,
-          Advice.of("to keep those changes, use --until rev:" + timeline.upTo())
-              .and("; to undo them too, first run: ")
-              .run("fireweed backup"));
-    }
-    if (unsaved == Revert.Unsaved.SOME) {
-      RemarkPrinter.note(call, lack + "; those are not undone");
-    }
-  }
-
-  /// A change of which writes are missing would be undone only in part. What is missing behind a
-  /// single change does not matter, because the later values are read from the cluster.
-  private void requireWhole(Timeline timeline, ActWrites change) {
-    boolean isRange = call.isGiven(PeriodFlags.SINCE);
-    long end = isRange ? timeline.upTo() : change.acts().getLast().lastRevision() + 1;
-    Stream.concat(timeline.warnings().stream(), timeline.losses().stream())
-        .forEach(text -> call.terminal().err().println("warning: " + text));
-    Optional<String> lack =
-        Stream.concat(
-                change.gaps().stream().filter(gap -> gap.span().first() <= end).map(Gap::told),
-                timeline.losses().stream().filter(_ -> isRange))
-            .findFirst();
-    if (lack.isPresent() && !call.isOn(FORCE)) {
-      throw new CorruptException(
-          Code.POINT_INCOMPLETE,
-          "the backups lack writes that may belong to the change: "
-              + lack.get()
-              + "; nothing was written",
-          "to undo the writes that they have, add --force");
-    }
   }
 
   private ChangeFilter filter() {

@@ -60,6 +60,9 @@ final class Saver {
   Settings.Schedule schedule = Settings.Schedule.USUAL;
   volatile Duration ahead = Duration.ZERO;
 
+  /// How far the clock of its commands is ahead.
+  Duration commandsAhead = Duration.ZERO;
+
   /// More of the part `backup:` of its configuration, each setting with a comma before it.
   String backupSettings = "";
 
@@ -163,7 +166,11 @@ final class Saver {
     variables.putAll(Map.of("TMPDIR", folder.toString(), "STATE_DIRECTORY", workDir.toString()));
     Terminal terminal =
         new Terminal(
-            new PrintStream(out, true, UTF_8), new PrintStream(err, true, UTF_8), false, variables);
+                new PrintStream(out, true, UTF_8),
+                new PrintStream(err, true, UTF_8),
+                false,
+                variables)
+            .withClock(InstantSource.offset(InstantSource.system(), commandsAhead));
     int exit = new CommandLine(Fireweed.program(), Dialect.FIREWEED, terminal).run(words);
     TriedHints.check(
         String.join(" ", words), out.toString(UTF_8) + "\n" + err.toString(UTF_8), variables);

@@ -1,6 +1,7 @@
 package io.fireweed.agent.maintenance;
 
 import io.fireweed.agent.maintenance.ClusterState.MemberState;
+import io.fireweed.kubernetes.key.CompactionKey;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
@@ -14,7 +15,7 @@ import java.util.function.LongSupplier;
 /// wait for ten runs.
 final class KubernetesRelief {
   /// The key that the API server writes before it compacts.
-  static final String KEY = "compact_rev_key";
+  static final String KEY = CompactionKey.NAME;
 
   private static final int RUNS_BEFORE_FIRST = 2;
   private static final int RUNS_BETWEEN = 10;

@@ -59,10 +59,11 @@ record ChangeView(
             .toList());
   }
 
-  /// {@return whether an act may have begun in a period}
+  /// {@return whether a part of an act may lie in a period}
   static boolean isWithin(Act act, GenerationOutline generation, Instant from, Instant to) {
     Instant time = timeOf(act, generation);
-    return !time.isBefore(from) && !findEarliest(act).orElse(time).isAfter(to);
+    Instant end = act.lastSeen().findTime().filter(time::isBefore).orElse(time);
+    return !end.isBefore(from) && !findEarliest(act).orElse(time).isAfter(to);
   }
 
   private static Instant timeOf(Act act, GenerationOutline generation) {

@@ -107,6 +107,18 @@ class PageTest {
   }
 
   @Test
+  void aPeriodListsAChangeThatBeganBeforeIt() throws IOException {
+    long name = etcd.pass(Duration.ofMinutes(1)).revision() + 1;
+    IntStream.range(0, 100).forEach(i -> etcd.pass(Duration.ofSeconds(2)).put("/app/" + i, "v"));
+    long endMillis = etcd.now().toEpochMilli();
+    agent.save();
+    try (Visitor visitor = new Visitor(repo)) {
+      Told end = visitor.ask("activity", "from", endMillis - 60_000, "to", endMillis);
+      assertThat(end.each("changes", "name")).containsExactly(Long.toString(name));
+    }
+  }
+
+  @Test
   void foldersOfAnyKeysArePagedAndCounted() throws IOException {
     SortedSet<Bytes> keys = new TreeSet<>();
     Random chance = new Random(2);

@@ -1,10 +1,12 @@
 package io.fireweed.archive.rows;
 
+import io.fireweed.api.rpc.mvcc.Event;
 import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.UnsupportedException;
 import io.fireweed.format.schema.KeyValue;
 import io.fireweed.format.schema.KeyValueView;
+import io.fireweed.format.schema.Revision;
 import io.fireweed.format.schema.RevisionKey;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.format.wire.Origin;
@@ -44,6 +46,15 @@ public final class Row {
 
   public static Row of(RevisionKey key, byte[] value) {
     return of(key.encode().toArray(), value);
+  }
+
+  /// {@return the row of which a watch has told}
+  public static Row of(Event event, Revision revision) {
+    return event.getType() == Event.EventType.DELETE
+        ? of(
+            RevisionKey.tombstone(revision),
+            event.getKv().newBuilderForType().setKey(event.getKv().getKey()).build().toByteArray())
+        : of(RevisionKey.put(revision), event.getKv().toByteArray());
   }
 
   static Row of(byte[] key, byte[] value) {

@@ -10,6 +10,7 @@ import io.fireweed.client.Rpc;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Finding;
 import io.fireweed.format.text.Humanize;
+import io.fireweed.kubernetes.key.CompactionKey;
 import io.fireweed.recovery.context.CommandContext;
 import io.fireweed.recovery.machine.LocalQuota;
 import io.fireweed.recovery.probe.ClientProbe;
@@ -22,7 +23,7 @@ record StartedMember(CommandContext context, ClientProbe.Responder member) {
   private static final RangeRequest OBJECTS =
       keysFrom("/registry/").setRangeEnd(ByteString.copyFromUtf8("/registry0")).build();
 
-  private static final RangeRequest COMPACTION_KEY = keysFrom("compact_rev_key").build();
+  private static final RangeRequest COMPACTION_KEY = keysFrom(CompactionKey.NAME).build();
 
   private static RangeRequest.Builder keysFrom(String key) {
     return RangeRequest.newBuilder()

@@ -2,6 +2,7 @@ package io.fireweed.setup.discover;
 
 import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.text.Json;
+import io.fireweed.kubernetes.key.CompactionKey;
 import io.fireweed.kubernetes.kubeadm.Component;
 import io.fireweed.kubernetes.kubeadm.KubeadmFolder;
 import io.fireweed.recovery.kubeadm.KubeadmSettings;
@@ -34,7 +35,7 @@ public record ConfigurationDraft(
   /// What Kubernetes writes even while nothing happens.
   public static final List<String> KUBERNETES_HEARTBEATS =
       List.of(
-          "/registry/leases/", "/registry/masterleases/", "/registry/events/", "compact_rev_key");
+          "/registry/leases/", "/registry/masterleases/", "/registry/events/", CompactionKey.NAME);
 
   private static final String KEYS_ELSEWHERE = "  api-server-keys: elsewhere\n";
 

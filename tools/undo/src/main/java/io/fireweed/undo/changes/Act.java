@@ -8,9 +8,11 @@ import java.util.Optional;
 
 /// One thing that somebody did, which the manual calls a change. [ActWords] describes it.
 ///
-/// @param name its first revision, whatever the period and the filter were
+/// @param name its first revision, whatever the period and the filter were; for a key that is
+///   rewritten all the time, its first in the period
 /// @param lastRevision that of its last write, or of the last deletion that followed from it
 /// @param seen when it began
+/// @param lastSeen when its last revision was written
 /// @param manager the field manager, as Kubernetes has recorded it; empty if there is none
 /// @param isPutBack whether it wrote earlier versions of objects
 /// @param fields the most frequent first
@@ -19,6 +21,7 @@ public record Act(
     long name,
     long lastRevision,
     WriteTime seen,
+    WriteTime lastSeen,
     String manager,
     Optional<Helm> helm,
     boolean isPutBack,

@@ -28,12 +28,14 @@ public final class ActWrites implements AutoCloseable {
   private final ChangeFilter filter;
   private final Changes changes;
   private final WriteLog log;
+  private final boolean isOfOneAct;
   private final Map<Long, Act> acts = new HashMap<>();
 
   /// The last revision of each span that is ignored, by its first.
   private final NavigableMap<Long, Long> ignored = new TreeMap<>();
 
-  private ActWrites(OpenTimeline open, ChangeFilter filter, Changes changes) {
+  private ActWrites(OpenTimeline open, ChangeFilter filter, Changes changes, boolean isOfOneAct) {
+    this.isOfOneAct = isOfOneAct;
     this.open = open;
     this.filter = filter;
     this.changes = changes;
@@ -42,14 +44,14 @@ public final class ActWrites implements AutoCloseable {
 
   /// {@return the writes that lie in the period} An act may have further ones outside it.
   public static ActWrites ofPeriod(OpenTimeline open, ChangeFilter filter) throws IOException {
-    return read(open, filter, OptionalLong.empty());
+    return read(open, filter, OptionalLong.empty(), UnsavedRows.NONE);
   }
 
-  /// @param open a period that begins before the act, and ends after it
+  /// @param open a period that begins before the act, and ends with the backups
   /// @throws NotFoundException if no act has that name, or the filter selects nothing of it
-  public static ActWrites ofChange(OpenTimeline open, ChangeFilter filter, long name)
-      throws IOException {
-    ActWrites found = read(open, filter, OptionalLong.of(name));
+  public static ActWrites ofChange(
+      OpenTimeline open, ChangeFilter filter, long name, UnsavedRows unsaved) throws IOException {
+    ActWrites found = read(open, filter, OptionalLong.of(name), unsaved);
     if (found.acts.isEmpty()) {
       try (found) {
         throw new NotFoundException(
@@ -69,13 +71,15 @@ public final class ActWrites implements AutoCloseable {
     if (holder == name && !filter.selectsAll()) {
       return "change %d has none of the selected keys".formatted(name);
     }
-    return gaps().stream().anyMatch(gap -> gap.span().first() <= name && name <= gap.span().last())
+    return changes.gaps().stream()
+            .anyMatch(gap -> gap.span().first() <= name && name <= gap.span().last())
         ? "change %d cannot be read: the backups lack its revision".formatted(name)
         : "revision %d names no change: it is not in the list, as with a controller's write or the end of a lease"
             .formatted(name);
   }
 
-  private static ActWrites read(OpenTimeline open, ChangeFilter filter, OptionalLong only)
+  private static ActWrites read(
+      OpenTimeline open, ChangeFilter filter, OptionalLong only, UnsavedRows unsaved)
       throws IOException {
     ChangeFilter ofActs =
         new ChangeFilter(
@@ -86,7 +90,9 @@ public final class ActWrites implements AutoCloseable {
             filter,
             Changes.find(
                 open,
-                new Question(ofActs, StoredValue.Secrets.HIDDEN, /* wantsWrites= */ true, only)));
+                new Question(
+                    ofActs, StoredValue.Secrets.HIDDEN, /* wantsWrites= */ true, only, unsaved)),
+            only.isPresent());
     try {
       found.changes.forEach(change -> {
         if (change instanceof Act act && only.orElse(act.name()) == act.name()) {
@@ -161,9 +167,19 @@ public final class ActWrites implements AutoCloseable {
     }
   }
 
-  /// {@return the revisions of the period of which nothing can be told}
-  public List<Gap> gaps() {
-    return changes.gaps();
+  /// {@return whether these are the writes of one act, and not of a period}
+  public boolean isOfOneAct() {
+    return isOfOneAct;
+  }
+
+  /// {@return a gap that may hold further writes}
+  public Optional<Gap> findLack() {
+    return isOfOneAct ? changes.findLack() : changes.gaps().stream().findFirst();
+  }
+
+  /// {@return whether writes that the backups lack so far may belong to the one act}
+  public boolean goesOnUnsaved() {
+    return changes.goesOnUnsaved();
   }
 
   /// {@return what a key says, if an API server was seen to write under its root}

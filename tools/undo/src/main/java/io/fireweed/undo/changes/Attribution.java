@@ -4,6 +4,8 @@ import io.fireweed.archive.point.replay.Scratch;
 import io.fireweed.archive.timeline.WriteTime;
 import io.fireweed.kubernetes.key.HelmRecord;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -11,9 +13,11 @@ import org.jspecify.annotations.Nullable;
 ///
 /// An object that went because the [Grouping] has a cause for it follows that cause. Of the other
 /// rows, [ObjectDeeds] and [KeyDeeds] keep those that somebody made. The first such row of a
-/// revision joins one of the [HelmRuns] or [Lanes], and the rest of the revision follows it.
+/// revision joins one of the [HelmRuns], [Lanes] or [KeyLanes], and the rest of the revision
+/// follows it.
 ///
-/// Invariant: which rows an act has depends neither on the filter nor on the period.
+/// Invariant: which rows an act has depends neither on the filter nor on the period, except for
+/// [SteadyKeys].
 final class Attribution implements AutoCloseable {
   private static final int ACT = 0;
   private static final int DETAIL = 1;
@@ -26,7 +30,9 @@ final class Attribution implements AutoCloseable {
   private final ObjectDeeds objects;
   private final Drafts drafts;
   private final Lanes lanes;
+  private final KeyLanes keyLanes;
   private final HelmRuns helm;
+  private final ActEnds ends;
 
   /// By key, the last act that has put it, and its effect as a [#code].
   private final LongTable writers;
@@ -35,16 +41,17 @@ final class Attribution implements AutoCloseable {
   /// its own.
   private final LongTable removers;
 
-  /// The first row of a revision waits until it is known whether more follow.
-  private @Nullable Edit waiting;
-
-  private boolean isTransaction;
+  /// The first rows of the current revision. They wait until they show its [shape][KeyShapes].
+  private final List<Edit> rows = new ArrayList<>();
 
   /// The act of the current revision, and whether one of its rows there is to be shown.
   private @Nullable Draft current;
 
   private boolean isCurrentWanted;
   private boolean isCurrentAlone;
+
+  /// Whether the rows come from the cluster, and only show whether an act goes on.
+  private boolean isUnsaved;
 
   private long baseRevision;
   private long baseMillis;
@@ -67,7 +74,9 @@ final class Attribution implements AutoCloseable {
     this.objects = new ObjectDeeds(question.secrets(), scratch);
     this.drafts = new Drafts(spool);
     this.lanes = new Lanes(drafts);
+    this.keyLanes = new KeyLanes(drafts);
     this.helm = new HelmRuns(drafts, lanes);
+    this.ends = new ActEnds(question.only().orElse(0), helm);
     this.writers = new LongTable(scratch.fresh("writers"), 2);
     this.removers = new LongTable(scratch.fresh("removers"), 2);
   }
@@ -85,26 +94,38 @@ final class Attribution implements AutoCloseable {
 
   void take(Edit edit) throws IOException {
     noteTime(edit.step());
-    Edit first = waiting;
-    waiting = first == null && !isTransaction ? edit : null;
-    if (waiting == null) {
-      isTransaction = true;
-      if (first != null) {
-        attribute(first);
-      }
+    if (!areRowsWaiting()) {
       attribute(edit);
+      return;
     }
+    rows.add(edit);
+    if (!areRowsWaiting()) {
+      attributeRows();
+    }
+  }
+
+  private boolean areRowsWaiting() {
+    return rows.size() <= KeyShapes.MAX_ROWS;
+  }
+
+  private void attributeRows() throws IOException {
+    for (Edit row : rows) {
+      attribute(row);
+    }
+  }
+
+  private boolean isTransaction() {
+    return rows.size() > 1;
   }
 
   /// Ends a revision.
   ///
   /// @param isHiddenLeaseEnd whether its keys only went with their lease
   void settle(boolean isHiddenLeaseEnd) throws IOException {
-    Edit only = waiting;
-    if (only != null && isHiddenLeaseEnd) {
-      skip(only);
-    } else if (only != null) {
-      attribute(only);
+    if (rows.size() == 1 && isHiddenLeaseEnd) {
+      skip(rows.getFirst());
+    } else if (areRowsWaiting()) {
+      attributeRows();
     }
     Draft draft = current;
     if (draft != null && isCurrentWanted && !isHiddenLeaseEnd) {
@@ -113,14 +134,14 @@ final class Attribution implements AutoCloseable {
     if (draft != null && isCurrentAlone) {
       drafts.retire(draft);
     }
-    waiting = null;
+    rows.clear();
     current = null;
-    isTransaction = false;
     isCurrentWanted = false;
     isCurrentAlone = false;
   }
 
   private void noteTime(Step step) {
+    ends.hear(step.seen());
     if (step.revision() <= baseRevision) {
       baseMillis = step.seen().byMillis();
     }
@@ -152,7 +173,7 @@ final class Attribution implements AutoCloseable {
       return;
     }
     Optional<Deed> deed =
-        step.object().isPresent() ? objects.find(edit, isTransaction) : keys.find(edit);
+        step.object().isPresent() ? objects.find(edit, isTransaction()) : keys.find(edit);
     if (deed.isEmpty()) {
       routineCount += step.isWanted() ? 1 : 0;
     } else if (deed.get().isNoise() && step.object().isEmpty() && filter.hidesEndedLeases()) {
@@ -210,6 +231,7 @@ final class Attribution implements AutoCloseable {
         writers.put(edit.hash(), draft.name, code(effect));
       }
     }
+    ends.hear(deed, draft);
     record(edit, draft, Write.Role.OWN);
   }
 
@@ -227,12 +249,16 @@ final class Attribution implements AutoCloseable {
     if (isCurrentAlone) {
       return drafts.begin(deed);
     }
-    Optional<Draft> ofHelm = isTransaction ? Optional.empty() : helm.join(deed);
+    if (deed.edit().step().object().isEmpty()) {
+      return keyLanes.join(deed, rows);
+    }
+    Optional<Draft> ofHelm = isTransaction() ? Optional.empty() : helm.join(deed);
     return ofHelm.isPresent() ? ofHelm.get() : lanes.join(deed, lastAct);
   }
 
   private void record(Edit edit, Draft draft, Write.Role role) throws IOException {
     draft.lastRevision = edit.step().revision();
+    draft.lastSeen = edit.step().seen();
     if (edit.isRemoval() && edit.state().uid() != 0) {
       draft.hasRemovedObjects = true;
       removers.put(edit.state().uid(), draft.name, role == Write.Role.OWN ? 1 : 0);
@@ -241,7 +267,7 @@ final class Attribution implements AutoCloseable {
     if (isFollowed(draft) && (edit.isRemoval() ? events.hasDeletions() : events.hasPuts())) {
       spool.name(edit.step().revision(), draft.name);
     }
-    if (log.isPresent()) {
+    if (log.isPresent() && !isUnsaved) {
       log.get().add(edit, draft, role);
     }
   }
@@ -269,7 +295,22 @@ final class Attribution implements AutoCloseable {
   /// No act goes on across a gap or a restore.
   void interrupt() {
     lanes.clear();
+    keyLanes.clear();
     helm.clear();
+  }
+
+  /// {@return what is known of the ends of the one act that is asked for}
+  ActEnds ends() {
+    return ends;
+  }
+
+  /// Takes the news that further rows are not in the backups.
+  void endSavedRows() throws IOException {
+    isUnsaved = true;
+    Optional<Draft> act = ends.endSavedRows();
+    if (act.isPresent()) {
+      drafts.freeze(act.get());
+    }
   }
 
   void finish() throws IOException {

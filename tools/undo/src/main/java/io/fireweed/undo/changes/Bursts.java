@@ -106,7 +106,7 @@ final class Bursts {
     return key.slice(0, Math.min(1, key.length()));
   }
 
-  private static int directoryLength(Bytes key) {
+  static int directoryLength(Bytes key) {
     int length = key.length();
     while (length > 0 && key.at(length - 1) != '/') {
       length--;

@@ -1,6 +1,7 @@
 package io.fireweed.undo.changes;
 
 import io.fireweed.format.wire.Bytes;
+import io.fireweed.kubernetes.key.CompactionKey;
 import io.fireweed.kubernetes.key.ObjectFilter;
 import io.fireweed.kubernetes.key.ObjectKey;
 import java.util.List;
@@ -36,8 +37,8 @@ public record ChangeFilter(List<Bytes> prefixes, ObjectFilter objects, Events ev
     }
   }
 
-  /// What changes all the time: the leases, events and IP addresses of Kubernetes, and keys that go
-  /// with the [ordinary end][LeaseEnds] of their etcd lease.
+  /// What changes all the time: the leases, events, IP addresses and [CompactionKey] of Kubernetes,
+  /// and keys that go with the [ordinary end][LeaseEnds] of their etcd lease.
   public enum Noise {
     /// Unless the filter names its kind.
     HIDDEN,
@@ -63,10 +64,11 @@ public record ChangeFilter(List<Bytes> prefixes, ObjectFilter objects, Events ev
     return object.isNoise() || object.is("ipaddresses");
   }
 
-  boolean hides(ObjectKey object) {
+  boolean hides(Bytes key, Optional<ObjectKey> object) {
     return noise == Noise.HIDDEN
-        && isNoise(object)
-        && (objects.kinds().isEmpty() || !objects.matches(object));
+        && object
+            .map(name -> isNoise(name) && (objects.kinds().isEmpty() || !objects.matches(name)))
+            .orElseGet(() -> key.equals(CompactionKey.BYTES));
   }
 
   boolean hidesEndedLeases() {

@@ -23,6 +23,9 @@ final class ChangeSpool implements AutoCloseable {
   private static final int NOTICE = 2;
   private static final int ACT = 3;
 
+  /// In place of the length of an act, which then has the name of another in place of its offset.
+  private static final long MERGED = -1;
+
   private final Path orderFile;
   private final DataOutputStream order;
   private final DataOutputStream contents;
@@ -95,9 +98,20 @@ final class ChangeSpool implements AutoCloseable {
     names.put(revision, act);
   }
 
+  /// Notes that an act which has its place has become a part of another.
+  void merge(long act, long into) throws IOException {
+    places.put(-act, into, MERGED);
+  }
+
+  /// {@return the name of an act, or of the act of which it has become a part}
+  long resolve(long act) {
+    long[] place = places.get(-act);
+    return place[1] == MERGED ? place[0] : act;
+  }
+
   /// {@return the act of a revision, if that was noted and the act is filled}
   OptionalLong findName(long revision) {
-    long name = names.get(revision)[0];
+    long name = resolve(names.get(revision)[0]);
     return name == 0 || places.get(-name)[1] == 0 ? OptionalLong.empty() : OptionalLong.of(name);
   }
 
@@ -141,20 +155,25 @@ final class ChangeSpool implements AutoCloseable {
     Iterator<Change> told = notices.iterator();
     try (DataInputStream in = Spooled.open(orderFile)) {
       for (int tag = in.read(); tag >= 0; tag = in.read()) {
-        sink.accept(
-            switch (tag) {
-              case PUT ->
+        switch (tag) {
+          case PUT ->
+              sink.accept(
                   new Change.Put(
                       in.readLong(),
                       Spooled.readSeen(in),
                       Spooled.readBytes(in),
                       in.readLong(),
                       in.readLong(),
-                      in.readLong());
-              case DELETION -> readDeletion(open(in.readLong()));
-              case ACT -> readAct(in.readLong());
-              default -> told.next();
-            });
+                      in.readLong()));
+          case DELETION -> sink.accept(readDeletion(open(in.readLong())));
+          case ACT -> {
+            long name = in.readLong();
+            if (resolve(name) == name) {
+              sink.accept(readAct(name));
+            }
+          }
+          default -> sink.accept(told.next());
+        }
       }
     }
   }

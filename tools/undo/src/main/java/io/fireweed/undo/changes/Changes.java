@@ -30,8 +30,12 @@ public final class Changes implements AutoCloseable {
   private final Activity activity;
   private final SeenRoots roots;
   private final List<Span> restorable;
+  private final Optional<Gap> lack;
+  private final boolean goesOnUnsaved;
 
-  private Changes(ChangeSpool spool, Scan scan, Timeline timeline) {
+  private Changes(ChangeSpool spool, Scan scan, Timeline timeline, boolean goesOnUnsaved) {
+    this.lack = scan.findLack();
+    this.goesOnUnsaved = goesOnUnsaved;
     this.spool = spool;
     this.gaps = scan.gaps();
     this.hiddenCount = scan.hiddenCount();
@@ -51,7 +55,9 @@ public final class Changes implements AutoCloseable {
   public static Changes find(OpenTimeline open, ChangeFilter filter, StoredValue.Secrets secrets)
       throws IOException {
     return find(
-        open, new Question(filter, secrets, /* wantsWrites= */ false, OptionalLong.empty()));
+        open,
+        new Question(
+            filter, secrets, /* wantsWrites= */ false, OptionalLong.empty(), UnsavedRows.NONE));
   }
 
   static Changes find(OpenTimeline open, Question question) throws IOException {
@@ -77,8 +83,9 @@ public final class Changes implements AutoCloseable {
         } else {
           timeline.readFromBase(baseCount, scan);
         }
+        boolean goesOnUnsaved = scan.goesOnIn(question.unsaved(), timeline);
         if (scan.finish()) {
-          return new Changes(spool, scan, timeline);
+          return new Changes(spool, scan, timeline, goesOnUnsaved);
         }
       } catch (IOException | RuntimeException failure) {
         spool.close();
@@ -154,6 +161,14 @@ public final class Changes implements AutoCloseable {
   /// nothing}
   public long routineCount() {
     return routineCount;
+  }
+
+  Optional<Gap> findLack() {
+    return lack;
+  }
+
+  boolean goesOnUnsaved() {
+    return goesOnUnsaved;
   }
 
   WriteLog log() {

@@ -27,7 +27,7 @@ record Deed(
   /// @param recordedMillis the API server's time; 0 if it has recorded none
   record Stamp(long revision, WriteTime seen, long recordedMillis) {
     /// Where no agent has watched, a pause is also measured in revisions.
-    private static final long MAX_PAUSE_REVISIONS = 1000;
+    static final long MAX_PAUSE_REVISIONS = 1000;
 
     /// Without an agent, only the writes of one backup run are known to be close to each other.
     boolean isWithin(long pauseMillis, Stamp earlier) {
@@ -63,9 +63,6 @@ record Deed(
   }
 
   Act.Effect effect() {
-    if (edit.isRemoval()) {
-      return Act.Effect.DELETED;
-    }
-    return edit.isCreation() ? Act.Effect.CREATED : Act.Effect.CHANGED;
+    return edit.effect();
   }
 }

@@ -23,6 +23,10 @@ final class Draft {
   String manager;
   Optional<Act.Helm> helm = Optional.empty();
   long lastRevision;
+  WriteTime lastSeen;
+
+  /// Whether it is that of one of the [SteadyKeys].
+  boolean isOfSteadyKey;
 
   /// Whether it has deleted an object, whose dependants may follow much later.
   boolean hasRemovedObjects;
@@ -45,6 +49,7 @@ final class Draft {
   Draft(Deed deed) {
     this.name = deed.edit().step().revision();
     this.seen = deed.stamp().best();
+    this.lastSeen = seen;
     this.isPutBack = deed.isPutBack();
     this.manager = isPutBack ? "" : deed.manager();
     this.origin = new Act.Item(deed.edit().step().key(), deed.effect());
@@ -57,10 +62,12 @@ final class Draft {
 
   /// Counts a key.
   ///
-  /// @param earlier what this act has done to the key before
+  /// @param known what this act has done to the key, unless another has written it since
   /// @return what it has done to the key in all
-  Act.Effect add(Deed deed, Optional<Act.Effect> earlier) {
+  Act.Effect add(Deed deed, Optional<Act.Effect> known) {
     Step step = deed.edit().step();
+    Optional<Act.Effect> earlier =
+        isOfSteadyKey ? first.stream().findFirst().map(Act.Item::effect) : known;
     Act.Effect effect = earlier.filter(_ -> !deed.edit().isRemoval()).orElse(deed.effect());
     if (!selects(step)) {
       unselectedCount += earlier.isEmpty() ? 1 : 0;
@@ -75,6 +82,19 @@ final class Draft {
       deed.fields().get().forEach(fields::add);
     }
     return effect;
+  }
+
+  /// Takes over a later act of the same key.
+  void addAll(Draft later) {
+    fields.addAll(later.fields);
+  }
+
+  long selectedCount() {
+    return createdCount + changedCount + deletedCount;
+  }
+
+  boolean hasPutOneKey() {
+    return selectedCount() + unselectedCount == 1 && deletedCount == 0;
   }
 
   void addConsequence(Step step) {
@@ -120,6 +140,7 @@ final class Draft {
         name,
         lastRevision,
         seen,
+        lastSeen,
         manager,
         helm,
         isPutBack,

@@ -42,6 +42,21 @@ final class Drafts {
     }
   }
 
+  /// Makes an act a part of an earlier one.
+  void merge(Draft later, Draft first) throws IOException {
+    open.remove(later.name);
+    first.addAll(later);
+    spool.merge(later.name, first.name);
+  }
+
+  /// Shows an act as it is now, whatever joins it later.
+  void freeze(Draft draft) throws IOException {
+    if (isOpen(draft)) {
+      end(draft);
+      draft.isPlaced = false;
+    }
+  }
+
   void finish() throws IOException {
     for (Draft draft : open.values()) {
       end(draft);

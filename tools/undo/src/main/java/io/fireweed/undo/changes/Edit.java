@@ -34,4 +34,11 @@ record Edit(
   boolean isCreation() {
     return type == Type.PUT && row.version() == 1;
   }
+
+  Act.Effect effect() {
+    if (isRemoval()) {
+      return Act.Effect.DELETED;
+    }
+    return isCreation() ? Act.Effect.CREATED : Act.Effect.CHANGED;
+  }
 }

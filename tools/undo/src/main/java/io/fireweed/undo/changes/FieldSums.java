@@ -27,11 +27,24 @@ final class FieldSums {
 
   void add(FieldChange change) {
     String path = LEAD.matcher(change.path()).replaceFirst("");
-    if (fields.size() < MAX_FIELDS || fields.containsKey(path)) {
+    if (hasRoomFor(path)) {
       fields.merge(path, field(path, change), FieldSums::sum);
-    } else {
-      hasMore = true;
     }
+  }
+
+  void addAll(FieldSums later) {
+    hasMore |= later.hasMore;
+    later.fields.forEach((path, field) -> {
+      if (hasRoomFor(path)) {
+        fields.merge(path, field, FieldSums::sum);
+      }
+    });
+  }
+
+  private boolean hasRoomFor(String path) {
+    boolean hasRoom = fields.size() < MAX_FIELDS || fields.containsKey(path);
+    hasMore |= !hasRoom;
+    return hasRoom;
   }
 
   /// {@return the most frequent first}
@@ -50,8 +63,9 @@ final class FieldSums {
         first.path(),
         first.before(),
         first.after(),
-        first.count() + 1,
+        first.count() + next.count(),
         first.isUniform()
+            && next.isUniform()
             && first.before().equals(next.before())
             && first.after().equals(next.after()));
   }

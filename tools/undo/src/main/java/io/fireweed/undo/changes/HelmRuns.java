@@ -99,6 +99,15 @@ final class HelmRuns {
     return run.map(found -> found.draft);
   }
 
+  /// {@return whether an act is a command that has not written all its objects yet}
+  boolean isRunning(Draft draft) {
+    return runs.values().stream()
+        .filter(run -> run.draft.name == draft.name)
+        .anyMatch(run ->
+            run.phase == Phase.DEPLOYING
+                || (run.phase == Phase.REMOVING && run.is(Action.UNINSTALL)));
+  }
+
   void clear() {
     runs.clear();
   }

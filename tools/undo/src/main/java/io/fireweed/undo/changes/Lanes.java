@@ -1,6 +1,5 @@
 package io.fireweed.undo.changes;
 
-import io.fireweed.format.wire.Bytes;
 import io.fireweed.kubernetes.author.Managers;
 import io.fireweed.kubernetes.key.ObjectKey;
 import io.fireweed.kubernetes.revert.FieldOwners;
@@ -10,12 +9,11 @@ import java.util.LinkedHashMap;
 import java.util.Optional;
 import java.util.SequencedMap;
 
-/// The acts that a deed may join because it follows them closely.
+/// The acts that a write of an object may join because it follows them closely.
 ///
-/// A lane holds the plain keys of one top folder, the objects that one manager writes, the objects
-/// that are deleted, or those that are put back. A command writes each object once, so a second
-/// write of an object begins another act. An encrypted object shows no manager, and joins the
-/// nearest writes of any manager.
+/// A lane holds the objects that one manager writes, the objects that are deleted, or those that
+/// are put back. A command writes each object once, so a second write of an object begins another
+/// act. An encrypted object shows no manager, and joins the nearest writes of any manager.
 ///
 /// A name must not depend on where the reading began. So a stream of writes without a pause is not
 /// cut after a number of writes, but at every fifth minute of the clock, once it has lasted long.
@@ -35,10 +33,9 @@ final class Lanes {
   private static final long MAX_OBJECT_MILLIS = 250;
 
   private static final long CUT_MILLIS = 300_000;
-  private static final int MAX_LANES = 1000;
+  static final int MAX_LANES = 1000;
 
   private enum Sort {
-    KEYS,
     WRITES,
     DELETIONS,
     PUT_BACK
@@ -46,10 +43,10 @@ final class Lanes {
 
   /// Noise has lanes of its own, so that showing it renames no other act.
   ///
-  /// @param folder for objects, the prefix of their API server
-  private record Place(Sort sort, Bytes folder, String manager, boolean isNoise) {
+  /// @param tenant the prefix of the API server
+  private record Place(Sort sort, String tenant, String manager, boolean isNoise) {
     Place of(String other) {
-      return new Place(sort, folder, other, isNoise);
+      return new Place(sort, tenant, other, isNoise);
     }
   }
 
@@ -160,28 +157,25 @@ final class Lanes {
   }
 
   private boolean accepts(Lane lane, Deed.Stamp stamp, long lastAct) {
-    boolean isCut = cut(stamp) > cut(lane.last()) && cut(stamp) >= lane.firstCut() + 2;
-    return !isCut
-        && (lane.place().sort() == Sort.KEYS || lane.draft().name != lastAct)
+    return !isCut(lane.firstCut(), lane.last(), stamp)
+        && lane.draft().name != lastAct
         && drafts.isOpen(lane.draft());
   }
 
-  private static long cut(Deed.Stamp stamp) {
+  /// {@return whether a stream of writes is cut between two of them}
+  static boolean isCut(long firstCut, Deed.Stamp last, Deed.Stamp next) {
+    return cut(next) > cut(last) && cut(next) >= firstCut + 2;
+  }
+
+  static long cut(Deed.Stamp stamp) {
     return stamp.best().byMillis() / CUT_MILLIS;
   }
 
   private static Place place(Deed deed) {
-    Step step = deed.edit().step();
-    if (step.object().isEmpty()) {
-      return new Place(Sort.KEYS, Bursts.topFolder(step.key()), "", deed.isNoise());
-    }
-    ObjectKey object = step.object().get();
+    ObjectKey object = deed.edit().step().object().orElseThrow();
     Sort sort =
         deed.isPutBack() ? Sort.PUT_BACK : deed.edit().isRemoval() ? Sort.DELETIONS : Sort.WRITES;
     return new Place(
-        sort,
-        Bytes.ofUtf8(object.tenant()),
-        sort == Sort.WRITES ? deed.manager() : "",
-        deed.isNoise());
+        sort, object.tenant(), sort == Sort.WRITES ? deed.manager() : "", deed.isNoise());
   }
 }

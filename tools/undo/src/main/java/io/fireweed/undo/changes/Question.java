@@ -7,5 +7,10 @@ import java.util.OptionalLong;
 ///
 /// @param wantsWrites whether it keeps a [WriteLog]
 /// @param only the name of the one act whose writes are wanted
+/// @param unsaved asked if they may continue that act
 record Question(
-    ChangeFilter filter, StoredValue.Secrets secrets, boolean wantsWrites, OptionalLong only) {}
+    ChangeFilter filter,
+    StoredValue.Secrets secrets,
+    boolean wantsWrites,
+    OptionalLong only,
+    UnsavedRows unsaved) {}

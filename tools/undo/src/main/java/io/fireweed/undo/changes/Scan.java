@@ -6,6 +6,7 @@ import io.fireweed.archive.rows.Row;
 import io.fireweed.archive.timeline.LaterLeases;
 import io.fireweed.archive.timeline.Restoration;
 import io.fireweed.archive.timeline.RowListener;
+import io.fireweed.archive.timeline.Timeline;
 import io.fireweed.archive.timeline.WriteTime;
 import io.fireweed.format.schema.KeyValue;
 import io.fireweed.format.schema.KeyValueView;
@@ -15,6 +16,7 @@ import io.fireweed.kubernetes.key.ObjectKey;
 import io.fireweed.kubernetes.meta.Metadata;
 import io.fireweed.undo.changes.Deletion.Beginning;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,6 +48,7 @@ final class Scan implements RowListener, AutoCloseable {
   private final Activity activity = new Activity();
   private final SeenRoots roots = new SeenRoots();
   private long revision;
+  private long savedRevision = Long.MAX_VALUE;
   private long putCount;
   private long hiddenCount;
   private boolean needsEarlierRows;
@@ -66,7 +69,7 @@ final class Scan implements RowListener, AutoCloseable {
     this.grouping = new Grouping(filter, spool, leaseEnds, scratch);
     this.log =
         question.wantsWrites()
-            ? Optional.of(new WriteLog(scratch, after, question.only()))
+            ? Optional.of(new WriteLog(scratch, after, question.only(), spool))
             : Optional.empty();
     this.attribution = new Attribution(question, spool, leaseEnds, log, scratch);
   }
@@ -102,9 +105,9 @@ final class Scan implements RowListener, AutoCloseable {
     Optional<ObjectKey> object =
         row.isTombstone() ? roots.find(key) : roots.learn(key, view.value());
     boolean isSelected = filter.selects(key, object);
-    boolean isWanted = isSelected && !isKept && revision > after;
+    boolean isWanted = isSelected && !isKept && revision > after && revision <= savedRevision;
     putCount += row.isTombstone() ? 0 : 1;
-    boolean isHidden = object.filter(filter::hides).isPresent();
+    boolean isHidden = filter.hides(key, object);
     if (isWanted && !(isHidden && row.isTombstone())) {
       activity.count(row.isTombstone() ? Activity.Kind.DELETE : Activity.Kind.WRITE, seen);
     }
@@ -225,14 +228,15 @@ final class Scan implements RowListener, AutoCloseable {
     putCount = 0;
   }
 
-  private void interrupt() throws IOException {
-    settle();
+  private void interrupt() {
     grouping.interrupt();
     attribution.interrupt();
   }
 
   @Override
   public void gap(Gap gap) throws IOException {
+    settle();
+    attribution.ends().hear(gap);
     interrupt();
     beforeGap = gap.span().first() - 1;
     if (gap.span().last() > after) {
@@ -243,6 +247,7 @@ final class Scan implements RowListener, AutoCloseable {
 
   @Override
   public void restored(Restoration restoration) throws IOException {
+    settle();
     interrupt();
     spool.add(new Change.Restored(restoration));
   }
@@ -254,6 +259,39 @@ final class Scan implements RowListener, AutoCloseable {
       case SOME -> !grouping.lacksBeginning() && !attribution.lacksBeginning();
       case ALL -> true;
     };
+  }
+
+  /// Hears the rows after the end of the backups, as if they had followed the act that is asked for
+  /// without a pause.
+  ///
+  /// @return whether they may belong to that act
+  boolean goesOnIn(UnsavedRows unsaved, Timeline timeline) throws IOException {
+    settle();
+    ActEnds ends = attribution.ends();
+    if (!wantsMore() || !ends.mayGoOn(timeline.upTo() + 1, timeline.reached())) {
+      return false;
+    }
+    savedRevision = timeline.upTo();
+    attribution.endSavedRows();
+    WriteTime seen = ends.lastSeen();
+    boolean isRead =
+        unsaved.read(
+            savedRevision,
+            row -> {
+              try {
+                row(row, seen);
+              } catch (IOException failure) {
+                throw new UncheckedIOException(failure);
+              }
+              return !ends.hasGrown();
+            });
+    settle();
+    return !isRead || ends.hasGrown();
+  }
+
+  /// {@return a gap in which the act that is asked for may begin or go on}
+  Optional<Gap> findLack() {
+    return attribution.ends().findLack();
   }
 
   /// Ends the reading. {@return whether the spool is right, or more must come before the period}

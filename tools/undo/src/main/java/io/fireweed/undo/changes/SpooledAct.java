@@ -25,6 +25,7 @@ final class SpooledAct {
     out.writeLong(act.name());
     out.writeLong(act.lastRevision());
     Spooled.write(out, act.seen());
+    Spooled.write(out, act.lastSeen());
     write(out, act.manager());
     writeAll(
         out,
@@ -54,6 +55,7 @@ final class SpooledAct {
     return new Act(
         in.readLong(),
         in.readLong(),
+        Spooled.readSeen(in),
         Spooled.readSeen(in),
         readText(in),
         readOptional(

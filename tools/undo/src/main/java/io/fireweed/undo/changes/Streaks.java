@@ -6,7 +6,7 @@ import java.io.IOException;
 /// Recognises the objects that a program rewrites all the time, as an autoscaler does with the
 /// ConfigMap of its status.
 final class Streaks implements AutoCloseable {
-  private static final long MAX_PAUSE_MILLIS = 70_000;
+  static final long MAX_PAUSE_MILLIS = 70_000;
   private static final long MIN_MILLIS = 300_000;
   private static final long MIN_COUNT = 10;
 

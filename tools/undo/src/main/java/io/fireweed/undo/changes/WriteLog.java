@@ -18,16 +18,18 @@ final class WriteLog implements AutoCloseable {
   private final Path file;
   private final long after;
   private final OptionalLong only;
+  private final ChangeSpool spool;
   private final DataOutputStream out;
   private final ValueTable rows;
   private long holder;
 
   /// @param after the last revision before the period
   /// @param only the name of the one act that is wanted
-  WriteLog(Scratch scratch, long after, OptionalLong only) throws IOException {
+  WriteLog(Scratch scratch, long after, OptionalLong only, ChangeSpool spool) throws IOException {
     this.file = scratch.fresh("writes");
     this.after = after;
     this.only = only;
+    this.spool = spool;
     this.rows = new ValueTable(scratch, "rows");
     this.out = Spooled.create(file);
   }
@@ -77,7 +79,7 @@ final class WriteLog implements AutoCloseable {
 
   /// {@return the act that has the revision whose name was asked for; 0 if there is none}
   long holder() {
-    return holder;
+    return spool.resolve(holder);
   }
 
   interface Sink {
@@ -90,7 +92,7 @@ final class WriteLog implements AutoCloseable {
       for (int isSelected = in.read(); isSelected >= 0; isSelected = in.read()) {
         sink.take(
             new Write(
-                in.readLong(),
+                spool.resolve(in.readLong()),
                 in.readLong(),
                 Spooled.readBytes(in),
                 readRow(in),

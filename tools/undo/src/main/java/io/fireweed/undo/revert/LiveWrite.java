@@ -4,6 +4,7 @@ import io.fireweed.format.wire.Bytes;
 import io.fireweed.kubernetes.author.Authorship;
 import io.fireweed.kubernetes.author.Managers;
 import io.fireweed.kubernetes.author.Version;
+import io.fireweed.kubernetes.key.CompactionKey;
 import io.fireweed.kubernetes.key.ObjectKey;
 import io.fireweed.kubernetes.meta.Metadata;
 import io.fireweed.kubernetes.revival.AutomaticObjects;
@@ -30,7 +31,7 @@ record LiveWrite(
   /// {@return whether it is certainly in no change: status, noise, or the work of a controller}
   boolean isRoutine() {
     if (object.isEmpty()) {
-      return false;
+      return key.equals(CompactionKey.BYTES);
     }
     ObjectKey name = object.get();
     if (name.isNoise() || Touches.isApiServersOwn(name) || keepsIntent()) {

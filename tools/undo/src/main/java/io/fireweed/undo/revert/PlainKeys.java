@@ -76,6 +76,9 @@ record PlainKeys(Touches touches, Keyspace living, Optional<Side> winner, PutBac
     if (isSettled) {
       return touch.step(Action.SAME, "");
     }
+    if (touches.isCreatedAfterDeletion(touch)) {
+      return touch.step(Action.KEPT, "it was created after the deletion");
+    }
     Action action =
         haveOneValue(after, now)
             ? Action.EDIT

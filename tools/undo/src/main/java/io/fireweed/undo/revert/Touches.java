@@ -39,6 +39,9 @@ final class Touches {
   private Bytes plainPrefix = Bytes.EMPTY;
   private long firstRevision = Long.MAX_VALUE;
 
+  /// The first revision in which a single change deleted a plain key that was older than itself.
+  private long firstDeletion = Long.MAX_VALUE;
+
   Touches(ActWrites change, List<HelmRollback> rollbacks, Keyspace living) throws IOException {
     this.change = change;
     this.living = living;
@@ -52,6 +55,9 @@ final class Touches {
     forEachOwn(write -> {
       writeCounts.merge(write.key(), 1, Integer::sum);
       firstRevision = Math.min(firstRevision, beginning(write));
+      if (change.isOfOneAct() && deletesOlderKey(write)) {
+        firstDeletion = Math.min(firstDeletion, write.revision());
+      }
     });
     forEach(this::sort);
   }
@@ -63,6 +69,19 @@ final class Touches {
   /// {@return the last revision before the first write}
   long revisionBefore() {
     return firstRevision - 1;
+  }
+
+  /// {@return whether a key was created in a later revision than a deletion that is taken back} The
+  /// grouping is a guess, and such a key may be the work of a program that has simply gone on.
+  boolean isCreatedAfterDeletion(Touch touch) {
+    return touch.before().isEmpty()
+        && touch.after().filter(row -> row.createRevision() > firstDeletion).isPresent();
+  }
+
+  private boolean deletesOlderKey(Write write) {
+    return write.after().isEmpty()
+        && write.before().filter(row -> row.createRevision() >= write.act()).isEmpty()
+        && findObject(write).isEmpty();
   }
 
   List<Touch> objects() {

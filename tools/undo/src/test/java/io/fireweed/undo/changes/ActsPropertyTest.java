@@ -205,7 +205,8 @@ class ActsPropertyTest {
         busy.removeIf(actor -> actor.steps.isEmpty());
         world.makeNoise(agent);
       }
-      world.etcd.pass(Duration.ofSeconds(10));
+      // After a shorter pause, the rounds could pass for a steady writer.
+      world.etcd.pass(Duration.ofSeconds(80));
     }
     agent.save();
 

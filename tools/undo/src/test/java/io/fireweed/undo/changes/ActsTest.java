@@ -101,7 +101,7 @@ class ActsTest {
   @Test
   void aStreamOfWritesIsCutAtTheSameRevisionsFromEveryBase() throws IOException {
     for (int second = 0; second < 3600; second += 2) {
-      etcd.pass(Duration.ofSeconds(2)).put("/app/counter", "n" + second);
+      etcd.pass(Duration.ofSeconds(2)).put("/app/jobs/" + second, "v");
       if (second % 700 == 0) {
         etcd.compact();
         machine.base();

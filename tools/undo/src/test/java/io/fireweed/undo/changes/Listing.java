@@ -50,10 +50,22 @@ record Listing(List<Change> changes, boolean isDamaged) {
         after(name - 1),
         open -> {
           List<Write> writes = new ArrayList<>();
-          try (ActWrites found = ActWrites.ofChange(open, filter, name)) {
+          try (ActWrites found = ActWrites.ofChange(open, filter, name, UnsavedRows.NONE)) {
             found.forEach(writes::add);
           }
           return writes;
+        });
+  }
+
+  /// {@return why the backups may lack writes of one act: `gap`, `unsaved`, or nothing}
+  static String lackOf(Path root, long name, UnsavedRows unsaved) throws IOException {
+    return read(
+        root,
+        after(name - 1),
+        open -> {
+          try (ActWrites found = ActWrites.ofChange(open, ALL, name, unsaved)) {
+            return found.findLack().isPresent() ? "gap" : found.goesOnUnsaved() ? "unsaved" : "";
+          }
         });
   }
 

@@ -14,7 +14,6 @@ import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.NewerEtcdException;
 import io.fireweed.format.fault.UnavailableException;
 import io.fireweed.format.schema.Revision;
-import io.fireweed.format.schema.RevisionKey;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -120,11 +119,7 @@ public final class WatchRows implements RowSource, AutoCloseable {
           "revision " + revision.main() + " has a kind of change that this Fireweed does not know",
           "until then, save snapshots with etcd's own etcdctl");
     }
-    return event.getType() == Event.EventType.DELETE
-        ? Row.of(
-            RevisionKey.tombstone(revision),
-            event.getKv().newBuilderForType().setKey(event.getKv().getKey()).build().toByteArray())
-        : Row.of(RevisionKey.put(revision), event.getKv().toByteArray());
+    return Row.of(event, revision);
   }
 
   /// Waits for the next watch event. Returns false if the awaited revision has no event left to

@@ -1,0 +1,90 @@
+package io.fireweed.cli.fireweed.putback;
+
+import io.fireweed.archive.catalog.Moment;
+import io.fireweed.archive.health.Gap;
+import io.fireweed.archive.timeline.Timeline;
+import io.fireweed.cli.command.Invocation;
+import io.fireweed.cli.fireweed.output.RemarkPrinter;
+import io.fireweed.format.fault.Advice;
+import io.fireweed.format.fault.Code;
+import io.fireweed.format.fault.CorruptException;
+import io.fireweed.format.fault.Finding;
+import io.fireweed.format.fault.RefusedException;
+import io.fireweed.undo.changes.ActWrites;
+import io.fireweed.undo.changes.OpenTimeline;
+import io.fireweed.undo.revert.Revert;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// Refuses to undo a change or a range of which the backups may hold only a part.
+///
+/// @param isForced whether the operator accepts that part
+record WholeChange(Invocation call, OpenTimeline open, ActWrites change, boolean isForced) {
+  /// A timer's backups are always a little behind, so that is no reason to refuse a range.
+  private static final Duration USUAL_LAG = Duration.ofSeconds(30);
+
+  /// What is missing well after a single change does not matter, because the later values are read
+  /// from the cluster.
+  void requireNoGap() {
+    Timeline timeline = open.timeline();
+    Stream.concat(timeline.warnings().stream(), timeline.losses().stream())
+        .forEach(text -> call.terminal().err().println("warning: " + text));
+    Optional<String> lack =
+        change
+            .findLack()
+            .map(Gap::told)
+            .or(() -> timeline.losses().stream().filter(_ -> !change.isOfOneAct()).findFirst());
+    if (lack.isPresent() && !isForced) {
+      throw new CorruptException(
+          Code.POINT_INCOMPLETE,
+          "the backups lack writes that may belong to the change: "
+              + lack.get()
+              + "; nothing was written",
+          "to undo the writes that they have, add --force");
+    }
+  }
+
+  void requireEnded() throws IOException {
+    if (change.goesOnUnsaved()) {
+      throw new CorruptException(
+          Code.POINT_INCOMPLETE,
+          "nothing was written, because the change may go on after revision %d, where the backups end"
+              .formatted(open.timeline().upTo()),
+          Advice.of(
+                  "to undo only the writes that they have, add --force; otherwise stop the writer, and before you list the changes again, run: ")
+              .run("fireweed backup"));
+    }
+    open.findLag()
+        .map(Finding::message)
+        .ifPresent(text -> RemarkPrinter.note(call, text + "; later changes stay"));
+  }
+
+  /// A range that reaches beyond the backups would be undone only as far as they go.
+  void requireSaved(Moment until, Revert revert) throws IOException {
+    Timeline timeline = open.timeline();
+    boolean reachesBeyond =
+        until instanceof Moment.Latest
+            || (until instanceof Moment.AtTime(Instant time) && time.isAfter(timeline.reached()));
+    Revert.Unsaved unsaved =
+        reachesBeyond ? revert.findUnsaved(timeline.upTo()) : Revert.Unsaved.NONE;
+    String lack =
+        "the cluster %s later changes than the backups, which end at revision %d"
+            .formatted(unsaved == Revert.Unsaved.SOME ? "has" : "may have", timeline.upTo());
+    boolean isLate =
+        open.findLag().isPresent() || timeline.reached().plus(USUAL_LAG).isBefore(call.now());
+    if (unsaved != Revert.Unsaved.NONE && isLate && !isForced) {
+      throw new RefusedException(
+          Code.CANNOT_UNDO,
+          "nothing was written, because " + lack,
+          Advice.of("to keep those changes, use --until rev:" + timeline.upTo())
+              .and("; to undo them too, first run: ")
+              .run("fireweed backup"));
+    }
+    if (unsaved == Revert.Unsaved.SOME) {
+      RemarkPrinter.note(call, lack + "; those are not undone");
+    }
+  }
+}

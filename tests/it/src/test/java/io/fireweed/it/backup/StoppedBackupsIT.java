@@ -1,0 +1,160 @@
+package io.fireweed.it.backup;
+
+import static io.fireweed.it.backup.RunningAgent.stored;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fireweed.fixtures.ProgramRun;
+import io.fireweed.fixtures.Slow;
+import io.fireweed.format.fault.Code;
+import io.fireweed.it.cluster.Kind;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// What the commands say about the present while the backups lag, or have stopped.
+@Slow
+class StoppedBackupsIT {
+  private static final Duration LATER = Duration.ofMinutes(4);
+
+  @TempDir Path folder;
+  private Site site;
+  private Saver saver;
+
+  @BeforeEach
+  void start() throws IOException {
+    site = new Site(folder, Kind.GO_3_5, 1);
+    saver = new Saver(folder, site.urls());
+    site.client().put("/first", "1");
+  }
+
+  @AfterEach
+  void stop() {
+    try (Site _ = site) {
+      // It is null if etcd is missing.
+    }
+  }
+
+  /// {@return one that has ended its first backup run}
+  private RunningAgent startAgent() throws IOException {
+    RunningAgent agent = saver.agent().awaitWatching(1);
+    saver.command().requireSuccess();
+    return agent;
+  }
+
+  /// {@return the first revision}
+  private long write(int from, int to, String value) {
+    return IntStream.range(from, to)
+        .mapToLong(i -> site.client().put("/app/k" + i, value))
+        .min()
+        .orElseThrow();
+  }
+
+  private ProgramRun undo(long change, String... more) throws IOException {
+    return saver.read(
+        "undo",
+        "",
+        Stream.concat(Stream.of(Long.toString(change), "--confirm"), Stream.of(more))
+            .toArray(String[]::new));
+  }
+
+  private static void requireBehind(ProgramRun run) {
+    assertThat(run.requireExit(3).err()).contains(Code.BACKUP_BEHIND.tag());
+  }
+
+  private ProgramRun extract(String moment) throws IOException {
+    return saver.read("extract", moment, "--output", folder.resolve("at" + moment).toString());
+  }
+
+  @Test
+  void noCommandTakesTheEndOfTheBackupsForThePresent() throws IOException {
+    long created = write(0, 3, "good");
+    try (RunningAgent _ = startAgent()) {
+      saver.read("changes", "").requireSuccess();
+    }
+    saver.commandsAhead = LATER;
+    assertThat(saver.read("changes", "").requireSuccess().err())
+        .as("idle")
+        .doesNotContain("cluster is at");
+    site.etcdctl("del --prefix /app/");
+
+    assertThat(saver.read("changes", "", "--since", "1h").requireExit(3).err())
+        .contains(Code.BACKUP_BEHIND.tag(), "the cluster is at revision " + (created + 3));
+    requireBehind(saver.read("pin", "@latest", "--name", "before-upgrade"));
+    requireBehind(saver.read("pin", "@now", "--name", "before-upgrade"));
+    requireBehind(extract("@latest"));
+    requireBehind(saver.read("get", "@latest", "/app/k1"));
+    requireBehind(saver.read("usage", ""));
+    requireBehind(saver.restore("@latest"));
+    requireBehind(saver.read("diff", "@rev:2", saver.location + "@latest"));
+
+    saver.read("pin", "@rev:" + created, "--name", "before-upgrade").requireSuccess();
+    extract("@rev:" + created).requireSuccess();
+    saver.read("changes", "", "--until", "rev:" + created).requireSuccess();
+    saver.read("verify", "@latest").requireSuccess();
+    saver.read("put-back", "@latest", "--prefix", "/app/").requireSuccess();
+
+    site.member(0).kill();
+    assertThat(saver.read("changes", "").requireSuccess().err()).contains("does not answer");
+  }
+
+  @Test
+  void aTimerMayLagAsUsual() throws IOException {
+    saver.command().requireSuccess();
+    write(0, 1, "new");
+    assertThat(saver.read("changes", "").requireSuccess().err()).contains("the next backup run");
+    saver.commandsAhead = LATER;
+    requireBehind(saver.read("changes", ""));
+  }
+
+  @Test
+  void anAgentIsWaitedFor() throws IOException {
+    saver.backupSettings = ", tick: 2s";
+    try (RunningAgent _ = startAgent()) {
+      for (int i = 0; i < 3; i++) {
+        write(i, i + 1, "new");
+        assertThat(saver.read("get", "@latest", "/app/k" + i).requireSuccess().out())
+            .contains("new");
+      }
+    }
+  }
+
+  @Test
+  void halfOfAChangeIsNotUndone() throws IOException {
+    write(0, 100, "good");
+    site.etcdctl("compact " + site.client().put("/first", "2"));
+    long old;
+    long change;
+    try (RunningAgent agent = startAgent()) {
+      old = site.client().put("/first", "bad");
+      change = write(0, 50, "bad");
+      agent.await(stored(change + 49));
+    }
+    write(50, 100, "bad");
+    saver.commandsAhead = LATER;
+
+    assertThat(undo(change).requireExit(3).err()).contains(Code.POINT_INCOMPLETE.tag());
+    assertThat(undo(old).requireSuccess().out()).contains("done: 1 written");
+    assertThat(undo(change, "--force").requireSuccess().out()).contains("done: 50 written");
+  }
+
+  @Test
+  void undoingADeletionRemovesNoNewerKey() throws IOException {
+    write(0, 10, "good");
+    site.etcdctl("compact " + site.client().put("/first", "2"));
+    try (RunningAgent _ = startAgent()) {
+      site.etcdctl("del --prefix /app/");
+      write(10, 13, "newer");
+
+      undo(14).requireSuccess();
+      assertThat(saver.contents("@latest").pairs())
+          .hasSize(14)
+          .contains("/app/k0=good", "/app/k12=newer");
+    }
+  }
+}
