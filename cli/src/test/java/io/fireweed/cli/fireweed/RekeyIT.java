@@ -13,7 +13,9 @@ import io.fireweed.setup.kit.RecoveryKit;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -28,6 +30,9 @@ class RekeyIT extends BackupScene {
   private Path second;
   private Path oldKit;
   private Path newKit;
+  private final Keys.Pair ann = Keys.newPair();
+  private final Keys.Pair bob = Keys.newPair();
+  private Path annsKey;
 
   @BeforeEach
   void setUp() throws IOException {
@@ -185,6 +190,93 @@ class RekeyIT extends BackupScene {
   }
 
   @Test
+  void aTeamsRetiredKitOpensNoNewBackup() throws IOException {
+    Path team = switchToTeam();
+    assertThat(team).content().doesNotContain(ann.identity());
+
+    FireweedRun retired =
+        run("rekey", "-i", team, "-i", annsKey, "-o", newKit, "--recipient", ann.recipient());
+    backUpFor(ann.recipient());
+
+    run("ls", repo.root + "@latest", "-i", team).requireExit(4, Code.KEYS_NEEDED);
+    run("verify", repo.root, "-i", newKit, "-i", annsKey).requireExit(0);
+    assertThat(retired.requireExit(0).out())
+        .contains(end(ann) + " (" + annsKey + ")", end(bob))
+        .doesNotContain("cannot open");
+    assertThat(newKit).content().contains("needed-" + end(ann)).doesNotContain(ann.identity());
+
+    // Neither the first nor the last full snapshot needs Ann's key after two more changes.
+    Path third = folder.resolve("third.txt");
+    run("rekey", "-i", newKit, "-i", annsKey, "-o", third).requireExit(0);
+    backUpFor(RecoveryKit.keysIn(List.of(KitText.read(third))).recipients().getFirst());
+    Path fourth = folder.resolve("fourth.txt");
+    assertThat(run("rekey", "-i", third, "-o", fourth, "-w", "json").requireExit(0).out())
+        .contains("\"opens_old\":false", "\"further_keys\":[\"the key that ends in ", end(ann));
+    assertThat(fourth).content().contains("needed-" + end(ann)).doesNotContain(ann.identity());
+  }
+
+  /// Release 0.6.0 copied each key of `--identity` into the kit.
+  @Test
+  void noRecipientStaysWhoseSecretIsInTheRetiredKit() throws IOException {
+    Path team = switchToTeam();
+    Path clean = Files.copy(team, folder.resolve("clean.txt"));
+    Files.writeString(team, ann.identity().toLowerCase(Locale.ROOT), StandardOpenOption.APPEND);
+
+    for (List<Path> kits : List.of(List.of(team, annsKey), List.of(team, clean))) {
+      String kept = "--recipient=" + ann.recipient();
+      assertThat(
+              run("rekey", "-i", kits.getFirst(), "-i", kits.getLast(), "-o", newKit, kept)
+                  .requireExit(4, Code.WRONG_RECIPIENTS)
+                  .err())
+          .contains(team.toString(), ann.recipient(), "new pair");
+    }
+    assertThat(newKit).doesNotExist();
+    run("status", repo.root).requireExit(0);
+
+    // An interrupted call of that release has left its kit, and is repeated.
+    Path left =
+        Files.writeString(
+            folder.resolve("left.txt"),
+            Files.readString(team).replace(bob.recipient(), ann.recipient())
+                + "\n# retired-"
+                + end(bob));
+    run("rekey", "-i", team, "-o", left).requireExit(4, Code.WRONG_RECIPIENTS);
+
+    run("rekey", "-i", team, "-o", newKit).requireExit(0);
+    backUpFor(RecoveryKit.keysIn(List.of(KitText.read(newKit))).recipients().getFirst());
+    run("ls", repo.root + "@latest", "-i", team).requireExit(4, Code.KEYS_NEEDED);
+    run("verify", repo.root, "-i", newKit).requireExit(0);
+  }
+
+  @Test
+  void noRecipientStaysWhoseSecretWasAmongTheSavedFiles() throws IOException {
+    Path saved = Files.writeString(configuration.resolveSibling("drill.key"), ann.identity());
+    onMachine("backup").requireExit(0);
+    Files.delete(saved);
+    onMachine("backup").requireExit(0);
+
+    assertThat(
+            run("rekey", "-i", oldKit, "-o", newKit, "--recipient", ann.recipient())
+                .requireExit(4, Code.WRONG_RECIPIENTS)
+                .err())
+        .contains("drill.key");
+    run("rekey", "-i", oldKit, "-o", newKit, "--recipient", bob.recipient()).requireExit(0);
+  }
+
+  @Test
+  void aMachineKeepsItsIdentityFileIfTheNewKitCannotOpenNewBackups() throws IOException {
+    Path team = switchToTeam();
+    Files.writeString(
+        configuration,
+        Files.readString(configuration)
+            .replace("encryption:\n", "encryption:\n  identity-file: " + annsKey + "\n"));
+
+    assertThat(onMachine("rekey", "-i", team).requireExit(0).err()).contains("secret key");
+
+    assertThat(configuration).content().contains("identity-file: " + annsKey);
+  }
+
+  @Test
   void aBlankMachineOfKubeadmGetsTheKeyOfTheKit() throws IOException {
     repo.keys = RecoveryKit.keysIn(List.of(KitText.read(oldKit))).parse("the kit");
     FileSource source =
@@ -211,6 +303,26 @@ class RekeyIT extends BackupScene {
     String key = RecoveryKit.keysIn(List.of(KitText.read(output))).recipients().getFirst();
     assertThat(said).contains("fireweed rekey --recipient " + key).doesNotContain("AGE-SECRET");
     return key;
+  }
+
+  /// {@return the kit of backups that Ann and Bob read with their own keys}
+  private Path switchToTeam() throws IOException {
+    annsKey = Files.writeString(folder.resolve("ann.key"), ann.identity());
+    Path team = folder.resolve("team.txt");
+    String both = ann.recipient() + "," + bob.recipient();
+    run("rekey", "-i", oldKit, "-i", annsKey, "-o", team, "--recipient", both).requireExit(0);
+    backUpFor(both);
+    return team;
+  }
+
+  private void backUpFor(String recipients) {
+    onMachine("rekey", "--recipient", recipients).requireExit(0);
+    etcd.write(1);
+    onMachine("backup").requireExit(0);
+  }
+
+  private static String end(Keys.Pair pair) {
+    return pair.recipient().substring(pair.recipient().length() - 16);
   }
 
   private FireweedRun onMachine(Object... words) {

@@ -1,8 +1,10 @@
 package io.fireweed.settings;
 
 import io.fireweed.archive.object.KeyMentions;
+import io.fireweed.archive.object.Keys;
 import io.fireweed.format.text.PastedText;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
@@ -11,8 +13,13 @@ import java.util.regex.Pattern;
 ///
 /// @param identities the secret keys
 /// @param retired one of the [KeyMentions] for each public key of the kits that this one replaces
+/// @param needed for each group of older backups that the kit does not open, the ends of the public
+///   keys that they were encrypted to
 public record KitKeys(
-    Optional<WritingKeys> writing, List<String> identities, List<String> retired) {
+    Optional<WritingKeys> writing,
+    List<String> identities,
+    List<String> retired,
+    List<List<String>> needed) {
   private static final Pattern RECIPIENT = Pattern.compile("(?i)\\bage1[a-z0-9]+");
   private static final Pattern LINK_KEY = Pattern.compile("(?i)FIREWEED-LINK-KEY-\\w+");
   private static final Pattern IDENTITY = Pattern.compile("(?i)AGE-SECRET-KEY-1\\w+");
@@ -23,6 +30,7 @@ public record KitKeys(
   public KitKeys {
     identities = List.copyOf(identities);
     retired = List.copyOf(retired);
+    needed = List.copyOf(needed);
   }
 
   public static KitKeys in(String kit) {
@@ -40,7 +48,8 @@ public record KitKeys(
             .map(link -> new WritingKeys(recipients, link))
             .findFirst(),
         all(IDENTITY, text),
-        retired);
+        retired,
+        KeyMentions.neededIn(text));
   }
 
   private static List<String> all(Pattern pattern, String text) {
@@ -54,6 +63,19 @@ public record KitKeys(
         .flatMap(kit -> kit.writing.stream())
         .filter(keys -> kits.stream().noneMatch(other -> other.retiresAny(keys.recipients())))
         .findFirst();
+  }
+
+  /// {@return the public keys that belong to the secret keys}
+  public List<String> publicKeysOfSecrets() {
+    return Keys.publicKeysOfSecretsIn(String.join("\n", identities));
+  }
+
+  /// {@return whether the kit has the secret key of one of its recipients}
+  public boolean opensNew() {
+    List<String> own = publicKeysOfSecrets();
+    return writing.stream()
+        .flatMap(keys -> keys.recipients().stream())
+        .anyMatch(key -> own.contains(key.toLowerCase(Locale.ROOT)));
   }
 
   public boolean retiresAny(List<String> publicKeys) {

@@ -12,6 +12,25 @@ class KitKeysTest {
   private final Keys.Pair old = Keys.newPair();
   private final Keys.Pair next = Keys.newPair();
 
+  /// Every later release must read these lines.
+  @Test
+  void theKeysThatOlderBackupsNeedAreReadAndAreNoRecipients() {
+    String recorded =
+        """
+        #   retired-chh86dhugqrxv03s
+        # Some older backups need secret keys that it lacks. Keep one for each of these lines:
+        #   needed-chh86dhugqrxv03s or needed-ta4s6sm4kqlrrm36
+        #   needed-lxztul34mqfhdvuc
+        """;
+
+    KitKeys kit = KitKeys.in(kitFor(next) + recorded);
+
+    assertThat(kit.needed())
+        .containsExactly(
+            List.of("chh86dhugqrxv03s", "ta4s6sm4kqlrrm36"), List.of("lxztul34mqfhdvuc"));
+    assertThat(kit.writing().orElseThrow().recipients()).containsExactly(next.recipient());
+  }
+
   @Test
   void aKeyFileThatIsAppendedToAKitAddsNoRecipient() {
     String appended = "# public key: " + old.recipient() + "\n" + old.identity() + "\n";

@@ -47,7 +47,7 @@ record CopyInit(Invocation call, WriteOut format) implements CopySetup.Caller {
     }
     if (call.all(RepositoryFlags.IDENTITY).size() > 1) {
       throw InitFlags.usage(
-          "--copy-from accepts one --identity\nhint: append the other identities to the recovery kit");
+          "--copy-from accepts one --identity\nhint: append the other identities to a copy of the recovery kit that only this machine has");
     }
     InitFlags.requireEnableFits(call);
     Kits.requireFiles(call.all(RepositoryFlags.IDENTITY), FLAG);

@@ -46,7 +46,7 @@ record MachineRekey(Invocation call, WriteOut format) {
       wholeKit =
           kits.stream()
               .filter(kit -> kit.keys().writing().equals(Optional.of(newest)))
-              .filter(kit -> !kit.keys().identities().isEmpty())
+              .filter(kit -> kit.keys().opensNew())
               .map(kit -> RawWords.path(kit.name()).toAbsolutePath().normalize())
               .filter(path -> !PipedInputs.isPipe(path.toString()) && Files.isRegularFile(path))
               .findFirst();
@@ -63,7 +63,7 @@ record MachineRekey(Invocation call, WriteOut format) {
                   kit -> Advice.of("the agent reads " + kit + " for each drill, so leave it there"))
               .orElse(
                   Advice.of(
-                          "encryption.identity-file needs the new kit too; put it here, and run: ")
+                          "encryption.identity-file needs the new kit too, with the secret key of a recipient in it; put it here, and run: ")
                       .run("fireweed rekey --identity KIT")));
     }
   }

@@ -38,10 +38,12 @@ public final class RekeyVerb {
       opens the old backups too, and records in the repository that the old key is retired. Then run
       the line that it prints on each machine that backs up. A machine that keeps a kit for drills
       needs the new kit instead: fireweed rekey --identity KIT.
+      The new kit takes only the old kit's secrets. It names any further key that old backups need.
+      A recipient cannot stay if its secret key is in the old kit, or in a file that was backed up.
       Until all machines have switched, there is an alarm. Old backups are not encrypted again;
       fireweed status says until when they stay.
-      JSON, stable: with --output: output, recipients[], next, opens_old, opens_new, exposed[]; else
-      configuration, changed.
+      JSON, stable: with --output: output, recipients[], next, opens_old, opens_new, exposed[],
+      further_keys[]; else configuration, changed.
       Exit codes: 0 done; 4 the keys do not fit, or are retired; 5 no backups in REPO.
       """;
 
@@ -173,10 +175,13 @@ public final class RekeyVerb {
               .value(result.opensNew())
               .name("exposed")
               .values(result.exposed())
+              .name("further_keys")
+              .values(result.furtherKeys())
               .end());
       return;
     }
     out.println(output + " " + reach(result));
+    result.furtherKeys().forEach(key -> out.println("keep   for older backups: " + key));
     out.println("next   on each machine that backs up, with the public key only: " + line);
     out.println(
         Advice.of("next   on a machine that keeps the kit for drills or a copy, with the new kit: ")
@@ -193,7 +198,9 @@ public final class RekeyVerb {
     }
     return (result.opensOld()
             ? "opens the old backups"
-            : "cannot open some old backups, so append their secret key if you have it")
+            : result.furtherKeys().isEmpty()
+                ? "cannot open some old backups, so keep their secret key if you have it"
+                : "needs further keys for some old backups")
         + (result.opensNew()
             ? "; it opens the new ones"
             : "; for the new ones, it needs your own secret key too");

@@ -74,7 +74,8 @@ public record StoredSet(String history, ObjectName name) {
     }
   }
 
-  private FileSet read(Repository repository) throws IOException {
+  /// {@return only the files that this set holds itself}
+  public FileSet read(Repository repository) throws IOException {
     try (OpenObject object = repository.open(history + FOLDER, name)) {
       return FileSet.read(object, repository.keys());
     }

@@ -9,8 +9,6 @@ import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.RefusedException;
 import java.io.BufferedInputStream;
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -80,19 +78,6 @@ public final class AgeFile {
   /// {@return a stream that encrypts to the recipients of some keys} Closing it ends the file.
   public static OutputStream encrypt(OutputStream stored, Keys keys) throws IOException {
     return Envelope.encrypting(stored, keys);
-  }
-
-  /// {@return whether the identities among some keys decrypt what their recipients encrypt}
-  public static boolean canReadOwn(Keys keys) throws IOException {
-    ByteArrayOutputStream sample = new ByteArrayOutputStream();
-    Envelope.encrypting(sample, keys).close();
-    try (InputStream _ =
-        decrypt(
-            new BufferedInputStream(new ByteArrayInputStream(sample.toByteArray())), keys, "")) {
-      return true;
-    } catch (RefusedException otherKey) {
-      return false;
-    }
   }
 
   private static Fault translated(Exception failure, String where) {

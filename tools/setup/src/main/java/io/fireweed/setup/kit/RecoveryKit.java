@@ -1,5 +1,6 @@
 package io.fireweed.setup.kit;
 
+import io.fireweed.archive.object.KeyMentions;
 import io.fireweed.format.disk.AtomicFile;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.fault.Code;
@@ -18,19 +19,22 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// What a restore needs besides the repository, as an age identity file with comments.
 ///
 /// @param locations of the repository, and of a second if there is one
 /// @param keys absent without encryption
 /// @param identities the secret keys; none if the operator has their own
-/// @param retired one of the `KeyMentions` for each public key of the kits that this one replaces
+/// @param retired one of the [KeyMentions] for each public key of the kits that this one replaces
+/// @param needed see [KitKeys]
 /// @param opensNew whether one of the secret keys belongs to a recipient
 public record RecoveryKit(
     List<String> locations,
     Optional<WritingKeys> keys,
     List<String> identities,
     List<String> retired,
+    List<List<String>> needed,
     boolean opensNew,
     Setup setup) {
   /// What the backups are of.
@@ -56,16 +60,31 @@ public record RecoveryKit(
 
       """;
 
+  /// A kit is shared, so a person's own key must stay out of it.
+  private static final String OWN_KEY_ADVICE =
+      "Do not add it. For a restore, name that of a recipient too:\n  --identity KEYFILE --identity ";
+
+  private static final String FORMER_OWN_KEY_ADVICE =
+      "Before a restore, add that of a recipient:\n  cat KEYFILE >>";
+
   public RecoveryKit {
     locations = List.copyOf(locations);
     identities = List.copyOf(identities);
     retired = List.copyOf(retired);
+    needed = List.copyOf(needed);
   }
 
   /// The first kit of a repository.
   public RecoveryKit(
       List<String> locations, Optional<WritingKeys> keys, Optional<String> identity, Setup setup) {
-    this(locations, keys, identity.stream().toList(), List.of(), identity.isPresent(), setup);
+    this(
+        locations,
+        keys,
+        identity.stream().toList(),
+        List.of(),
+        List.of(),
+        identity.isPresent(),
+        setup);
   }
 
   /// {@return the newest secret key}
@@ -94,19 +113,28 @@ public record RecoveryKit(
     }
     KitKeys found = KitKeys.in(KitText.read(file).text());
     return new RecoveryKit(
-        locations, keys, found.identities(), found.retired(), !found.identities().isEmpty(), setup);
+        locations,
+        keys,
+        found.identities(),
+        found.retired(),
+        found.needed(),
+        found.opensNew(),
+        setup);
   }
 
-  /// {@return whether a file holds this kit, as this release or one without the agent wrote it}
+  /// {@return whether a file holds this kit, as this release or an earlier one wrote it}
   private boolean isIn(Path file) throws IOException {
     String text = text(String.valueOf(file.getFileName()));
     Bytes whole = Bytes.ofUtf8(text);
     if (Files.size(file) > whole.length()) {
       return false;
     }
-    Bytes found = Bytes.of(Files.readAllBytes(file));
-    return found.equals(whole)
-        || found.equals(Bytes.ofUtf8(text.replace(comments(BACKING_UP), "")));
+    String former =
+        text.replace(
+            OWN_KEY_ADVICE.replace("\n", "\n# "), FORMER_OWN_KEY_ADVICE.replace("\n", "\n# "));
+    return Stream.of(text, former, former.replace(comments(BACKING_UP), ""))
+        .map(Bytes::ofUtf8)
+        .anyMatch(Bytes.of(Files.readAllBytes(file))::equals);
   }
 
   /// {@return the repositories that a kit names; none if it is a bare identity}
@@ -224,13 +252,16 @@ public record RecoveryKit(
     if (!retired.isEmpty()) {
       lines.add("This kit replaces those with the public keys that end like these:");
       retired.forEach(mention -> lines.add("  " + mention));
-      lines.add("It holds their secret keys, for the older backups.");
+      lines.add(
+          needed.isEmpty()
+              ? "It holds their secret keys, for the older backups."
+              : "Some older backups need secret keys that it lacks. Keep one for each of these lines:");
+      needed.forEach(ends -> lines.add("  " + KeyMentions.needed(ends)));
     }
     lines.add(
         opensNew
             ? "The only copy of the secret key. Without it nobody can restore."
-            : "The secret key is NOT in this file. Before a restore, add that of a recipient:\n  cat KEYFILE >>"
-                + file);
+            : "The secret key is NOT in this file. " + OWN_KEY_ADVICE + file);
     return comments(String.join("\n", lines))
         + identities.stream().map(secret -> secret + "\n").collect(Collectors.joining());
   }

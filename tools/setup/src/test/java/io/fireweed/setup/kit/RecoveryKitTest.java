@@ -2,11 +2,15 @@ package io.fireweed.setup.kit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fireweed.archive.object.Keys;
 import io.fireweed.restore.repository.KitText;
+import io.fireweed.settings.WritingKeys;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,6 +31,24 @@ class RecoveryKitTest {
 
     assertThat(RecoveryKit.locationsIn(kit)).containsExactly("/mnt/größe/я");
     assertThat(kit.keys().identities()).containsExactly("AGE-SECRET-KEY-1ABC");
+  }
+
+  @Test
+  void aKitForOwnKeysIsRecognisedWithTheAdviceOfEarlierReleases() throws IOException {
+    WritingKeys keys = new WritingKeys(List.of(Keys.newPair().recipient()), Keys.newLinkKey());
+    RecoveryKit kit =
+        new RecoveryKit(
+            List.of("file:/r"), Optional.of(keys), Optional.empty(), RecoveryKit.Setup.ANY_ETCD);
+    String text = kit.text("kit");
+    assertThat(text).doesNotContain("cat KEYFILE").endsWith("--identity KEYFILE --identity kit\n");
+    String former =
+        text.substring(0, text.indexOf("Do not add it."))
+            + "Before a restore, add that of a recipient:\n#   cat KEYFILE >>kit\n";
+    Path file = Files.writeString(folder.resolve("kit"), former);
+
+    kit.writeTo(file);
+
+    assertThat(file).hasContent(former);
   }
 
   @Test
