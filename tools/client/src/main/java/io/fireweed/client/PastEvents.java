@@ -6,6 +6,8 @@ import io.fireweed.api.rpc.WatchResponse;
 import io.fireweed.api.rpc.mvcc.Event;
 import io.fireweed.format.fault.Fault;
 import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 
 /// Reads revisions from a cluster's own history. It watches all keys, because only then does the
@@ -15,6 +17,20 @@ import java.util.function.Predicate;
 /// @param patience how long each answer may take
 public record PastEvents(EtcdClient client, boolean needsEarlierValues, Duration patience) {
   private static final ByteString ALL_KEYS = ByteString.copyFrom(new byte[1]);
+
+  /// {@return whether some revisions can be read, and have only keys with these prefixes}
+  public boolean areAllUnder(long first, long last, List<String> prefixes) {
+    List<ByteString> starts = prefixes.stream().map(ByteString::copyFromUtf8).toList();
+    AtomicBoolean isUnder = new AtomicBoolean(true);
+    return read(
+            first,
+            last,
+            event -> {
+              isUnder.set(starts.stream().anyMatch(event.getKv().getKey()::startsWith));
+              return isUnder.get();
+            })
+        && isUnder.get();
+  }
 
   /// Hands over the events of some revisions for as long as `goesOn` says so.
   ///

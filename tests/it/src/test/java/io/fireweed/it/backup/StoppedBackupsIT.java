@@ -125,6 +125,17 @@ class StoppedBackupsIT {
   }
 
   @Test
+  void keysThatMayWaitAreNotWaitedFor() throws IOException {
+    saver.backupSettings = ", every: 2m, may-wait: [/leases/]";
+    startAgent().close();
+    site.client().put("/leases/a", "renewed");
+    saver.read("changes", "").requireSuccess();
+
+    saver.commandsAhead = LATER;
+    requireBehind(saver.read("changes", ""));
+  }
+
+  @Test
   void halfOfAChangeIsNotUndone() throws IOException {
     write(0, 100, "good");
     site.etcdctl("compact " + site.client().put("/first", "2"));

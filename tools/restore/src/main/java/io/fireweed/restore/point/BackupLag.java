@@ -1,6 +1,5 @@
 package io.fireweed.restore.point;
 
-import com.google.protobuf.ByteString;
 import io.fireweed.api.rpc.ResponseHeader;
 import io.fireweed.api.rpc.TxnRequest;
 import io.fireweed.archive.catalog.Catalog;
@@ -31,7 +30,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -259,19 +257,10 @@ public final class BackupLag implements AutoCloseable {
 
   /// An idle Kubernetes always has such writes, and its agent takes seconds to save them.
   private boolean mayAllWait(long savedRevision, long revision) {
-    List<ByteString> prefixes =
-        repository.source().orElseThrow().mayWait().stream().map(ByteString::copyFromUtf8).toList();
-    AtomicBoolean mayWait = new AtomicBoolean(true);
+    List<String> prefixes = repository.source().orElseThrow().mayWait();
     return !prefixes.isEmpty()
         && new PastEvents(client.orElseThrow(), /* needsEarlierValues= */ false, ANSWER_LIMIT)
-            .read(
-                savedRevision + 1,
-                revision,
-                event -> {
-                  mayWait.set(prefixes.stream().anyMatch(event.getKv().getKey()::startsWith));
-                  return mayWait.get();
-                })
-        && mayWait.get();
+            .areAllUnder(savedRevision + 1, revision, prefixes);
   }
 
   private static Stream<Head> heads(ClusterGeneration generation) {
