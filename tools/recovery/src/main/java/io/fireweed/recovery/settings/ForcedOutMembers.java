@@ -13,7 +13,6 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /// The voters that `--force-new-cluster` has removed. They do not know that, so they can form a
 /// quorum until enough of them are replaced by members of the same names.
@@ -21,9 +20,10 @@ import java.util.stream.Stream;
 /// Only the log of the forced member tells them from members that were removed on request. Its
 /// machine's head keeps the result, because etcd purges its log.
 ///
-/// @param listed when a backup last saw them as voters
-public record ForcedOutMembers(List<String> names, Instant listed) {
-  /// The note in a head with a time in milliseconds, a space and the name of such a voter.
+/// @param noticed when a backup first saw that they are gone
+public record ForcedOutMembers(List<String> names, Instant noticed) {
+  /// The note in a head with a time in milliseconds, a space and the name of such a voter. The time
+  /// 0 stands for that of the head.
   private static final String NOTE = "forced-out";
 
   public ForcedOutMembers {
@@ -37,20 +37,30 @@ public record ForcedOutMembers(List<String> names, Instant listed) {
       List<Head> heads, MemberListing seen, MemberDir place, Instant now) {
     List<Head> ofCluster =
         heads.stream().filter(head -> head.clusterId() == seen.clusterId()).toList();
-    return Stream.concat(
-            ofCluster.stream().flatMap(head -> findNoted(head).stream()),
-            ofCluster.stream().flatMap(head -> findSince(head, seen, place, now).stream()))
-        .filter(found -> found.canFormQuorum(seen) && isRemembered(found.listed, now))
-        .max(Comparator.comparing(ForcedOutMembers::listed));
+    return ofCluster.stream()
+        .flatMap(head -> findNoted(head).stream())
+        .filter(found -> found.canFormQuorum(seen) && isRemembered(found.noticed, now))
+        .max(Comparator.comparing(ForcedOutMembers::noticed))
+        .or(() ->
+            ofCluster.stream()
+                .sorted(Comparator.comparing(Head::reached).reversed())
+                .flatMap(head -> findSince(head, seen, place, now).stream())
+                .findFirst());
   }
 
   /// @param before the head of the run before
   static Head recordIn(Head head, Head before, MemberListing seen, MemberDir place) {
+    Optional<ForcedOutMembers> found = find(List.of(before), seen, place, before.reached());
+    long millis =
+        findNoted(before)
+            .filter(noted -> found.equals(Optional.of(noted)))
+            .map(noted -> noted.noticed.toEpochMilli())
+            .orElse(0L);
     return head.withNotes(
         NOTE,
-        find(List.of(before), seen, place, before.reached()).stream()
-            .flatMap(
-                found -> found.names.stream().map(name -> found.listed.toEpochMilli() + " " + name))
+        found.stream()
+            .flatMap(gone -> gone.names.stream())
+            .map(name -> millis + " " + name)
             .toList());
   }
 
@@ -65,7 +75,9 @@ public record ForcedOutMembers(List<String> names, Instant listed) {
         .map(first ->
             new ForcedOutMembers(
                 lines.stream().map(parts -> parts[1]).toList(),
-                Instant.ofEpochMilli(Long.parseLong(first[0]))));
+                first[0].equals("0")
+                    ? head.reached()
+                    : Instant.ofEpochMilli(Long.parseLong(first[0]))));
   }
 
   /// The log is read only if the head's voters would be reported.
@@ -78,14 +90,14 @@ public record ForcedOutMembers(List<String> names, Instant listed) {
     return Optional.of(
             new ForcedOutMembers(
                 head.notes(Head.VOTER).stream().filter(name -> !stayed.contains(name)).toList(),
-                head.reached()))
+                now))
         .filter(gone -> stayed.size() == 1 && gone.canFormQuorum(seen))
-        .filter(gone -> isRemembered(gone.listed, now))
+        .filter(_ -> isRemembered(head.reached(), now))
         .filter(_ -> LoggedRemovals.of(place, seen.clusterId()).endWithForcing(earlier));
   }
 
-  private static boolean isRemembered(Instant listed, Instant now) {
-    return listed.plus(GracePeriods.FORMER_ADDRESS).isAfter(now);
+  private static boolean isRemembered(Instant time, Instant now) {
+    return time.plus(GracePeriods.FORMER_ADDRESS).isAfter(now);
   }
 
   private List<String> unreplaced(MemberListing seen) {
@@ -101,7 +113,7 @@ public record ForcedOutMembers(List<String> names, Instant listed) {
   /// {@return whether the operator is taken to have disabled them} Until then, a recovery waits for
   /// them too.
   public boolean isSettled(Instant now) {
-    return listed.plus(GracePeriods.SETTLED).isBefore(now);
+    return noticed.plus(GracePeriods.SETTLED).isBefore(now);
   }
 
   public Finding finding(MemberListing seen) {

@@ -79,6 +79,18 @@ class ChangedMembersIT extends Scenarios {
   }
 
   @Test
+  void theDayOfFailingBeginsWhenABackupSeesTheForcing() {
+    site.backup(m1);
+    forceTheFirst();
+    site.clock.pass(site.now().plus(Duration.ofDays(3)));
+    m1.fireweed("doctor").ends(3, Code.FORCED_MEMBER, TWO_LEFT);
+    for (int run = 0; run < 2; run++) {
+      site.backup(m1);
+      assertThat(m1.fireweed("doctor").ends(3).text()).containsPattern("FAILED.*" + TWO_LEFT);
+    }
+  }
+
+  @Test
   void aPlannedRemovalOfAllOthersIsNoAlarm() {
     for (Box box : List.of(m3, m2)) {
       m1.removeMember(box.header().getMemberId());
