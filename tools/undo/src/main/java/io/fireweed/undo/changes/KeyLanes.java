@@ -3,11 +3,13 @@ package io.fireweed.undo.changes;
 import io.fireweed.format.wire.Bytes;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.SequencedMap;
-import java.util.stream.Stream;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Chooses the act of a write of plain keys, so that a steady writer absorbs nobody else's work.
@@ -18,12 +20,13 @@ import org.jspecify.annotations.Nullable;
 /// |---|---|
 /// | puts one of the [SteadyKeys] | that of the key |
 /// | repeats a key or a [shape][KeyShapes] without a pause | that of the earlier write |
-/// | has a new shape | one in its top folder that has gained a shape since the last pause |
-/// | has a new effect | one in its top folder that has gained an effect since the last pause |
+/// | has a new shape | one that has gained a shape since the last pause, and has it in its scope |
+/// | is in no scope | one in its top folder whose scope has widened since the last pause |
 ///
-/// So an act of a few writes stays together, and so does a script, but an act that only repeats
-/// itself is closed to others. A write whose key or shape has kept recurring is routine, and does
-/// not begin to share an act with one that is not.
+/// The scope of an act is the folder of its keys, and the kinds of its writes, such as the deletion
+/// of one key. So an act of a few writes stays together, and so does a script, but an act that only
+/// repeats itself is closed to others. A write whose key or shape has kept recurring is routine,
+/// and does not begin to share an act with one that is not.
 final class KeyLanes {
   /// So many times at even intervals make a routine.
   private static final int ROUTINE_TIMES = 5;
@@ -34,12 +37,12 @@ final class KeyLanes {
   /// Where no agent has watched, so many repetitions in an act stand for a pause.
   private static final int MAX_REPETITIONS = 4;
 
+  private static final int MAX_LANES_A_PLACE = 8;
+
   /// Noise has lanes of its own, so that showing it renames no other act.
-  private record Place(Bytes folder, Act.Effect effect, boolean isNoise, boolean isRoutine) {
-    Place of(Act.Effect other) {
-      return new Place(folder, other, isNoise, isRoutine);
-    }
-  }
+  private record Place(Bytes topFolder, boolean isNoise, boolean isRoutine) {}
+
+  private record Kind(Act.Effect effect, boolean isTransaction) {}
 
   /// When a lane last gained something new.
   ///
@@ -52,16 +55,39 @@ final class KeyLanes {
     /// The number of the five minutes in which its writes began without a pause.
     final long firstCut;
 
+    /// Its scope: the kinds of its writes, and the folder that has their keys.
+    final Set<Kind> kinds = new HashSet<>();
+
+    Bytes folder;
+
     long writeCount;
     Gain shape;
-    Gain effect;
+    Gain scope;
 
-    Lane(long act, long firstCut, long writeCount, Gain shape, Gain effect) {
+    Lane(long act, Deed.Stamp first, Bytes folder) {
       this.act = act;
-      this.firstCut = firstCut;
-      this.writeCount = writeCount;
-      this.shape = shape;
-      this.effect = effect;
+      this.firstCut = Lanes.cut(first);
+      this.folder = folder;
+      this.shape = new Gain(first, 0);
+      this.scope = shape;
+    }
+
+    /// Goes on with another act.
+    Lane(long act, Lane before) {
+      this.act = act;
+      this.firstCut = before.firstCut;
+      this.kinds.addAll(before.kinds);
+      this.folder = before.folder;
+      this.writeCount = before.writeCount;
+      this.shape = before.shape;
+      this.scope = before.scope;
+    }
+
+    void widen(Kind kind, Bytes other) {
+      Bytes shared = Cover.common(folder, other);
+      folder = shared.slice(0, Bursts.directoryLength(shared));
+      kinds.add(kind);
+      scope = shape;
     }
 
     boolean isRecent(Gain gain, Deed.Stamp stamp) {
@@ -93,8 +119,8 @@ final class KeyLanes {
   private final Habits<Trail> keys = new Habits<>(Trail::new);
   private final Habits<Trail> shapes = new Habits<>(Trail::new);
 
-  /// The lane that has last gained a shape in each place.
-  private final SequencedMap<Place, Lane> gaining = new LinkedHashMap<>(16, 0.75f, true);
+  /// The lanes that have lately gained a shape in each place.
+  private final SequencedMap<Place, List<Lane>> gaining = new LinkedHashMap<>(16, 0.75f, true);
 
   KeyLanes(Drafts drafts) {
     this.drafts = drafts;
@@ -126,7 +152,7 @@ final class KeyLanes {
     Lane lane =
         repeated.isPresent()
             ? goOn(repeated.get().lane(), repeated.get().stamp(), deed)
-            : gain(deed, habits.stream().anyMatch(KeyLanes::isRoutine));
+            : gain(deed, rows.size() > 1, habits.stream().anyMatch(KeyLanes::isRoutine));
     habits.forEach(habit -> habit.note.add(lane, deed.stamp()));
     return drafts.find(lane.act).orElseThrow();
   }
@@ -149,41 +175,44 @@ final class KeyLanes {
   private Lane goOn(Lane lane, Deed.Stamp last, Deed deed) throws IOException {
     lane.writeCount++;
     return Lanes.isCut(lane.firstCut, last, deed.stamp())
-        ? new Lane(drafts.begin(deed).name, lane.firstCut, lane.writeCount, lane.shape, lane.effect)
+        ? new Lane(drafts.begin(deed).name, lane)
         : lane;
   }
 
   /// {@return the lane of a deed that repeats nothing}
-  private Lane gain(Deed deed, boolean isRoutine) throws IOException {
+  private Lane gain(Deed deed, boolean isTransaction, boolean isRoutine) throws IOException {
     Deed.Stamp stamp = deed.stamp();
-    Place place =
-        new Place(
-            Bursts.topFolder(deed.edit().step().key()), deed.effect(), deed.isNoise(), isRoutine);
-    Optional<Lane> alike = find(place).filter(lane -> lane.isRecent(lane.shape, stamp));
+    Bytes key = deed.edit().step().key();
+    Bytes folder = key.slice(0, Bursts.directoryLength(key));
+    Kind kind = new Kind(deed.effect(), isTransaction);
+    List<Lane> recent =
+        gaining.computeIfAbsent(
+            new Place(Bursts.topFolder(key), deed.isNoise(), isRoutine), _ -> new ArrayList<>());
+    recent.removeIf(lane -> !isOpen(lane) || !lane.isRecent(lane.shape, stamp));
+    Optional<Lane> alike =
+        recent.stream()
+            .filter(lane -> lane.kinds.contains(kind) && folder.startsWith(lane.folder))
+            .max(Comparator.comparingInt(lane -> lane.folder.length()));
     Optional<Lane> near =
-        alike.or(() ->
-            Stream.of(Act.Effect.values())
-                .flatMap(effect -> find(place.of(effect)).stream())
-                .filter(lane -> lane.isRecent(lane.effect, stamp))
-                .findFirst());
-    Gain first = new Gain(stamp, 0);
+        alike.or(
+            () -> recent.stream().filter(lane -> lane.isRecent(lane.scope, stamp)).findFirst());
+    near.ifPresent(recent::remove);
     Lane lane =
         near.isPresent()
             ? goOn(near.get(), near.get().shape.stamp(), deed)
-            : new Lane(drafts.begin(deed).name, Lanes.cut(stamp), 0, first, first);
+            : new Lane(drafts.begin(deed).name, stamp, folder);
     lane.shape = new Gain(stamp, lane.writeCount);
     if (alike.isEmpty()) {
-      lane.effect = lane.shape;
+      lane.widen(kind, folder);
     }
-    gaining.put(place, lane);
+    recent.add(lane);
+    if (recent.size() > MAX_LANES_A_PLACE) {
+      recent.removeFirst();
+    }
     if (gaining.size() > Lanes.MAX_LANES) {
       gaining.pollFirstEntry();
     }
     return lane;
-  }
-
-  private Optional<Lane> find(Place place) {
-    return Optional.ofNullable(gaining.get(place)).filter(this::isOpen);
   }
 
   /// No act goes on across a gap or a restore.

@@ -160,8 +160,7 @@ class SteadyWritersTest {
       PlayedMachine.Kind kind, long millis, boolean isNumbered) throws IOException {
     String[] keys = new String[100];
     for (int i = 0; i < keys.length; i++) {
-      keys[i] =
-          "/cfg/" + (isNumbered ? "k" + i : "" + (char) ('a' + i / 10) + (char) ('a' + i % 10));
+      keys[i] = "/cfg/" + (isNumbered ? "k" + i : word(i));
     }
     begin(kind, keys);
     repeat(5, 2000, n -> etcd.put("/cfg/status", "n" + n));
@@ -172,6 +171,39 @@ class SteadyWritersTest {
     }
 
     assertThat(lines()).hasSize(2).last().asString().startsWith(name + " 100 keys like /cfg/");
+  }
+
+  private static String word(int number) {
+    return "" + (char) ('a' + number / 10) + (char) ('a' + number % 10);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "/profile"})
+  void aProgramWhoseKeysAreWordsAbsorbsNoWriteOutsideItsFolder(String end) throws IOException {
+    begin(PlayedMachine.Kind.AGENT);
+    repeat(20, 2000, n -> etcd.put("/app/users/" + word(n) + end, "v"));
+    long bad = etcd.put("/app/db-url", "bad");
+    repeat(20, 2000, n -> etcd.put("/app/users/" + word(n) + end, "v"));
+
+    assertThat(lines())
+        .containsExactly("3 create 40 keys like /app/users/*", bad + " create /app/db-url");
+  }
+
+  @Test
+  void aWorkerWhoseKeysAreWordsAbsorbsNoDeletionOfThePrefix() throws IOException {
+    begin(PlayedMachine.Kind.AGENT, "/jobs/" + word(0), "/jobs/waiting");
+    repeat(
+        20,
+        2000,
+        n -> {
+          etcd.put("/jobs/" + word(n + 1), "v");
+          etcd.delete("/jobs/" + word(n));
+        });
+    long deletion = etcd.delete(keysUnder("/jobs/"));
+    repeat(20, 2000, n -> etcd.put("/jobs/" + word(n + 1), "v"));
+    machine.save();
+
+    assertThat(revisionsOf(deletion)).containsExactly(deletion);
   }
 
   @Test
