@@ -262,7 +262,7 @@ public final class CopySetup {
         throw new RefusedException(
             Code.KEYS_NEEDED,
             kit.get() + " lacks the secret key or the link key, and a drill needs both",
-            "name the recovery kit; if you use your own age key, append it to the kit");
+            "name the recovery kit; if you use your own age key, append it to a copy of the kit that only this machine has");
       }
       Catalog catalog = source.recentCatalog();
       for (String name : catalog.clusters()) {
