@@ -3,7 +3,6 @@ package io.fireweed.backup;
 import io.fireweed.api.rpc.MoveLeaderRequest;
 import io.fireweed.api.rpc.StatusRequest;
 import io.fireweed.api.rpc.StatusResponse;
-import io.fireweed.backup.connect.AnsweringMember;
 import io.fireweed.client.ClientOptions;
 import io.fireweed.client.EtcdClient;
 import io.fireweed.client.Rpc;
@@ -144,7 +143,7 @@ final class EtcdSite implements AutoCloseable {
   }
 
   long revision() {
-    return client.range(AnsweringMember.SMALLEST_READ).getHeader().getRevision();
+    return client.range(EtcdClient.SMALLEST_READ).getHeader().getRevision();
   }
 
   /// Takes a step for each character: a letter puts that key, `.` only lengthens the raft log, and
@@ -216,7 +215,7 @@ final class EtcdSite implements AutoCloseable {
     Eventually.within(
         PATIENCE,
         member(index)::logText,
-        () -> ask(index, Rpc.RANGE, AnsweringMember.SMALLEST_READ).hasHeader());
+        () -> ask(index, Rpc.RANGE, EtcdClient.SMALLEST_READ).hasHeader());
   }
 
   /// Starts a member that has ended, and waits until it serves.

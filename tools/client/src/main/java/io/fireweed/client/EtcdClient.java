@@ -32,6 +32,7 @@ import io.fireweed.api.rpc.WatchCreateRequest;
 import io.fireweed.api.rpc.WatchResponse;
 import io.fireweed.api.rpc.mvcc.KeyValue;
 import io.fireweed.format.fault.Fault;
+import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.wire.Bytes;
 import io.grpc.CallOptions;
 import io.grpc.StatusRuntimeException;
@@ -44,6 +45,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /// Blocking calls to an etcd cluster; safe for use by several threads.
 ///
@@ -53,6 +55,10 @@ import java.util.function.Consumer;
 /// and members that are not there, [io.fireweed.format.fault.RefusedException] when a member said
 /// no.
 public final class EtcdClient implements AutoCloseable {
+  /// The cheapest linearizable read.
+  public static final RangeRequest SMALLEST_READ =
+      RangeRequest.newBuilder().setKey(ByteString.copyFrom(new byte[1])).setCountOnly(true).build();
+
   private final ClientOptions options;
   private final Connections connections;
   private final ClusterCalls calls;
@@ -129,6 +135,29 @@ public final class EtcdClient implements AutoCloseable {
                 channel,
                 CallOptions.DEFAULT.withDeadlineAfter(limit.toNanos(), TimeUnit.NANOSECONDS),
                 request));
+  }
+
+  /// {@return the ids and the cluster's revision, as a quorum confirms it}
+  public ResponseHeader header() {
+    return headerBy(() -> range(SMALLEST_READ), () -> txn(TxnRequest.getDefaultInstance()));
+  }
+
+  /// {@return the same from one member, which is asked once}
+  public ResponseHeader header(Endpoint endpoint, Duration limit) {
+    return headerBy(
+        () -> askOnce(endpoint, Rpc.RANGE, SMALLEST_READ, limit),
+        () -> askOnce(endpoint, Rpc.TXN, TxnRequest.getDefaultInstance(), limit));
+  }
+
+  /// A member catches up with the quorum before it denies a read. An empty transaction needs no
+  /// permission, but by itself it would not wait for the quorum.
+  private static ResponseHeader headerBy(
+      Supplier<RangeResponse> read, Supplier<TxnResponse> empty) {
+    try {
+      return read.get().getHeader();
+    } catch (RefusedException denied) {
+      return empty.get().getHeader();
+    }
   }
 
   /// {@return one watch at one member}

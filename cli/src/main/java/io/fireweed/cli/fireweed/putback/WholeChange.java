@@ -23,8 +23,9 @@ import java.util.stream.Stream;
 ///
 /// @param isForced whether the operator accepts that part
 record WholeChange(Invocation call, OpenTimeline open, ActWrites change, boolean isForced) {
-  /// A timer's backups are always a little behind, so that is no reason to refuse a range.
-  private static final Duration USUAL_LAG = Duration.ofSeconds(30);
+  /// A range may end so long before the present. It is stricter than the lag that a listing allows
+  /// a timer, because half of a range would be written.
+  private static final Duration ALLOWED_AGE = Duration.ofSeconds(30);
 
   /// What is missing well after a single change does not matter, because the later values are read
   /// from the cluster.
@@ -54,8 +55,10 @@ record WholeChange(Invocation call, OpenTimeline open, ActWrites change, boolean
           "nothing was written, because the change may go on after revision %d, where the backups end"
               .formatted(open.timeline().upTo()),
           Advice.of(
-                  "to undo only the writes that they have, add --force; otherwise stop the writer, and before you list the changes again, run: ")
-              .run("fireweed backup"));
+                  "to undo only the saved writes, add --force; otherwise stop the writer, and run: ")
+              .run("fireweed backup")
+              .and("; the rest is then a further change, so preview both as a range: ")
+              .run("fireweed undo REPO --since rev:" + (change.acts().getFirst().name() - 1)));
     }
     open.findLag()
         .map(Finding::message)
@@ -74,7 +77,7 @@ record WholeChange(Invocation call, OpenTimeline open, ActWrites change, boolean
         "the cluster %s later changes than the backups, which end at revision %d"
             .formatted(unsaved == Revert.Unsaved.SOME ? "has" : "may have", timeline.upTo());
     boolean isLate =
-        open.findLag().isPresent() || timeline.reached().plus(USUAL_LAG).isBefore(call.now());
+        open.findLag().isPresent() || timeline.reached().plus(ALLOWED_AGE).isBefore(call.now());
     if (unsaved != Revert.Unsaved.NONE && isLate && !isForced) {
       throw new RefusedException(
           Code.CANNOT_UNDO,

@@ -8,8 +8,10 @@ import io.fireweed.fixtures.Slow;
 import io.fireweed.format.fault.Code;
 import io.fireweed.it.cluster.Kind;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -151,7 +153,54 @@ class StoppedBackupsIT {
 
     assertThat(undo(change).requireExit(3).err()).contains(Code.POINT_INCOMPLETE.tag());
     assertThat(undo(old).requireSuccess().out()).contains("done: 1 written");
+    assertThat(undo(change).err()).contains("--since rev:" + old);
+    saver.commandsAhead = Duration.ZERO;
+    saver.command().requireSuccess();
+    assertThat(
+            saver
+                .read("undo", "", "--since=rev:" + old, "--prefix=/app/", "--confirm")
+                .requireSuccess()
+                .out())
+        .contains("done: 100 written");
+  }
+
+  @Test
+  void aChangeThatBeginsInAHoleIsUndoneOnlyByForce() throws IOException {
+    write(0, 100, "good");
+    saver.command().requireSuccess();
+    site.etcdctl("compact " + (write(0, 50, "bad") + 49));
+    saver.command();
+    long change = write(50, 100, "bad");
+    saver.command();
+
+    assertThat(undo(change).requireExit(3).err()).contains(Code.POINT_INCOMPLETE.tag());
     assertThat(undo(change, "--force").requireSuccess().out()).contains("done: 50 written");
+  }
+
+  @Test
+  void aMemberWithoutAQuorumDoesNotAnswerForTheCluster() throws IOException {
+    try (Site three = new Site(Files.createDirectory(folder.resolve("three")), Kind.GO_3_5, 3)) {
+      Saver timer = new Saver(folder.resolve("three"), three.urls());
+      timer.command().requireSuccess();
+      three.client().put("/unsaved", "1");
+      three.member(1).kill();
+      three.member(2).freeze();
+      timer.commandsAhead = LATER;
+
+      assertThat(timer.read("changes", "").requireSuccess().err()).contains("does not answer");
+    }
+  }
+
+  @Test
+  void theBackupsOfAReplacedClusterAreNotItsPresent() throws IOException {
+    saver.command().requireSuccess();
+    site.lose();
+    site.restore(saver, "@latest", List.of("--token", "another"));
+
+    requireBehind(saver.read("pin", "@latest", "--name", "before-upgrade"));
+    requireBehind(saver.read("changes", ""));
+    saver.command().requireSuccess();
+    saver.read("pin", "@latest", "--name", "before-upgrade").requireSuccess();
   }
 
   @Test

@@ -42,9 +42,6 @@ public record AnsweringMember(EtcdClient client, Endpoint endpoint, StatusRespon
   /// The key of one zero byte. As both the start and the end of a range, it selects all keys.
   public static final ByteString LOWEST_KEY = ByteString.copyFrom(new byte[1]);
 
-  public static final RangeRequest SMALLEST_READ =
-      RangeRequest.newBuilder().setKey(LOWEST_KEY).setCountOnly(true).build();
-
   public static final Duration CALL_LIMIT = Duration.ofSeconds(15);
 
   private static final String NO_LOGIN = "user name is empty";
@@ -145,7 +142,8 @@ public record AnsweringMember(EtcdClient client, Endpoint endpoint, StatusRespon
   public long revision(Duration limit) {
     try {
       ResponseHeader header =
-          guarded(() -> client.askOnce(endpoint, Rpc.RANGE, SMALLEST_READ, limit)).getHeader();
+          guarded(() -> client.askOnce(endpoint, Rpc.RANGE, EtcdClient.SMALLEST_READ, limit))
+              .getHeader();
       requireSame(header);
       return header.getRevision();
     } catch (MemberFailure failure) {

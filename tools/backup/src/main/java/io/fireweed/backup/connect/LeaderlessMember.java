@@ -72,8 +72,7 @@ public record LeaderlessMember(Endpoint endpoint, StatusResponse status, Calls c
   }
 
   private boolean hasWritesMissingAt(Calls serving, long revision) {
-    if (serving.ask(Rpc.RANGE, AnsweringMember.SMALLEST_READ).getHeader().getRevision()
-        < revision) {
+    if (serving.ask(Rpc.RANGE, EtcdClient.SMALLEST_READ).getHeader().getRevision() < revision) {
       return true;
     }
     return revision > 1

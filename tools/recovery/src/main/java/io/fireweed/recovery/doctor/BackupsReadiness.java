@@ -168,7 +168,7 @@ record BackupsReadiness(Machine machine, OtherRepository other, Instant now, Che
       throws IOException {
     try (BackupLag lag = new BackupLag(repository, new Moment.Latest(), history, _ -> {}, clock)) {
       Catalog _ = lag.list();
-      lag.find().ifPresent(found -> checks.add(Part.BACKUPS, State.FAILED, found));
+      lag.findOfSameCluster().ifPresent(found -> checks.add(Part.BACKUPS, State.FAILED, found));
     }
   }
 

@@ -1,7 +1,6 @@
 package io.fireweed.restore.point;
 
 import io.fireweed.api.rpc.ResponseHeader;
-import io.fireweed.api.rpc.TxnRequest;
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.ClusterGeneration;
 import io.fireweed.archive.catalog.ClusterGenerations;
@@ -13,9 +12,9 @@ import io.fireweed.archive.point.write.BuiltPoint;
 import io.fireweed.client.ClientOptions;
 import io.fireweed.client.EtcdClient;
 import io.fireweed.client.PastEvents;
-import io.fireweed.client.Rpc;
 import io.fireweed.format.fault.Advice;
 import io.fireweed.format.fault.Code;
+import io.fireweed.format.fault.FailureText;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.Finding;
 import io.fireweed.host.Retry;
@@ -38,7 +37,8 @@ import java.util.stream.Stream;
 ///
 /// | the cluster | result |
 /// |---|---|
-/// | is not configured, does not answer, or is another than that of the backups | no lag |
+/// | is not configured, or has no quorum that answers | no lag |
+/// | has another id than that of the backups, and a higher revision | a lag, except for recoveries |
 /// | has only written keys that may wait, and an agent runs | no lag |
 /// | has later writes, and an agent runs | the agent is waited for |
 /// | has later writes, and a timer is within [its usual lag][Alarms#usualLag] | no lag; a note |
@@ -68,6 +68,7 @@ public final class BackupLag implements AutoCloseable {
   private Optional<Catalog> uncompared = Optional.empty();
 
   private Optional<Finding> lag = Optional.empty();
+  private Optional<Finding> successor = Optional.empty();
 
   /// Begins to ask the cluster, if a moment may lie at the end of the backups.
   ///
@@ -95,29 +96,23 @@ public final class BackupLag implements AutoCloseable {
   }
 
   /// Certificates that cannot be read must not keep anybody from the backups.
-  private static Optional<EtcdClient> connect(ClientOptions options) {
+  private Optional<EtcdClient> connect(ClientOptions options) {
     try {
       return Optional.of(EtcdClient.open(options));
     } catch (Fault unusable) {
+      notes.accept(
+          "the cluster cannot be asked, so it may have later writes than the backups: "
+              + FailureText.of(unusable));
       return Optional.empty();
     }
   }
 
-  /// An empty transaction needs no permission, and is linearizable.
   private void ask(EtcdClient etcd) {
     Stream<CompletableFuture<?>> calls =
         etcd.endpoints().stream()
             .map(endpoint ->
                 CompletableFuture.runAsync(
-                    () ->
-                        answer.complete(
-                            Optional.of(
-                                etcd.askOnce(
-                                        endpoint,
-                                        Rpc.TXN,
-                                        TxnRequest.getDefaultInstance(),
-                                        AGENT_LIMIT)
-                                    .getHeader())),
+                    () -> answer.complete(Optional.of(etcd.header(endpoint, AGENT_LIMIT))),
                     Thread::startVirtualThread));
     CompletableFuture<?> _ =
         CompletableFuture.allOf(calls.toArray(CompletableFuture<?>[]::new))
@@ -164,6 +159,11 @@ public final class BackupLag implements AutoCloseable {
 
   /// {@return that the cluster has writes which [#list] lacks, if that is not ordinary}
   public Optional<Finding> find() throws IOException {
+    return findOfSameCluster().or(() -> successor);
+  }
+
+  /// {@return the same, unless another cluster runs} A machine that restores late meets that one.
+  public Optional<Finding> findOfSameCluster() throws IOException {
     if (uncompared.isPresent()) {
       Catalog _ = compare(uncompared.get());
       uncompared = Optional.empty();
@@ -176,6 +176,13 @@ public final class BackupLag implements AutoCloseable {
     return point.lacking(find().map(Finding::printed).stream().toList());
   }
 
+  /// {@return the same for a point that is to be restored}
+  BuiltPoint addToRestored(BuiltPoint point) throws IOException {
+    Optional<Finding> own = findOfSameCluster();
+    successor.map(Finding::message).ifPresent(notes);
+    return point.lacking(own.map(Finding::printed).stream().toList());
+  }
+
   private Catalog compare(Catalog first) throws IOException {
     Optional<ResponseHeader> header = answer.getNow(Optional.empty());
     if (header.isEmpty()) {
@@ -185,7 +192,7 @@ public final class BackupLag implements AutoCloseable {
     ResponseHeader live = header.get();
     Catalog all = first;
     Optional<ClusterGeneration> behind = findBehind(all, live);
-    if (behind.filter(this::hasAgent).isPresent()) {
+    if (behind.filter(generation -> isOf(generation, live) && hasAgent(generation)).isPresent()) {
       if (mayAllWait(behind.get().lastRevision(), live.getRevision())) {
         return all;
       }
@@ -195,41 +202,50 @@ public final class BackupLag implements AutoCloseable {
         behind = findBehind(all, live);
       }
     }
-    behind.ifPresent(generation -> report(generation, live.getRevision()));
+    behind.ifPresent(generation -> report(generation, live));
     return all;
   }
 
-  private void report(ClusterGeneration generation, long revision) {
+  private void report(ClusterGeneration generation, ResponseHeader live) {
     String text =
-        "the backups end at revision %d (%s), but the cluster is at revision %d"
+        "the backups end at revision %d (%s), but %s is at revision %d"
             .formatted(
                 generation.lastRevision(),
                 reached(generation).truncatedTo(ChronoUnit.SECONDS),
-                revision);
+                isOf(generation, live)
+                    ? "the cluster"
+                    : "another cluster runs at the endpoints, and",
+                live.getRevision());
+    Finding finding =
+        new Finding(
+            Code.BACKUP_BEHIND,
+            text,
+            Advice.of("start the agent or the timer; to save the rest now: ")
+                .run("fireweed backup"));
     boolean hasTimer =
         heads(generation)
             .filter(head -> head.findTick().isEmpty())
             .anyMatch(head ->
                 !head.reached().plus(Alarms.usualLag(head.every())).isBefore(clock.instant()));
-    if (hasTimer) {
+    if (!isOf(generation, live)) {
+      successor = Optional.of(finding);
+    } else if (hasTimer) {
       notes.accept(text + "; the next backup run will save the rest");
     } else {
-      lag =
-          Optional.of(
-              new Finding(
-                  Code.BACKUP_BEHIND,
-                  text,
-                  Advice.of("start the agent or the timer; to save the rest now: ")
-                      .run("fireweed backup")));
+      lag = Optional.of(finding);
     }
   }
 
   private Optional<ClusterGeneration> findBehind(Catalog all, ResponseHeader live)
       throws IOException {
     return findEnd(all)
-        .filter(generation -> generation.lastRevision() < live.getRevision())
         .filter(generation ->
-            heads(generation).anyMatch(head -> head.clusterId() == live.getClusterId()));
+            generation.lastRevision() < live.getRevision()
+                && heads(generation).findAny().isPresent());
+  }
+
+  private static boolean isOf(ClusterGeneration generation, ResponseHeader live) {
+    return heads(generation).anyMatch(head -> head.clusterId() == live.getClusterId());
   }
 
   /// {@return the newest generation, unless the moment lies before its end}

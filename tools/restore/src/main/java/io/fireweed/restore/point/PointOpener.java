@@ -343,7 +343,7 @@ public record PointOpener(
           built = built.lacking(check.lacksOf(later).values().stream().map(Lack::text).toList());
         }
         return announce(
-            new RepositoryPoint(repository, catalog, scratch, lag.addTo(built)),
+            new RepositoryPoint(repository, catalog, scratch, lag.addToRestored(built)),
             moment,
             isSearched ? Optional.of(later) : Optional.empty());
       } catch (IOException | RuntimeException failure) {

@@ -54,8 +54,7 @@ final class LivingKeys implements Keyspace {
 
   /// {@return the cluster's id and revision}
   ResponseHeader header() {
-    // It needs no permission, and is linearizable.
-    return patiently(() -> client.txn(TxnRequest.getDefaultInstance())).getHeader();
+    return patiently(client::header);
   }
 
   List<Long> memberIds() {

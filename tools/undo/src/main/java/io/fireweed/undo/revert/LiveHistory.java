@@ -1,12 +1,10 @@
 package io.fireweed.undo.revert;
 
-import io.fireweed.api.rpc.TxnRequest;
 import io.fireweed.api.rpc.mvcc.Event;
 import io.fireweed.archive.catalog.Span;
 import io.fireweed.archive.rows.Row;
 import io.fireweed.client.EtcdClient;
 import io.fireweed.client.PastEvents;
-import io.fireweed.client.Rpc;
 import io.fireweed.format.schema.Revision;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.kubernetes.cipher.Decryption;
@@ -41,7 +39,7 @@ public record LiveHistory(EtcdClient client, Decryption decryption, boolean need
         new PastEvents(client, /* needsEarlierValues= */ false, PATIENCE)
             .read(
                 savedRevision + 1,
-                client.ask(Rpc.TXN, TxnRequest.getDefaultInstance()).getHeader().getRevision(),
+                client.header().getRevision(),
                 event -> goesOn.test(Row.of(event, Revision.of(event.getKv().getModRevision()))));
   }
 

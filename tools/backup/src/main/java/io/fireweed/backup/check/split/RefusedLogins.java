@@ -8,6 +8,7 @@ import io.fireweed.backup.connect.AuthState;
 import io.fireweed.backup.connect.LiveCluster;
 import io.fireweed.client.CallWords;
 import io.fireweed.client.Endpoint;
+import io.fireweed.client.EtcdClient;
 import io.fireweed.client.MemberMetrics;
 import io.fireweed.client.Rpc;
 import io.fireweed.format.fault.Fault;
@@ -87,8 +88,7 @@ record RefusedLogins(
       RangeResponse _ =
           cluster
               .dial(endpoint)
-              .askOnce(
-                  endpoint, Rpc.RANGE, AnsweringMember.SMALLEST_READ, AnsweringMember.CALL_LIMIT);
+              .askOnce(endpoint, Rpc.RANGE, EtcdClient.SMALLEST_READ, AnsweringMember.CALL_LIMIT);
       return Optional.empty();
     } catch (Fault failure) {
       return Optional.of(failure);
