@@ -69,6 +69,7 @@ class ChangedMembersIT extends Scenarios {
     forceTheFirst();
     site.backup(m1);
 
+    site.backup(m1);
     site.clock.pass(site.now().plus(Duration.ofHours(25)));
     site.backup(m1);
     m1.fireweed("doctor").ends(0, Code.FORCED_MEMBER, TWO_LEFT);
