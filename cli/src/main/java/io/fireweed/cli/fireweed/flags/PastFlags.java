@@ -85,6 +85,7 @@ public final class PastFlags {
       Disk disk, Invocation call, Excerpt excerpt, PointRequest.ExpiredTime expiredTime)
       throws IOException {
     return PointFlags.opener(disk, call)
+        .forKeys()
         .comparingWith(Optional.empty())
         .open(name(disk, call, 0), trust(call), excerpt, expiredTime);
   }

@@ -113,7 +113,7 @@ public final class UndoVerb {
     this.location = PeriodFlags.repository(call, "undo");
     this.commands = UndoCommand.of(call);
     this.cluster = TargetCluster.of(call, location.orElse(""));
-    this.opener = PointFlags.opener(disk, call).comparingWith(cluster.asSource());
+    this.opener = PointFlags.opener(disk, call).forKeys().comparingWith(cluster.asSource());
   }
 
   public static Command command() {

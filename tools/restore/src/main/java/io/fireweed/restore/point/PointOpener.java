@@ -34,6 +34,7 @@ import io.fireweed.restore.folder.FolderReader;
 import io.fireweed.restore.folder.Series;
 import io.fireweed.restore.folder.SnapshotFolder;
 import io.fireweed.restore.history.History;
+import io.fireweed.restore.plan.StoredSentences;
 import io.fireweed.restore.repository.OpenRepository;
 import io.fireweed.restore.repository.SourceCluster;
 import java.io.IOException;
@@ -95,6 +96,12 @@ public record PointOpener(
         ? new PointOpener(
             disk, repositories, history, folders, listener, clock, options.excused(saved.moment()))
         : this;
+  }
+
+  /// {@return an opener for a command that writes only keys, and so misses no change of users}
+  public PointOpener forKeys() {
+    return new PointOpener(
+        disk, repositories, history, folders, listener, clock, StoredSentences::isAboutUsers);
   }
 
   /// {@return an opener that compares the end of the backups with another cluster, or with none}
