@@ -1,6 +1,7 @@
 package io.fireweed.cli.fireweed.putback;
 
 import io.fireweed.archive.catalog.Moment;
+import io.fireweed.archive.catalog.Span;
 import io.fireweed.archive.health.Gap;
 import io.fireweed.archive.timeline.Timeline;
 import io.fireweed.cli.command.Invocation;
@@ -59,6 +60,17 @@ record WholeChange(Invocation call, OpenTimeline open, ActWrites change, boolean
               .run("fireweed backup")
               .and("; the rest is then a further change, so preview both as a range: ")
               .run("fireweed undo REPO --since rev:" + (change.acts().getFirst().name() - 1)));
+    }
+    Optional<Span> script = change.findScript();
+    if (script.isPresent() && !isForced) {
+      throw new RefusedException(
+          Code.CANNOT_UNDO,
+          "nothing was written, because the revisions %s look like one script that a backup has cut into several changes"
+              .formatted(script.get()),
+          Advice.of("to undo only this change, add --force; to preview all of them: ")
+              .run(
+                  "fireweed undo REPO --since rev:%d --until rev:%d"
+                      .formatted(script.get().first() - 1, script.get().last())));
     }
     open.findLag()
         .map(Finding::message)

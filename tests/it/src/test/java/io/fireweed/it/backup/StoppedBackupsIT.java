@@ -109,7 +109,7 @@ class StoppedBackupsIT {
   void aTimerMayLagAsUsual() throws IOException {
     saver.command().requireSuccess();
     write(0, 1, "new");
-    assertThat(saver.read("changes", "").requireSuccess().err()).contains("the next backup run");
+    assertThat(saver.read("changes", "").requireSuccess().err()).contains("runs of a timer");
     saver.commandsAhead = LATER;
     requireBehind(saver.read("changes", ""));
   }
@@ -175,6 +175,33 @@ class StoppedBackupsIT {
 
     assertThat(undo(change).requireExit(3).err()).contains(Code.POINT_INCOMPLETE.tag());
     assertThat(undo(change, "--force").requireSuccess().out()).contains("done: 50 written");
+  }
+
+  @Test
+  void aScriptThatATimerHasCutGoesBackWhole() throws IOException {
+    write(0, 20, "good");
+    saver.command().requireSuccess();
+    long change = write(0, 10, "bad");
+    saver.command().requireSuccess();
+    write(10, 20, "bad");
+    saver.command().requireSuccess();
+
+    String range = "--since rev:%d --until rev:%d".formatted(change - 1, change + 19);
+    assertThat(undo(change).requireExit(4).err()).contains(range);
+    assertThat(undo(change + 10).requireExit(4).err()).contains(range);
+    assertThat(saver.read("undo", "", (range + " --confirm").split(" ")).requireSuccess().out())
+        .contains("done: 20 written");
+  }
+
+  @Test
+  void aNewUserKeepsNoKeyFromGoingBack() throws IOException {
+    saver.command().requireSuccess();
+    write(0, 1, "v");
+    long change = site.client().put("/first", "bad");
+    site.etcdctl("user add alice:secret");
+    saver.command().requireSuccess();
+
+    undo(change).requireSuccess();
   }
 
   @Test

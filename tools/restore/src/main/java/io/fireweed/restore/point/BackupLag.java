@@ -230,7 +230,7 @@ public final class BackupLag implements AutoCloseable {
     if (!isOf(generation, live)) {
       successor = Optional.of(finding);
     } else if (hasTimer) {
-      notes.accept(text + "; the next backup run will save the rest");
+      notes.accept(text + "; the later writes are left out, as usual between the runs of a timer");
     } else {
       lag = Optional.of(finding);
     }

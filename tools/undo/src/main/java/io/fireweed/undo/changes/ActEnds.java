@@ -1,5 +1,6 @@
 package io.fireweed.undo.changes;
 
+import io.fireweed.archive.catalog.Span;
 import io.fireweed.archive.health.Gap;
 import io.fireweed.archive.timeline.WriteTime;
 import io.fireweed.kubernetes.key.ObjectKey;
@@ -8,7 +9,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// Finds out whether one act may have writes that the backups lack: in a gap before or after it, or
-/// after their end.
+/// after their end. A backup may also have cut it from the rest of its script.
 ///
 /// Only deeds count, because what Kubernetes deletes in consequence comes back with its cause. The
 /// deletion of a namespace never waits for later writes, since its rescue is urgent.
@@ -31,6 +32,7 @@ final class ActEnds {
   private Deed.@Nullable Stamp last;
   private boolean deletesNamespace;
   private Optional<Gap> lack = Optional.empty();
+  private Optional<Span> script = Optional.empty();
   private long savedKeyCount = Long.MAX_VALUE;
 
   /// @param name 0 if no act is asked for
@@ -46,6 +48,14 @@ final class ActEnds {
   }
 
   void hear(Deed deed, Draft owner) {
+    Draft own = owner.name == name ? owner : draft;
+    // A single write after a script is more likely another person's than the script's last.
+    if (own != null
+        && owner.script == own.script
+        && owner.script != owner.name
+        && owner.keyCount() > 1) {
+      script = Optional.of(new Span(owner.script, deed.stamp().revision()));
+    }
     if (owner.name != name) {
       return;
     }
@@ -92,6 +102,11 @@ final class ActEnds {
   /// {@return a gap in which the act may begin or go on}
   Optional<Gap> findLack() {
     return lack;
+  }
+
+  /// {@return the revisions of a script of which the act may be only a part}
+  Optional<Span> findScript() {
+    return script;
   }
 
   /// Takes the news that the saved rows have ended. {@return the act, as far as it is saved}

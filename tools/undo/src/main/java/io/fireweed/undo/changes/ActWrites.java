@@ -177,6 +177,11 @@ public final class ActWrites implements AutoCloseable {
     return isOfOneAct ? changes.findLack() : changes.gaps().stream().findFirst();
   }
 
+  /// {@return the revisions of a script that a backup may have cut into this act and others}
+  public Optional<Span> findScript() {
+    return changes.findScript();
+  }
+
   /// {@return whether writes that the backups lack so far may belong to the one act}
   public boolean goesOnUnsaved() {
     return changes.goesOnUnsaved();

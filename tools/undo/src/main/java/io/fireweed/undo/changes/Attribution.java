@@ -7,6 +7,8 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Decides to which [Act] each write belongs, if to any.
@@ -250,10 +252,21 @@ final class Attribution implements AutoCloseable {
       return drafts.begin(deed);
     }
     if (deed.edit().step().object().isEmpty()) {
-      return keyLanes.join(deed, rows);
+      return keyLanes.join(deed, rows, actsOfDeletedKeys(deed));
     }
     Optional<Draft> ofHelm = isTransaction() ? Optional.empty() : helm.join(deed);
     return ofHelm.isPresent() ? ofHelm.get() : lanes.join(deed, lastAct);
+  }
+
+  /// {@return the acts whose puts the revision deletes} Within such an act, the deletion could not
+  /// be undone. Only a single key that goes within a moment passes for a temporary one.
+  private Set<Long> actsOfDeletedKeys(Deed deed) {
+    return !deed.edit().isRemoval() || (!isTransaction() && deed.edit().step().seen().isExact())
+        ? Set.of()
+        : rows.stream()
+            .filter(Edit::isRemoval)
+            .map(row -> writers.get(row.hash())[ACT])
+            .collect(Collectors.toSet());
   }
 
   private void record(Edit edit, Draft draft, Write.Role role) throws IOException {

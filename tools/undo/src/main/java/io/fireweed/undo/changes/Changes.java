@@ -31,10 +31,12 @@ public final class Changes implements AutoCloseable {
   private final SeenRoots roots;
   private final List<Span> restorable;
   private final Optional<Gap> lack;
+  private final Optional<Span> script;
   private final boolean goesOnUnsaved;
 
   private Changes(ChangeSpool spool, Scan scan, Timeline timeline, boolean goesOnUnsaved) {
-    this.lack = scan.findLack();
+    this.lack = scan.ends().findLack();
+    this.script = scan.ends().findScript();
     this.goesOnUnsaved = goesOnUnsaved;
     this.spool = spool;
     this.gaps = scan.gaps();
@@ -165,6 +167,10 @@ public final class Changes implements AutoCloseable {
 
   Optional<Gap> findLack() {
     return lack;
+  }
+
+  Optional<Span> findScript() {
+    return script;
   }
 
   boolean goesOnUnsaved() {

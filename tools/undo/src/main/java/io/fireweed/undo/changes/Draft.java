@@ -25,6 +25,9 @@ final class Draft {
   long lastRevision;
   WriteTime lastSeen;
 
+  /// The name of the first act of the script to which it may belong, if a backup has cut that.
+  long script;
+
   /// Whether it is that of one of the [SteadyKeys].
   boolean isOfSteadyKey;
 
@@ -50,6 +53,7 @@ final class Draft {
     this.name = deed.edit().step().revision();
     this.seen = deed.stamp().best();
     this.lastSeen = seen;
+    this.script = name;
     this.isPutBack = deed.isPutBack();
     this.manager = isPutBack ? "" : deed.manager();
     this.origin = new Act.Item(deed.edit().step().key(), deed.effect());
@@ -93,8 +97,12 @@ final class Draft {
     return createdCount + changedCount + deletedCount;
   }
 
+  long keyCount() {
+    return selectedCount() + unselectedCount;
+  }
+
   boolean hasPutOneKey() {
-    return selectedCount() + unselectedCount == 1 && deletedCount == 0;
+    return keyCount() == 1 && deletedCount == 0;
   }
 
   void addConsequence(Step step) {

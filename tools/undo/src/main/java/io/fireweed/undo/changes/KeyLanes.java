@@ -31,7 +31,7 @@ final class KeyLanes {
   /// So many times at even intervals make a routine.
   private static final int ROUTINE_TIMES = 5;
 
-  /// A key that has recurred so often says more about its writer than its shape does.
+  /// Keys that have recurred so often have shapes of their own, apart from their neighbours.
   private static final int KEY_TIMES = 3;
 
   /// Where no agent has watched, so many repetitions in an act stand for a pause.
@@ -130,7 +130,8 @@ final class KeyLanes {
   /// {@return the act of the first deed of a revision}
   ///
   /// @param rows as for [KeyShapes#of]
-  Draft join(Deed deed, List<Edit> rows) throws IOException {
+  /// @param barred the acts that it must not join
+  Draft join(Deed deed, List<Edit> rows, Set<Long> barred) throws IOException {
     Edit edit = deed.edit();
     long salt = deed.isNoise() ? 1 : 0;
     List<Habits.Habit<Trail>> habits = new ArrayList<>(2);
@@ -144,17 +145,39 @@ final class KeyLanes {
       }
       habits.add(key);
       repeated = findNear(key, deed);
+      salt += key.hasRecurred(KEY_TIMES) ? 2 : 0;
     }
-    if (repeated.isEmpty() && habits.stream().noneMatch(key -> key.hasRecurred(KEY_TIMES))) {
-      habits.add(shapes.extend(KeyShapes.of(rows) + salt, edit.step()));
-      repeated = findNear(habits.getLast(), deed);
+    Optional<Draft> cut = Optional.empty();
+    if (repeated.isEmpty()) {
+      Habits.Habit<Trail> shape = shapes.extend(KeyShapes.of(rows) + salt, edit.step());
+      repeated = findNear(shape, deed).filter(last -> !barred.contains(last.lane().act));
+      cut =
+          findCut(shape, deed)
+              .filter(act -> habits.stream().noneMatch(key -> key.note.acts.contains(act.name)));
+      habits.add(shape);
     }
     Lane lane =
         repeated.isPresent()
             ? goOn(repeated.get().lane(), repeated.get().stamp(), deed)
-            : gain(deed, rows.size() > 1, habits.stream().anyMatch(KeyLanes::isRoutine));
+            : gain(deed, rows.size() > 1, habits.stream().anyMatch(KeyLanes::isRoutine), barred);
     habits.forEach(habit -> habit.note.add(lane, deed.stamp()));
-    return drafts.find(lane.act).orElseThrow();
+    Draft draft = drafts.find(lane.act).orElseThrow();
+    if (repeated.isEmpty() && cut.isPresent()) {
+      draft.script = cut.get().script;
+    }
+    return draft;
+  }
+
+  /// {@return the act of a script that a deed may continue, although a backup lies between them}
+  private Optional<Draft> findCut(Habits.Habit<Trail> shape, Deed deed) {
+    Step step = deed.edit().step();
+    return Optional.ofNullable(shape.note.last)
+        .filter(last ->
+            !step.seen().isExact()
+                && last.lane().writeCount >= MAX_REPETITIONS
+                && step.earliestMillis() - last.stamp().seen().byMillis() <= Lanes.MAX_PAUSE_MILLIS
+                && step.revision() - last.stamp().revision() <= Deed.Stamp.MAX_PAUSE_REVISIONS)
+        .flatMap(last -> drafts.find(last.lane().act));
   }
 
   private static boolean isRoutine(Habits.Habit<Trail> habit) {
@@ -180,7 +203,8 @@ final class KeyLanes {
   }
 
   /// {@return the lane of a deed that repeats nothing}
-  private Lane gain(Deed deed, boolean isTransaction, boolean isRoutine) throws IOException {
+  private Lane gain(Deed deed, boolean isTransaction, boolean isRoutine, Set<Long> barred)
+      throws IOException {
     Deed.Stamp stamp = deed.stamp();
     Bytes key = deed.edit().step().key();
     Bytes folder = key.slice(0, Bursts.directoryLength(key));
@@ -189,13 +213,14 @@ final class KeyLanes {
         gaining.computeIfAbsent(
             new Place(Bursts.topFolder(key), deed.isNoise(), isRoutine), _ -> new ArrayList<>());
     recent.removeIf(lane -> !isOpen(lane) || !lane.isRecent(lane.shape, stamp));
+    List<Lane> allowed = recent.stream().filter(lane -> !barred.contains(lane.act)).toList();
     Optional<Lane> alike =
-        recent.stream()
+        allowed.stream()
             .filter(lane -> lane.kinds.contains(kind) && folder.startsWith(lane.folder))
             .max(Comparator.comparingInt(lane -> lane.folder.length()));
     Optional<Lane> near =
         alike.or(
-            () -> recent.stream().filter(lane -> lane.isRecent(lane.scope, stamp)).findFirst());
+            () -> allowed.stream().filter(lane -> lane.isRecent(lane.scope, stamp)).findFirst());
     near.ifPresent(recent::remove);
     Lane lane =
         near.isPresent()

@@ -289,9 +289,9 @@ final class Scan implements RowListener, AutoCloseable {
     return !isRead || ends.hasGrown();
   }
 
-  /// {@return a gap in which the act that is asked for may begin or go on}
-  Optional<Gap> findLack() {
-    return attribution.ends().findLack();
+  /// {@return what is known of the ends of the act that is asked for}
+  ActEnds ends() {
+    return attribution.ends();
   }
 
   /// Ends the reading. {@return whether the spool is right, or more must come before the period}

@@ -39,7 +39,7 @@ final class Touches {
   private Bytes plainPrefix = Bytes.EMPTY;
   private long firstRevision = Long.MAX_VALUE;
 
-  /// The first revision in which a single change deleted a plain key that was older than itself.
+  /// The first revision in which a single change deleted a plain key.
   private long firstDeletion = Long.MAX_VALUE;
 
   Touches(ActWrites change, List<HelmRollback> rollbacks, Keyspace living) throws IOException {
@@ -55,7 +55,7 @@ final class Touches {
     forEachOwn(write -> {
       writeCounts.merge(write.key(), 1, Integer::sum);
       firstRevision = Math.min(firstRevision, beginning(write));
-      if (change.isOfOneAct() && deletesOlderKey(write)) {
+      if (change.isOfOneAct() && write.after().isEmpty() && findObject(write).isEmpty()) {
         firstDeletion = Math.min(firstDeletion, write.revision());
       }
     });
@@ -76,12 +76,6 @@ final class Touches {
   boolean isCreatedAfterDeletion(Touch touch) {
     return touch.before().isEmpty()
         && touch.after().filter(row -> row.createRevision() > firstDeletion).isPresent();
-  }
-
-  private boolean deletesOlderKey(Write write) {
-    return write.after().isEmpty()
-        && write.before().filter(row -> row.createRevision() >= write.act()).isEmpty()
-        && findObject(write).isEmpty();
   }
 
   List<Touch> objects() {

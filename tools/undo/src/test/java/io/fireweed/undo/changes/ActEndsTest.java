@@ -119,6 +119,21 @@ class ActEndsTest {
   }
 
   @Test
+  void neitherOneLaterEditNorTheSameKeysAgainContinueAScript() throws IOException {
+    begin(PlayedMachine.Kind.TIMER);
+    long first = spoil(0, 50);
+    machine.save();
+    etcd.pass(Duration.ofSeconds(30));
+    long second = etcd.revision() + 1;
+    IntStream.range(0, 50).forEach(i -> etcd.put("/app/k" + i, "worse"));
+    machine.save();
+    long single = etcd.pass(Duration.ofSeconds(30)).put("/app/k70", "later");
+    machine.save();
+
+    assertThat(List.of(lackOf(first), lackOf(second), lackOf(single))).containsOnly("");
+  }
+
+  @Test
   void aSteadyWriterContinuesNoOtherChange() throws IOException {
     begin(PlayedMachine.Kind.AGENT);
     IntStream.range(0, 20)

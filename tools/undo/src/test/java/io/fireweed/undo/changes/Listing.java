@@ -57,14 +57,16 @@ record Listing(List<Change> changes, boolean isDamaged) {
         });
   }
 
-  /// {@return why the backups may lack writes of one act: `gap`, `unsaved`, or nothing}
+  /// {@return why the backups may lack writes of one act: `gap`, `unsaved`, `cut`, or nothing}
   static String lackOf(Path root, long name, UnsavedRows unsaved) throws IOException {
     return read(
         root,
         after(name - 1),
         open -> {
           try (ActWrites found = ActWrites.ofChange(open, ALL, name, unsaved)) {
-            return found.findLack().isPresent() ? "gap" : found.goesOnUnsaved() ? "unsaved" : "";
+            return found.findLack().isPresent()
+                ? "gap"
+                : found.goesOnUnsaved() ? "unsaved" : found.findScript().map(_ -> "cut").orElse("");
           }
         });
   }

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Which writes of plain keys make one [Act] while programs keep writing beside them.
@@ -204,6 +205,29 @@ class SteadyWritersTest {
     machine.save();
 
     assertThat(revisionsOf(deletion)).containsExactly(deletion);
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void theDeletionOfNewKeysIsAChangeOfItsOwn(PlayedMachine.Kind kind) throws IOException {
+    begin(kind);
+    repeat(3, 100, n -> etcd.put("/work/" + n, "v"));
+    long deletion = etcd.delete(keysUnder("/work/"));
+    repeat(3, 100, n -> etcd.put("/work/" + n, "v"));
+    machine.save();
+
+    assertThat(revisionsOf(deletion)).containsExactly(deletion);
+  }
+
+  @Test
+  void heartbeatsInTurnAbsorbNoWriteBesideThem() throws IOException {
+    begin(PlayedMachine.Kind.AGENT, "/hosts/h2/ip");
+    repeat(24, 1000, n -> etcd.put("/hosts/h" + n % 6 + "/seen", "n" + n));
+    long bad = etcd.put("/hosts/h2/ip", "bad");
+    repeat(24, 1000, n -> etcd.put("/hosts/h" + n % 6 + "/seen", "n" + n));
+    machine.save();
+
+    assertThat(revisionsOf(bad)).containsExactly(bad);
   }
 
   @Test
