@@ -211,9 +211,9 @@ class SteadyWritersTest {
   @EnumSource
   void theDeletionOfNewKeysIsAChangeOfItsOwn(PlayedMachine.Kind kind) throws IOException {
     begin(kind);
-    repeat(3, 100, n -> etcd.put("/work/" + n, "v"));
-    long deletion = etcd.delete(keysUnder("/work/"));
-    repeat(3, 100, n -> etcd.put("/work/" + n, "v"));
+    repeat(3, 100, n -> etcd.put("/jobs/" + n, "v"));
+    long deletion = etcd.delete(keysUnder("/jobs/"));
+    repeat(3, 100, n -> etcd.put("/jobs/" + n, "v"));
     machine.save();
 
     assertThat(revisionsOf(deletion)).containsExactly(deletion);
